@@ -65,7 +65,7 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
     metafile: true,
     logLevel: "error",
     banner: { js: `#!/usr/bin/env node\n${nodeCheck}\n${requireForPackages}` },
-    plugins: [withoutUnusedModels, builtinsByRequire],
+    plugins: [withoutUnusedModels, withoutUnusedTransports, builtinsByRequire],
   });
   const packages = packagesIn(metafile);
   const licenses = licensesOf(packages.map((each) => join(repository, each)));
@@ -96,6 +96,24 @@ const withoutUnusedModels: Plugin = {
     context.onResolve({ filter: /^\.{1,2}\/.*\.js$/ }, ({ path, importer, resolveDir }) =>
       importer.includes("/@kubernetes/client-node/") ? { path: join(resolveDir, path), sideEffects: false } : undefined,
     );
+  },
+};
+
+/**
+ * KubeConfig imports what its generated clients and SOCKS proxies need. Neither is used here (src/kube/connection.ts), and they would
+ * take a quarter of the operator's heap.
+ */
+const withoutUnusedTransports: Plugin = {
+  name: "without unused transports",
+  setup(context) {
+    const filter = /^(undici|socks|socks-proxy-agent)$/;
+    context.onResolve({ filter }, ({ path, importer }) =>
+      importer.includes("/@kubernetes/client-node/") ? { path, namespace: "left-out" } : undefined,
+    );
+    context.onLoad({ filter, namespace: "left-out" }, ({ path }) => ({
+      contents: `class LeftOut { constructor() { throw new Error("${path} is not in this bundle"); } }
+        export { LeftOut as Agent, LeftOut as ProxyAgent, LeftOut as fetch, LeftOut as SocksClient, LeftOut as SocksProxyAgent };`,
+    }));
   },
 };
 

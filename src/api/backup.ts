@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { quantity, rules } from "./fields.ts";
 import { backupTarget } from "./object-storage.ts";
 import { schedule, timeZone } from "./schedule.ts";

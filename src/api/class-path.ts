@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { listMap, objectName, rules, shortName, text } from "./fields.ts";
 
 /** Names of directories, none of them `..`. */

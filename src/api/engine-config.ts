@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Keys } from "./engine-keys/decision.ts";
 import { hazelcastKeys } from "./engine-keys/hazelcast.ts";
 import { hazelcastJetKeys } from "./engine-keys/hazelcast-jet.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { annotationMap, labelKey, rules } from "./fields.ts";
 
 export const externalAccess = z

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { quantityPattern } from "./limits.ts";
 
 /** Kinds of fields that occur in many places, each with its bounds: rules of the API server are priced by them. */

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { dataKey, objectName, rules, text } from "./fields.ts";
 import { versionPattern } from "./limits.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { listMap, text } from "./fields.ts";
 import { schedule, timeZone } from "./schedule.ts";
 

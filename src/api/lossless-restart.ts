@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { listSet, objectName, positiveQuantity, resourceList, rules, text } from "./fields.ts";
 import { lossPattern } from "./kinds-not-kept.ts";
 

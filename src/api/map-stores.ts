@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { JetClusterSpec } from "./jet-cluster.ts";
 import { isObject, mapConfigsOf } from "./map-configs.ts";
 

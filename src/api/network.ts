@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { addressRange, exceptionsLieWithin, exceptionsShareFamily } from "./address-range.ts";
 import { annotationMap, atomic, labelSelector, rules } from "./fields.ts";
 import { port } from "./names.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { annotationMap, atomic, listMap, type Rule, rules, text } from "./fields.ts";
 import { engineContainerName, ownPrefix, port } from "./names.ts";
 import { metadataOfPods } from "./pod.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { backup } from "./backup.ts";
 import { classPath } from "./class-path.ts";
 import { engineConfig, hotRestartKeeps, keysThatWork } from "./engine-config.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { atomic, listMap } from "./fields.ts";
 import { statusLimit } from "./limits.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { isThere } from "./engine-keys/rule-language.ts";
 import type { Rule } from "./fields.ts";
 

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import type { StructureKind } from "../engine/maps.ts";
 import { DamagedFileError, UnknownFormatError } from "./errors.ts";
 

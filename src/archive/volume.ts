@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { syncDirectory, writeDurably } from "./durable-file.ts";
 import { ArchiveError, DamagedFileError, ioError, UnknownFormatError, WrongFileError } from "./errors.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** One setting: `--name`, or the environment variable that `environmentName` makes of it; the flag wins. */
 export interface Option<T> {

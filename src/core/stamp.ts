@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { archive, type Ledger, suspendedJob, suspendedJobs, unsaved, waitingJob } from "./ledger.ts";
 
 const stampSchema = z.object({

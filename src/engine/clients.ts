@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "./addresses.ts";
 import { type Answer, known, unknown } from "./answer.ts";
 import { exchange } from "./http-exchange.ts";

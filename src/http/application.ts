@@ -1,63 +1,56 @@
-import express, {
-  type ErrorRequestHandler,
-  type Express,
-  type Request,
-  type RequestHandler,
-  type Response,
-} from "express";
+import type { IncomingMessage, OutgoingHttpHeaders, RequestListener } from "node:http";
 
-export type Answer = (request: Request, response: Response) => void | Promise<void>;
+export interface Reply {
+  readonly status: number;
+  readonly body: string | readonly Uint8Array[];
+  /** Default: plain text. */
+  readonly headers?: OutgoingHttpHeaders;
+}
+
+export type Answer = () => Reply | Promise<Reply>;
+
+const common = {
+  "Content-Type": "text/plain; charset=utf-8",
+  "Cache-Control": "no-store",
+  "X-Content-Type-Options": "nosniff",
+};
 
 /**
- * An application that answers GET and HEAD of exactly these paths. Nothing is read from a body, a query changes nothing
- * but what a handler looks at, and no path reaches a file.
+ * Answers GET and HEAD of exactly these paths. Nothing is read from a body or a query, and no path reaches a file.
  * @param onFault told of errors of a handler; the client sees none of it.
  */
-export function application(paths: Readonly<Record<string, Answer>>, onFault: (error: unknown) => void): Express {
-  const app = express();
-  app.disable("x-powered-by");
-  app.disable("etag");
-  app.enable("case sensitive routing");
-  app.enable("strict routing");
-  app.set("query parser", "simple");
-  app.use(headers, withoutBody);
-  for (const [path, answer] of Object.entries(paths)) {
-    app.get(path, answer);
-    app.all(path, (_, response) => refuse(response.set("Allow", "GET, HEAD"), 405, "only GET and HEAD are accepted"));
-  }
-  app.use((_, response) => refuse(response, 404, `not found; ${Object.keys(paths).join(", ")} are served`));
-  app.use(faults(onFault));
-  return app;
-}
-
-const headers: RequestHandler = (_, response, next) => {
-  response.set({ "Cache-Control": "no-store", "X-Content-Type-Options": "nosniff" });
-  next();
-};
-
-/** A body is never read: the connection ends with the answer, however much was announced. */
-const withoutBody: RequestHandler = (request, response, next) => {
-  const announced =
-    request.headers["transfer-encoding"] !== undefined || Number(request.headers["content-length"] ?? 0) > 0;
-  if (!announced) return next();
-  refuse(response.set("Connection", "close"), 413, "a request without a body is accepted");
-};
-
-const faults =
-  (onFault: (error: unknown) => void): ErrorRequestHandler =>
-  (error: unknown, _request, response, next) => {
-    // Express' own refusals (a path that cannot be decoded) carry a status below 500.
-    const status = statusOf(error);
-    if (status === 500) onFault(error);
-    if (response.headersSent) return next(error);
-    refuse(response, status, status === 500 ? "internal error" : "bad request");
+export function application(
+  paths: Readonly<Record<string, Answer>>,
+  onFault: (error: unknown) => void,
+): RequestListener {
+  const answers = new Map(Object.entries(paths));
+  return (request, response) => {
+    const replying = replyTo(request, answers).catch((error: unknown) => {
+      onFault(error);
+      return refusal(500, "internal error");
+    });
+    void replying.then(({ status, body, headers }) => {
+      const parts = typeof body === "string" ? [Buffer.from(body)] : body;
+      const length = parts.reduce((sum, part) => sum + part.length, 0);
+      response.writeHead(status, { ...common, ...headers, "Content-Length": length });
+      for (const part of parts) response.write(part);
+      response.end();
+    });
   };
-
-function statusOf(error: unknown): number {
-  const status = typeof error === "object" && error !== null && "status" in error ? error.status : undefined;
-  return typeof status === "number" && status >= 400 && status < 500 ? status : 500;
 }
 
-function refuse(response: Response, status: number, text: string): void {
-  response.status(status).type("text/plain").send(`${text}\n`);
+async function replyTo({ method, url = "", headers }: IncomingMessage, answers: Map<string, Answer>): Promise<Reply> {
+  // A body is never read: the connection ends with the answer, however much was announced.
+  if (headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0) {
+    return refusal(413, "a request without a body is accepted", { Connection: "close" });
+  }
+  // A proxy may name the whole URL.
+  const answer = answers.get(url.replace(/^https?:\/\/[^/]*|\?.*/g, ""));
+  if (!answer) return refusal(404, `not found; ${[...answers.keys()].join(", ")} are served`);
+  if (method === "GET" || method === "HEAD") return answer();
+  return refusal(405, "only GET and HEAD are accepted", { Allow: "GET, HEAD" });
+}
+
+function refusal(status: number, text: string, headers: OutgoingHttpHeaders = {}): Reply {
+  return { status, body: `${text}\n`, headers };
 }

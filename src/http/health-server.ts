@@ -17,14 +17,11 @@ export function startHealthServer(
 
 const answer =
   (checks: Readonly<Record<string, Check>>): Answer =>
-  (_, response) => {
+  () => {
     const results = Object.entries(checks).map(([name, check]) => ({ name, failure: check() }));
     const failed = results.some(({ failure }) => failure !== undefined);
     const lines = results.map(({ name, failure }) =>
       failure === undefined ? `[+]${name} ok` : `[-]${name} failed: ${failure}`,
     );
-    response
-      .status(failed ? 503 : 200)
-      .type("text/plain")
-      .send(failed ? `${lines.join("\n")}\n` : "ok\n");
+    return failed ? { status: 503, body: `${lines.join("\n")}\n` } : { status: 200, body: "ok\n" };
   };

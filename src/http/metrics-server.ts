@@ -13,15 +13,8 @@ export function startMetricsServer(
   onFault: (error: unknown) => void,
 ): Promise<HttpListener> {
   const render = shared(() => registry.metrics());
-  const app = application(
-    {
-      "/metrics": async (_, response) => {
-        const text = await render();
-        response.set("Content-Type", registry.contentType).send(text);
-      },
-    },
-    onFault,
-  );
+  const headers = { "Content-Type": registry.contentType };
+  const app = application({ "/metrics": async () => ({ status: 200, headers, body: await render() }) }, onFault);
   return listen("/metrics", address, app);
 }
 

@@ -131,6 +131,8 @@ export interface KubeClientOptions {
   readonly timeoutMillis?: number;
   readonly observer?: RequestObserver;
   readonly clock?: Clock;
+  /** Reads answers and events. Default: all of them, as they are. */
+  readonly parse?: (text: string) => unknown;
 }
 
 const defaults = { maxInFlight: 32, timeoutMillis: 30_000 };
@@ -150,6 +152,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient & { clo
     timeoutMillis: options.timeoutMillis ?? defaults.timeoutMillis,
     observer: options.observer,
     clock: options.clock ?? systemClock,
+    parse: options.parse ?? JSON.parse,
   };
   const write = <T>(
     method: "POST" | "PUT" | "PATCH" | "DELETE",

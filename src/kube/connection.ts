@@ -1,14 +1,17 @@
 import { createHash } from "node:crypto";
-import type { RequestOptions } from "node:https";
+import { Agent } from "node:http";
+import { type RequestOptions, Agent as TlsAgent } from "node:https";
+import { createSecureContext } from "node:tls";
+import { urlToHttpOptions } from "node:url";
 import type { KubeConfig } from "@kubernetes/client-node";
-import { Agent, type Dispatcher, ProxyAgent } from "undici";
+import { HttpProxyAgent, HttpsProxyAgent } from "hpagent";
 
 /** What one request needs: where to, by which connections, with which credentials. */
 interface Route {
-  readonly origin: string;
+  readonly server: Pick<RequestOptions, "protocol" | "hostname" | "port">;
   /** Path of the server's URL, e.g. of a proxy in front of several clusters; empty for most. */
   readonly prefix: string;
-  readonly dispatcher: Dispatcher;
+  readonly agent: Agent;
   readonly headers: Readonly<Record<string, string>>;
 }
 
@@ -22,13 +25,12 @@ type TlsOptions = Pick<RequestOptions, "ca" | "cert" | "key" | "rejectUnauthoriz
 
 /** Idle connections are kept this long: above the lease's renewal, so that one connection carries them all. */
 const keepAliveMillis = 30_000;
-const connectMillis = 10_000;
 /** Requests within this time share what was read: that costs more than to send one. */
 const credentialsMillis = 1_000;
 
 /**
  * One pool of connections over client-node's KubeConfig, whose own way is a new TLS connection for every request. The
- * pool is replaced when the certificates are; running watches end in the old one. HTTP/1.1 on purpose: with one HTTP/2
+ * pool is replaced when the certificates are; running watches end in the old one, and its idle connections in time. HTTP/1.1 on purpose: with one HTTP/2
  * session a single dead connection would hold up everything at once.
  * @throws Error when the kubeconfig has no current cluster or a proxy that is not HTTP.
  */
@@ -40,22 +42,20 @@ export function createConnection(config: KubeConfig): Connection {
   if (proxy !== undefined && !/^https?:\/\//.test(proxy)) {
     throw new Error(`proxy-url "${proxy}" of the kubeconfig: accepted is an http:// or https:// URL`);
   }
-  let pool: { readonly print: string; readonly dispatcher: Dispatcher } | undefined;
-  const dispatcherFor = (tls: TlsOptions): Dispatcher => {
+  let pool: { readonly print: string; readonly agent: Agent } | undefined;
+  const agentFor = (tls: TlsOptions): Agent => {
     const print = fingerprint(tls);
-    if (pool?.print === print) return pool.dispatcher;
-    const old = pool?.dispatcher;
-    pool = { print, dispatcher: createDispatcher(tls, proxy) };
-    old?.close().catch(() => undefined);
-    return pool.dispatcher;
+    if (pool?.print !== print) pool = { print, agent: createAgent(server, tls, proxy) };
+    return pool.agent;
   };
+  const { protocol, hostname, port } = urlToHttpOptions(server);
   const readRoute = async (): Promise<Route> => {
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
     return {
-      origin: server.origin,
+      server: { protocol, hostname, port },
       prefix: server.pathname.replace(/\/+$/, ""),
-      dispatcher: dispatcherFor(options),
+      agent: agentFor(options),
       headers: headersOf(options),
     };
   };
@@ -74,23 +74,25 @@ export function createConnection(config: KubeConfig): Connection {
     },
     async close() {
       last = undefined;
-      await pool?.dispatcher.destroy();
+      pool?.agent.destroy();
       pool = undefined;
     },
   };
 }
 
-function createDispatcher({ ca, cert, key, rejectUnauthorized, servername }: TlsOptions, proxy: string | undefined) {
-  const tls = {
-    ...(ca !== undefined && { ca }),
-    ...(cert !== undefined && { cert }),
-    ...(key !== undefined && { key }),
+function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): Agent {
+  const kept = { keepAlive: true, keepAliveMsecs: keepAliveMillis, timeout: keepAliveMillis };
+  if (server.protocol === "http:")
+    return proxy === undefined ? new Agent(kept) : new HttpProxyAgent({ ...kept, proxy });
+  const { ca, cert, key, rejectUnauthorized, servername } = tls;
+  const options = {
+    ...kept,
+    // Else certificates and key are parsed for each connection.
+    secureContext: createSecureContext({ ca, cert, key }),
     ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
     ...(servername !== undefined && { servername }),
   };
-  const common = { keepAliveTimeout: keepAliveMillis, allowH2: false };
-  if (proxy !== undefined) return new ProxyAgent({ uri: proxy, requestTls: tls, ...common });
-  return new Agent({ connect: { ...tls, timeout: connectMillis }, ...common });
+  return proxy === undefined ? new TlsAgent(options) : new HttpsProxyAgent({ ...options, proxy });
 }
 
 function fingerprint({ ca, cert, key, rejectUnauthorized, servername }: TlsOptions): string {

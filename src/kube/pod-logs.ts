@@ -42,7 +42,15 @@ export function createPodLogs({
 }): PodLogs {
   const connection = createConnection(config);
   const places = createSemaphore(1);
-  const parts = { connection, places, userAgent, timeoutMillis: 0, observer: undefined, clock: systemClock };
+  const parts = {
+    connection,
+    places,
+    userAgent,
+    timeoutMillis: 0,
+    observer: undefined,
+    clock: systemClock,
+    parse: JSON.parse,
+  };
   return {
     async *lines({ namespace, name }, query, signal) {
       const path = resourcePath(resources.pods, namespace, name, "log") + queryOf({ ...query } as Query);

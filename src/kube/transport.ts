@@ -1,10 +1,11 @@
+import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
-import { type Dispatcher, request as send } from "undici";
 import type { CallOptions, RequestObserver } from "./client.ts";
 import { type Clock, sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { createDeadline, type Deadline } from "./deadline.ts";
 import { ApiError, apiError, NotLeaderError, type Status, TransportError } from "./errors.ts";
+import { readText, sendRequest } from "./http-request.ts";
 import type { Semaphore } from "./semaphore.ts";
 
 export interface HttpRequest {
@@ -24,6 +25,8 @@ export interface TransportParts {
   readonly timeoutMillis: number;
   readonly observer: RequestObserver | undefined;
   readonly clock: Clock;
+  /** Of answers and events. */
+  readonly parse: (text: string) => unknown;
 }
 
 /** As client-go: ten tries in all. */
@@ -77,9 +80,9 @@ async function attempt<T>(
   const release = urgent ? () => {} : await parts.places.acquire(signal);
   try {
     return await observed(parts, request, signal, async () => {
-      const answer = await open(parts, request, { signal, mayWrite, silenceMillis: 0 });
-      const text = await readText(answer.body, bodyLimitBytes);
-      return { code: answer.statusCode, value: (text === "" ? undefined : JSON.parse(text)) as T };
+      const answer = await open(parts, request, { signal, mayWrite });
+      const text = await readText(answer, bodyLimitBytes);
+      return { code: answer.statusCode, value: (text === "" ? undefined : parts.parse(text)) as T };
     });
   } finally {
     release();
@@ -89,52 +92,58 @@ async function attempt<T>(
 interface OpenOptions {
   readonly signal: AbortSignal;
   readonly mayWrite?: (() => boolean) | undefined;
+}
+
+interface StreamOptions extends OpenOptions {
   /** Without a byte for this long the body fails; 0: only the signal ends it. */
   readonly silenceMillis: number;
 }
 
 /** Opens a watch. @returns its body, as bytes come. */
-export async function openStream(parts: TransportParts, request: HttpRequest, options: OpenOptions): Promise<Readable> {
+export async function openStream(
+  parts: TransportParts,
+  request: HttpRequest,
+  options: StreamOptions,
+): Promise<Readable> {
   return observed(parts, request, options.signal, async () => {
     const answer = await open(parts, request, options);
-    return { code: answer.statusCode, value: answer.body };
+    const { silenceMillis } = options;
+    answer.setTimeout(silenceMillis, () => answer.destroy(new Error(`not a byte for ${silenceMillis / 1_000} s`)));
+    return { code: answer.statusCode, value: answer };
   });
 }
 
-async function open(
-  parts: TransportParts,
-  request: HttpRequest,
-  options: OpenOptions,
-): Promise<Dispatcher.ResponseData> {
+async function open(parts: TransportParts, request: HttpRequest, options: OpenOptions): Promise<IncomingMessage> {
   const what = `${request.method} ${request.path}`;
   const route = await parts.connection.route();
   // The last look before the bytes leave: waiting for a place or for a retry may have outlived the lease.
   if (options.mayWrite && !options.mayWrite()) throw new NotLeaderError(what);
-  const answer = await send(`${route.origin}${route.prefix}${request.path}`, {
+  const headers = {
+    ...route.headers,
+    accept: "application/json",
+    "user-agent": parts.userAgent,
+    ...(request.contentType !== undefined && { "content-type": request.contentType }),
+  };
+  const to = {
+    ...route.server,
+    path: route.prefix + request.path,
     method: request.method,
-    dispatcher: route.dispatcher,
-    signal: options.signal,
-    headersTimeout: 0,
-    bodyTimeout: options.silenceMillis,
-    headers: {
-      ...route.headers,
-      accept: "application/json",
-      "user-agent": parts.userAgent,
-      ...(request.contentType !== undefined && { "content-type": request.contentType }),
-    },
-    ...(request.body !== undefined && { body: request.body }),
-  });
-  if (answer.statusCode >= 200 && answer.statusCode < 300) return answer;
-  const text = await readText(answer.body, errorBodyLimitBytes);
-  throw apiError(what, answer.statusCode, statusOf(text), { retryAfterMillis: retryAfterOf(answer.headers) });
+    agent: route.agent,
+    headers,
+  };
+  const answer = await sendRequest(to, request.body, options.signal);
+  const { statusCode = 0 } = answer;
+  if (statusCode >= 200 && statusCode < 300) return answer;
+  const text = await readText(answer, errorBodyLimitBytes);
+  throw apiError(what, statusCode, statusOf(text), { retryAfterMillis: retryAfterOf(answer.headers) });
 }
 
-/** Reports the request's end, and turns what undici, TLS and JSON throw into a TransportError. */
+/** Reports the request's end, and turns what HTTP, TLS and JSON throw into a TransportError. */
 async function observed<T>(
   parts: TransportParts,
   request: HttpRequest,
   signal: AbortSignal,
-  work: () => Promise<{ code: number; value: T }>,
+  work: () => Promise<{ code: number | undefined; value: T }>,
 ): Promise<T> {
   const began = parts.clock.monotonic();
   const finished = (code: string) =>
@@ -156,17 +165,6 @@ async function observed<T>(
   }
 }
 
-async function readText(body: Readable, limit: number): Promise<string> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of body as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > limit) throw new Error(`the answer is larger than ${limit} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString("utf8");
-}
-
 function statusOf(text: string): Status {
   try {
     const parsed = JSON.parse(text) as Status | null;
@@ -177,7 +175,7 @@ function statusOf(text: string): Status {
   return { message: text.trim() };
 }
 
-function retryAfterOf(headers: Dispatcher.ResponseData["headers"]): number | undefined {
+function retryAfterOf(headers: IncomingMessage["headers"]): number | undefined {
   const value = headers["retry-after"];
   const seconds = typeof value === "string" ? Number(value) : Number.NaN;
   return Number.isFinite(seconds) && seconds >= 0 ? seconds * 1_000 : undefined;

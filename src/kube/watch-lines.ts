@@ -10,8 +10,8 @@ export async function* lines(bytes: AsyncIterable<Uint8Array>, limitBytes: numbe
   for await (const chunk of bytes) {
     let from = 0;
     for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, from)) {
-      parts.push(chunk.subarray(from, at));
-      yield Buffer.concat(parts).toString("utf8");
+      const last = Buffer.from(chunk.buffer, chunk.byteOffset + from, at - from);
+      yield (parts.length === 0 ? last : Buffer.concat([...parts, last])).toString("utf8");
       parts = [];
       size = 0;
       from = at + 1;

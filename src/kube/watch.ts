@@ -34,7 +34,7 @@ export async function* watchEvents<T>(
   const abort = () => body.destroy(signal.reason instanceof Error ? signal.reason : new Error("aborted"));
   signal.addEventListener("abort", abort, { once: true });
   try {
-    for await (const line of lines(body, lineLimitBytes)) yield JSON.parse(line) as WatchEvent<T>;
+    for await (const line of lines(body, lineLimitBytes)) yield parts.parse(line) as WatchEvent<T>;
   } catch (error) {
     throw signal.aborted ? signal.reason : new TransportError(`GET ${path}`, error);
   } finally {

@@ -114,6 +114,6 @@ test("a release is one command: image, chart, npm package, manifest, bill of mat
 
   const bill = readFileSync(join(output, `jet-operator-${version}.cdx.json`), "utf8");
   const names = (JSON.parse(bill) as { components: { name: string }[] }).components.map(({ name }) => name);
-  expect(names).toEqual(expect.arrayContaining(["zod", "undici"]));
+  expect(names).toEqual(expect.arrayContaining(["zod", "yaml"]));
   expect(names).not.toContain("vitest");
 });

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { parseArgs } from "node:util";
-import { z } from "zod";
+import * as z from "zod";
 import { type MapStores, readMapStores } from "../../api/map-stores.ts";
 import type { MemberAddress } from "../../engine/addresses.ts";
 import type { JobId } from "../../engine/job-id.ts";

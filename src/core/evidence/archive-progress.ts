@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { sizeText, timeText } from "./amounts.ts";
 
 const amount = z.int().min(0).max(Number.MAX_SAFE_INTEGER);

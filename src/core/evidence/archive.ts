@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Archive, BusyJob, WaitingJob } from "../ledger.ts";
 import type { Stamp } from "../stamp.ts";
 import type { JobFacts, Millis, Observation } from "./observation.ts";
