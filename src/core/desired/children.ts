@@ -82,7 +82,7 @@ export function templateChildren(context: DesiredContext): Child[] {
 /** Children to delete where they exist and are ours. */
 export function absentChildren(context: DesiredContext): AbsentChild[] {
   const names = childNames(context.cluster.metadata.name);
-  const wanted = isRestricted(context) ? policies(context).map(({ object }) => object.metadata?.name) : [];
+  const wanted = isRestricted(context) ? [names.networkPolicy, needsArchiveVolume(context) && names.archivePolicy] : [];
   const policiesLeft = [names.networkPolicy, names.archivePolicy]
     .filter((name) => !wanted.includes(name))
     .map((name) => ({ resource: "networkPolicies" as const, name }));

@@ -8,7 +8,7 @@ import { withoutSecretReplacer } from "./config-secrets.ts";
 import type { EngineFiles } from "./engine-config.ts";
 import { canonicalJson } from "./hash.ts";
 import { leaves } from "./merge.ts";
-import { readYaml } from "./read-yaml.ts";
+import { readYaml } from "./yaml.ts";
 
 const files = [
   { file: "hazelcast.yaml", root: "hazelcast", field: "hazelcast", keys: hazelcastKeys },
@@ -46,6 +46,7 @@ const none: Values = new Map();
 
 /** @param running what the members have read; empty where it is not known: then every shared key counts as changed. */
 export function sharedChanges(running: Configuration, wanted: Configuration): SharedChange[] {
+  if (running === wanted) return [];
   return files.flatMap(({ file, field, keys }) =>
     changesOf(keys, running[file] ?? none, wanted[file] ?? none).map(({ path, ...change }) => ({
       key: [field, ...path].join("."),

@@ -4,7 +4,6 @@ import type { Observation } from "../evidence/observation.ts";
 import { readConfiguration, savedWith, sharedChanges } from "./config-changes.ts";
 import type { DesiredContext, OperatorsPart } from "./context.ts";
 import { type EngineFiles, engineFiles } from "./engine-config.ts";
-import { canonicalJson } from "./hash.ts";
 import { templateHash } from "./pod-template.ts";
 import { restartHash, specHash } from "./spec-hash.ts";
 
@@ -28,7 +27,7 @@ export function desiredHashes(
   const files = engineFiles(context);
   const wanted = readConfiguration(files);
   // Mostly the very one that is wanted: to read it takes longer than to compare it.
-  const read = running && (canonicalJson(running) === canonicalJson(files) ? wanted : readConfiguration(running));
+  const read = running && (areSame(running, files) ? wanted : readConfiguration(running));
   return {
     specHash: specHash(context),
     restartHash: restartHash(context),
@@ -36,4 +35,8 @@ export function desiredHashes(
     sharedChanges: sharedChanges(read ?? {}, wanted),
     savedWith: { running: read && savedWith(read), wanted: savedWith(wanted) ?? {} },
   };
+}
+
+function areSame(a: EngineFiles, b: EngineFiles): boolean {
+  return Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
 }

@@ -1,4 +1,3 @@
-import { stringify } from "yaml";
 import { keepsStateOnMemberVolumes } from "../../api/lossless-restart.ts";
 import { port } from "../../api/names.ts";
 import { withSecretReplacer } from "./config-secrets.ts";
@@ -9,9 +8,9 @@ import { joinConfig } from "./join.ts";
 import { at, isBelow, leaves, merged, type Tree, without } from "./merge.ts";
 import { isEngineMap, isOwnedProperty, ownedHazelcast, ownedHazelcastJet, type Path } from "./owned-config.ts";
 import { placementWanted } from "./placement.ts";
-import { readYaml } from "./read-yaml.ts";
 import { gracefulShutdownOf, seconds } from "./timeouts.ts";
 import { recoveryDirectory } from "./volumes.ts";
+import { readYaml, writeYaml } from "./yaml.ts";
 
 /** Rendered text by file name. */
 export type EngineFiles = Readonly<Record<string, string>>;
@@ -76,17 +75,7 @@ interface Layers {
 function fileOf(root: string, layers: Layers): string {
   const properties = layers.properties.length > 0 ? { properties: Object.fromEntries(layers.properties) } : {};
   const tree = merged(merged(layers.user, properties), layers.ours);
-  // Quoted throughout, sorted: no string can be read as something else, and equal content gives equal text.
-  const text = stringify(
-    { [root]: tree },
-    {
-      sortMapEntries: true,
-      aliasDuplicateObjects: false,
-      lineWidth: 0,
-      defaultStringType: "QUOTE_DOUBLE",
-      defaultKeyType: "PLAIN",
-    },
-  );
+  const text = writeYaml({ [root]: tree });
   verify(`${root}.yaml`, readYaml(text)?.[root], layers);
   return text;
 }
@@ -95,14 +84,14 @@ function fileOf(root: string, layers: Layers): string {
 function verify(file: string, found: unknown, { ours, owned }: Layers): void {
   for (const { path, value } of leaves(ours)) {
     const there = at(found, path);
-    if (canonicalJson(there) !== canonicalJson(value)) {
+    if (there !== value && canonicalJson(there) !== canonicalJson(value)) {
       throw new EngineConfigError(file, path, there, canonicalJson(value));
     }
   }
   for (const { path, value } of leaves(found)) {
-    const foreign = at(ours, path) === undefined;
+    if (at(ours, path) !== undefined) continue;
     const isOwned = path[0] === "properties" ? isOwnedProperty(path[1] ?? "") : isBelow(path, owned);
-    if (foreign && isOwned) throw new EngineConfigError(file, path, value, "only the operator's own keys");
+    if (isOwned) throw new EngineConfigError(file, path, value, "only the operator's own keys");
   }
 }
 

@@ -1,11 +1,11 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 
 /** Long enough that two different contents of one cluster never meet, short enough to read in `kubectl get`. */
 const digits = 20;
 
 /** Hash of plain data: objects equal but for the order of their keys, or keys that are undefined, have the same one. */
 export function hashOf(value: unknown): string {
-  return createHash("sha256").update(canonicalJson(value)).digest("hex").slice(0, digits);
+  return hash("sha256", canonicalJson(value), "hex").slice(0, digits);
 }
 
 /** JSON with sorted keys and without anything undefined. */

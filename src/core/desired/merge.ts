@@ -31,8 +31,13 @@ export interface Leaf {
 
 /** All values of a tree with their paths. Lists count as one value, empty maps as none. */
 export function leaves(tree: unknown, path: Path = []): Leaf[] {
-  if (!isPlainObject(tree)) return tree === undefined ? [] : [{ path, value: tree }];
-  return Object.entries(tree).flatMap(([key, inner]) => leaves(inner, [...path, key]));
+  const found: Leaf[] = [];
+  const visit = (value: unknown, at: Path) => {
+    if (isPlainObject(value)) for (const key of Object.keys(value)) visit(value[key], [...at, key]);
+    else if (value !== undefined) found.push({ path: at, value });
+  };
+  visit(tree, path);
+  return found;
 }
 
 /** Does `path` lie at or below one of `owners`, in whatever spelling? */
