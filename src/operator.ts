@@ -10,12 +10,15 @@ import { guardCommands } from "./controller/guard-commands.ts";
 import { createJobSource } from "./controller/jobs.ts";
 import { createMemberSource } from "./controller/members.ts";
 import { createNameConflicts } from "./controller/name-conflicts.ts";
+import { queuedAs, urgencyOf } from "./controller/news.ts";
 import { createObserver } from "./controller/observer.ts";
+import { createOwnStatus } from "./controller/own-status.ts";
 import { createQuietLooks } from "./controller/quiet-looks.ts";
 import { createReconciler } from "./controller/reconciler.ts";
 import { createRefusals } from "./controller/refusals.ts";
 import { createSnapshotSource } from "./controller/snapshots.ts";
 import { createStateSizeSource } from "./controller/state-size.ts";
+import { createWarnedObjects } from "./controller/warned-objects.ts";
 import { createWarningEventSource } from "./controller/warning-events.ts";
 import type { OperatorsPart } from "./core/desired/context.ts";
 import { desiredHashes } from "./core/desired/desired-hashes.ts";
@@ -29,9 +32,10 @@ import { createEventRecorder } from "./kube/events.ts";
 import { createExpectations } from "./kube/expectations.ts";
 import { guardWrites } from "./kube/guard.ts";
 import { createLeaderElection } from "./kube/leader-election.ts";
+import { parseWithoutManagedFields } from "./kube/managed-fields.ts";
 import { type KubeObject, resources } from "./kube/objects.ts";
 import type { ReflectorObserver } from "./kube/reflector.ts";
-import { backgroundPriority, livePriority } from "./kube/workqueue.ts";
+import { type AddOptions, backgroundPriority } from "./kube/workqueue.ts";
 import { clusterFacts } from "./observability/cluster-facts.ts";
 import type { Logger } from "./observability/logger.ts";
 import { createMetrics } from "./observability/metrics.ts";
@@ -74,6 +78,7 @@ export function createOperator(options: OperatorOptions): Operator {
     config: options.kubeConfig,
     userAgent: `jet-operator/${operatorVersion}`,
     observer: metrics.requests,
+    parse: parseWithoutManagedFields,
   });
   const reading = logReflectors(logger);
   const election = createLeaderElection(unguarded, {
@@ -85,15 +90,20 @@ export function createOperator(options: OperatorOptions): Operator {
     onFailed: (error) => reading.failed(resources.leases.plural, error, 0, config.leaderElection.namespace),
   });
   const client = guardWrites(unguarded, () => election.mayWrite());
+  const ownStatus = createOwnStatus();
   const caches = createCaches({
     client,
     namespaces: config.watchNamespaces,
-    onChange: (key, initial) => look(key, initial ? backgroundPriority : livePriority),
+    urgencyOf: (change) => urgencyOf(change, ownStatus),
+    onChange(key, { initial, urgency }) {
+      if (urgency === "Never") return;
+      look(key, initial ? { priority: backgroundPriority } : queuedAs[urgency]);
+    },
     observer: bothOf(metrics.reflectors, reading),
   });
-  function look(key: string, priority = livePriority): void {
+  function look(key: string, when?: AddOptions): void {
     quiet.wake(key);
-    controller.enqueue(key, { priority });
+    controller.enqueue(key, when);
   }
   const events = createEventRecorder({ client, component: "jet-operator", instance: identity });
   const desired = desiredOf(config);
@@ -113,7 +123,11 @@ export function createOperator(options: OperatorOptions): Operator {
     jobs: createJobSource(jobs, snapshots, () => performance.now(), createJobsAtRest()),
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),
     ...{ nameConflicts, refusals },
-    troubles: createWarningEventSource(client, () => performance.now()),
+    troubles: createWarningEventSource(
+      client,
+      () => performance.now(),
+      createWarnedObjects(client, () => performance.now()),
+    ),
     progress: createProgressSource({ now: () => performance.now() }),
     stateSize,
     withoutArchiveImage: config.archiveImage === undefined,
@@ -126,7 +140,7 @@ export function createOperator(options: OperatorOptions): Operator {
     observer,
     engine: guardCommands(createEngineCommands(rest, jobs), () => election.mayWrite()),
     children: createChildren(client, caches),
-    ...{ nameConflicts, refusals },
+    ...{ nameConflicts, refusals, ownStatus },
     expectations: createExpectations((written) => cacheOf(caches, written)),
     events,
     desired,

@@ -1,15 +1,25 @@
+import type { JetClusterStatus } from "../api/jet-cluster.ts";
 import type { Observation } from "../core/evidence/observation.ts";
+import { ledgerOf } from "../core/plan/evidence.ts";
 import { underRefusals } from "../core/plan/refused.ts";
 import type { Step } from "../core/plan/step.ts";
+import { sameJson } from "./same-json.ts";
 
 /** Written to the API server at once, and the next pass follows as soon as it is seen. Members may take their time. */
 const briefEffects: readonly string[] = ["AddFinalizer", "CreateStatefulSet", "WriteLedger"];
 /** However many of them follow each other, status is behind no longer than this. */
 const behindAtMostMillis = 10_000;
 
+/** When a pass writes the status that it has found. */
+export type StatusTiming =
+  | { readonly write: "Now" }
+  /** Unless one of them is written: then the next pass follows at once. */
+  | { readonly write: "AfterChildren" }
+  /** Not this pass. Another one has to follow within that time. */
+  | { readonly write: "Later"; readonly withinMillis: number };
+
 export interface BriefStatus {
-  /** What status would say now is outdated in a moment. */
-  isBrief(key: string, observation: Observation, step: Step): boolean;
+  timingOf(key: string, observation: Observation, step: Step, status: JetClusterStatus): StatusTiming;
   forget(key: string): void;
 }
 
@@ -20,23 +30,39 @@ export interface BriefStatus {
 export function createBriefStatus(): BriefStatus {
   const since = new Map<string, number>();
   return {
-    isBrief(key, observation, step) {
+    timingOf(key, observation, step, status) {
       const { cluster, now } = observation;
-      const ready = cluster.status?.conditions?.find(({ type }) => type === "Ready")?.status;
-      if (
-        ready === undefined ||
-        ready === "True" ||
-        step.kind !== "effect" ||
-        !briefEffects.includes(step.effect.kind)
-      ) {
+      const write = sameJson(cluster.status, status) ? "Now" : earliest(observation, step, status);
+      if (write === "Now") {
         since.delete(key);
-        return false;
+        return { write };
       }
       const began = since.get(key) ?? now;
       since.set(key, began);
-      const isHeld = underRefusals(observation, step).step !== step;
-      return !isHeld && Math.abs(now - began) < behindAtMostMillis;
+      const withinMillis = behindAtMostMillis - Math.abs(now - began);
+      if (withinMillis > 0) return write === "Later" ? { write, withinMillis } : { write };
+      // Writes that follow each other without end are all told; of a wait it is enough to tell once in that time.
+      if (step.kind === "wait") since.delete(key);
+      return { write: "Now" };
     },
     forget: (key) => void since.delete(key),
   };
+}
+
+function earliest(observation: Observation, step: Step, status: JetClusterStatus): StatusTiming["write"] {
+  const shown = readyIn(observation.cluster.status);
+  if (!shown || shown.status === "True" || underRefusals(observation, step).step !== step) return "Now";
+  if (step.kind === "effect") return briefEffects.includes(step.effect.kind) ? "Later" : "Now";
+  if (shown.reason !== "Forming" || observation.refused.length > 0) return "Now";
+  // Who waits for Ready connects next: the Service lets clients in by then.
+  if (readyIn(status)?.status === "True") return "AfterChildren";
+  const ledger = ledgerOf(observation);
+  const isNew = ledger !== undefined && ledger.formedSize === undefined;
+  return isNew && step.kind === "wait" && !hasTrouble(observation) ? "Later" : "Now";
+}
+
+const readyIn = (status: JetClusterStatus | undefined) => status?.conditions?.find(({ type }) => type === "Ready");
+
+function hasTrouble({ pods, troubles }: Observation): boolean {
+  return troubles.length > 0 || pods.some(({ trouble, ended }) => trouble !== undefined || ended !== undefined);
 }

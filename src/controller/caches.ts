@@ -17,6 +17,7 @@ import { createInformer, type Informer } from "../kube/informer.ts";
 import { type KubeObject, keyOf, objectKey, type Resource, resources } from "../kube/objects.ts";
 import type { Drop, ReflectorObserver } from "../kube/reflector.ts";
 import type { StoreChange } from "../kube/store.ts";
+import type { Urgency } from "./news.ts";
 
 /** Everything that a pass reads of Kubernetes: one watch a kind, of our own children only. */
 export interface Caches {
@@ -40,7 +41,9 @@ export interface CacheOptions {
   /** Empty: the whole cluster. */
   readonly namespaces: readonly string[];
   /** Called with the key of the JetCluster that a change may matter to; `initial` for what the first list brings. */
-  readonly onChange: (key: string, initial: boolean) => void;
+  readonly onChange: (key: string, change: { readonly initial: boolean; readonly urgency: Urgency }) => void;
+  /** Default: each change is worth a pass at once. */
+  readonly urgencyOf?: (change: StoreChange<KubeObject>) => Urgency;
   readonly observer?: ReflectorObserver;
 }
 
@@ -50,18 +53,22 @@ export function createCaches(options: CacheOptions): Caches {
     ...(options.namespaces.length > 0 && { namespaces: options.namespaces }),
     ...(options.observer && { observer: options.observer }),
   };
+  const tell = (change: StoreChange<KubeObject>, keys: Iterable<string>) => {
+    const urgency = options.urgencyOf?.(change) ?? "Now";
+    for (const key of keys) options.onChange(key, { initial: change.initial, urgency });
+  };
   const children = <T>(resource: Resource, drop?: Drop, optional = false): Informer<T> =>
     createInformer<T>({
       ...common,
       ...{ resource, drop, optional },
       labelSelector: `${label.managedBy}=${managedBy}`,
-      onChange: (change) => tellOwners(change as StoreChange<KubeObject>, options.onChange),
+      onChange: (change) => tell(change as StoreChange<KubeObject>, ownersOf(change as StoreChange<KubeObject>)),
     });
   return {
     jetClusters: createInformer<JetCluster>({
       ...common,
       resource: resources.jetClusters,
-      onChange: (change) => options.onChange(keyOf((change.object ?? change.previous) as KubeObject), change.initial),
+      onChange: (change) => tell(change, [keyOf(change.object ?? change.previous)]),
     }),
     statefulSets: children(resources.statefulSets),
     pods: children(resources.pods, dropSpec),
@@ -84,12 +91,12 @@ const dropSpec: Drop = (pod) => {
 };
 
 /** The label names the cluster, of the object as it was and as it is: one that lost its label still has an owner. */
-function tellOwners(change: StoreChange<KubeObject>, tell: CacheOptions["onChange"]): void {
+function ownersOf(change: StoreChange<KubeObject>): Set<string> {
   const keys = [change.previous, change.object].flatMap((object) => {
     const name = object?.metadata.labels?.[label.cluster] ?? object?.metadata.labels?.[label.archiveOf];
     return name === undefined ? [] : [objectKey(object?.metadata.namespace, name)];
   });
-  for (const key of new Set(keys)) tell(key, change.initial);
+  return new Set(keys);
 }
 
 /**
@@ -97,9 +104,9 @@ function tellOwners(change: StoreChange<KubeObject>, tell: CacheOptions["onChang
  * nothing. Of CronJobs nothing is decided.
  */
 export function unreadIn(caches: Caches, namespace: string): string[] {
-  return Object.entries(caches)
-    .filter(([name, cache]) => cache.reachedVersion(namespace) === undefined && name !== "cronJobs")
-    .map(([name]) => resources[name as keyof Caches].plural);
+  return (Object.keys(caches) as (keyof Caches)[])
+    .filter((name) => caches[name].reachedVersion(namespace) === undefined && name !== "cronJobs")
+    .map((name) => resources[name].plural);
 }
 
 export function allCaches(caches: Caches): Informer<unknown>[] {
@@ -108,8 +115,11 @@ export function allCaches(caches: Caches): Informer<unknown>[] {
 
 /** The cache that answers for an object as the API server returned it. @throws RangeError for a kind that is not cached. */
 export function cacheOf(caches: Caches, { kind }: KubeObject): Informer<unknown> {
-  for (const [name, cache] of Object.entries(caches)) {
-    if (resources[name as keyof Caches].kind === kind) return cache as Informer<unknown>;
-  }
-  throw new RangeError(`kind "${kind}" is not cached`);
+  const cache = caches[namesByKind.get(kind) as keyof Caches];
+  if (!cache) throw new RangeError(`kind "${kind}" is not cached`);
+  return cache as Informer<unknown>;
 }
+
+const namesByKind = new Map<string | undefined, string>(
+  Object.entries(resources).map(([name, { kind }]) => [kind, name]),
+);

@@ -14,6 +14,7 @@ import { ConflictError } from "../kube/errors.ts";
 import { type KubeObject, resources } from "../kube/objects.ts";
 import type { Caches } from "./caches.ts";
 import { ensureClaims } from "./claims.ts";
+import { createFitChildren, type FitChildren } from "./fit-children.ts";
 import { lookUp, restoreManagedByLabel } from "./managed-by-label.ts";
 import { hashKey } from "./observer.ts";
 import { placePods } from "./placement.ts";
@@ -45,6 +46,7 @@ export interface Children {
 export function createChildren(client: KubeClient, caches: Caches): Children {
   const applier = createApplier(client, fieldManager);
   const judged = nothingJudged();
+  const fit = createFitChildren(caches);
   return {
     newStatefulSet: (context, replicas, ledger) => statefulSet(context, { replicas, ledger }),
     async writeTemplateChildren(context, signal) {
@@ -53,16 +55,7 @@ export function createChildren(client: KubeClient, caches: Caches): Children {
     },
     async ensure(context, observation, writes, signal) {
       const work = { client, applier, caches, context, namesTaken: observation.namesTaken, signal };
-      const results: Outcome[] = [];
-      // One after the other: their order is part of what they are (core/desired/children.ts).
-      const { namespace, name } = context.cluster.metadata;
-      // While a template is pending its files are left as they are. Without any no member could start again.
-      const hasFiles = caches.configMaps.get(namespace, childNames(name).config) !== undefined;
-      const live = hasFiles ? observation.statefulSet : undefined;
-      for (const child of undisruptiveChildren(context, live, observation.templateHash)) {
-        const object = nameOf(child.resource, child.object.metadata?.name ?? "");
-        results.push((await writes.attempt({ object }, () => ensureOne(work, child))) ?? {});
-      }
+      const results = await ensureWanted(work, observation, writes, fit);
       const surplus = surplusServices(observation).map(({ name }) => ({ resource: "services" as const, name }));
       for (const { resource, name } of [...absentChildren(context), ...surplus]) {
         const object = nameOf(resource, name);
@@ -81,6 +74,30 @@ export function createChildren(client: KubeClient, caches: Caches): Children {
       };
     },
   };
+}
+
+async function ensureWanted(
+  work: Work,
+  observation: Observation,
+  writes: Writes,
+  fit: FitChildren,
+): Promise<Outcome[]> {
+  const { caches, context } = work;
+  const { namespace, name } = context.cluster.metadata;
+  // While a template is pending its files are left as they are. Without any no member could start again.
+  const hasFiles = caches.configMaps.get(namespace, childNames(name).config) !== undefined;
+  const live = hasFiles ? observation.statefulSet : undefined;
+  const memory = fit.of(context, live === undefined || live.templateHash === observation.templateHash);
+  if (memory.holds) return [];
+  const results: Outcome[] = [];
+  // One after the other: their order is part of what they are (core/desired/children.ts).
+  for (const child of undisruptiveChildren(context, live, observation.templateHash)) {
+    const object = nameOf(child.resource, child.object.metadata?.name ?? "");
+    results.push((await writes.attempt({ object }, () => ensureOne(work, child))) ?? {});
+  }
+  const found = results.flatMap((outcome) => outcome.fit ?? []);
+  if (found.length === results.length) memory.keep(found);
+  return results;
 }
 
 const nameOf = (resource: Child["resource"] | "statefulSets", name: string) => `${resources[resource].kind}/${name}`;
@@ -139,6 +156,8 @@ export async function revertManualChanges(
 }
 
 interface Outcome {
+  /** It needed no write. */
+  readonly fit?: KubeObject;
   readonly written?: KubeObject;
   readonly deleted?: KubeObject;
   readonly taken?: string;
@@ -167,7 +186,7 @@ async function ensureOne(work: Work, child: Child): Promise<Outcome> {
   if (live.metadata.deletionTimestamp !== undefined) return {};
   const request = { ref, desired: asItIs(child, live) as KubeObject, live, whole: child.ownedWhole };
   const changed = await work.applier.ensure(request, { signal: work.signal });
-  return changed ? { written: changed } : {};
+  return changed ? { written: changed } : { fit: live };
 }
 
 /** One that is there and in no cache lacks our label, whoever it belongs to. */

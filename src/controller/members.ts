@@ -18,6 +18,7 @@ const silentConnectMillis = 1_200;
  * said before: of one that is frozen that it is there and safe.
  */
 const answerMillis = 5_000;
+const atRest = { totalMillis: answerMillis };
 
 export interface MemberSource {
   /** What each of these pods' members says now. Members are asked in parallel; each has its own deadline. */
@@ -90,17 +91,19 @@ export function createMemberSource(brief: MemberQuestions, now: () => number, ke
     },
     async saySame(key, signal) {
       const before = looks.get(key) ?? new Map<string, Look>();
+      const all = Array.from(before.values());
       const said = await Promise.all(
-        [...before].map(async ([uid, last]) => {
-          if (!last.quiet || !last.health) return false;
-          const health = await (kept ?? brief).health(last.address, signal, { totalMillis: answerMillis });
-          if (health.known) return same(last.health, health.value);
-          // The pass that follows at once need not wait for the same silence.
-          before.set(uid, { ...last, ...silent(now(), last.facts, health.reason) });
-          return false;
-        }),
+        all.map((last) => (last.quiet ? (kept ?? brief).health(last.address, signal, atRest) : undefined)),
       );
-      return said.every(Boolean);
+      const same = all.map((last, index) => {
+        const health = said[index];
+        if (!health) return false;
+        if (health.known) return last.health !== undefined && isSameHealth(last.health, health.value);
+        // The pass that follows at once need not wait for the same silence.
+        before.set(last.facts.podUid, { ...last, ...silent(now(), last.facts, health.reason) });
+        return false;
+      });
+      return !same.includes(false);
     },
     forget: (key) => void looks.delete(key),
   };
@@ -135,7 +138,7 @@ async function look(
     !asking.thorough &&
     last?.quiet &&
     last.health &&
-    same(last.health, health.value) &&
+    isSameHealth(last.health, health.value) &&
     at - last.fullAt < fullLookMillis
   ) {
     return { ...last, at };
@@ -186,7 +189,7 @@ function unknown(pod: PodFacts, reason: string): MemberFacts {
   return { pod: pod.name, podUid: pod.uid, known: false, reason };
 }
 
-function same(a: MemberHealth, b: MemberHealth): boolean {
+function isSameHealth(a: MemberHealth, b: MemberHealth): boolean {
   return (
     a.nodeState === b.nodeState &&
     a.clusterState === b.clusterState &&

@@ -23,7 +23,7 @@ import { type JobSource, sideKeys } from "./jobs.ts";
 import type { MemberSource } from "./members.ts";
 import type { NameConflicts } from "./name-conflicts.ts";
 import { archiveFacts } from "./observe-archive.ts";
-import { pendingObjects } from "./pending-objects.ts";
+import { isAnyPending, pendingObjects } from "./pending-objects.ts";
 import type { Refusals } from "./refusals.ts";
 import type { SizeQuestion, StateSizeSource } from "./state-size.ts";
 import type { WarningEventSource } from "./warning-events.ts";
@@ -37,6 +37,8 @@ export interface Observer {
   again(observation: Observation): Observation;
   /** Between passes over a cluster at rest: do its members say the same of themselves and of its jobs? */
   saySame(key: string, signal: AbortSignal): Promise<boolean>;
+  /** Milliseconds until a pass would read why something is pending. */
+  untilEvents(key: string): number;
   /** Something was done to the cluster: what its members said before is old. */
   outdated(key: string): void;
   forget(key: string): void;
@@ -143,13 +145,15 @@ export function createObserver(parts: ObserverParts): Observer {
         (await parts.namespaceTerminating(cluster.metadata.namespace, signal));
       const archiveProgress = await asked;
       // A member may have ended while it was being asked, and be back before the next look.
-      const events = await parts.troubles.observe(key, pendingObjects(look(cluster)), signal);
+      const seenAfter = look(cluster);
+      const pending = pendingObjects(seenAfter);
+      const events = await parts.troubles.observe(key, pending, signal);
       const sizeQuestion = { cluster, clusterName: runningName(seen), members: wholeAtRest(seen, members) };
       sizeQuestions.set(key, sizeQuestion);
       const stateSize = parts.stateSize.observe(key, sizeQuestion);
       // Asking takes time: caches and clock are read again, so that all facts are of one moment.
       const answers = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize };
-      return { ...look(cluster), ...answers };
+      return { ...(isAnyPending(pending) ? look(cluster) : seenAfter), ...answers };
     },
     again(observation) {
       const { namespace, name } = observation.cluster.metadata;
@@ -166,6 +170,7 @@ export function createObserver(parts: ObserverParts): Observer {
       parts.stateSize.observe(key, question);
       return withJobs.has(key) ? parts.jobs.saySame(key, signal) : true;
     },
+    untilEvents: (key) => parts.troubles.untilDue(key),
     outdated(key) {
       parts.members.forget(key);
       parts.jobs.hangUp(key);

@@ -20,6 +20,8 @@ export interface PendingObjects {
   readonly claims: readonly string[];
   /** The one of them that no pod uses yet. A member's claim is made with its pod. */
   readonly unusedClaim?: string;
+  /** The one of which status says that it gets no volume. */
+  readonly refusedClaim?: string;
   /** For how long status has named something that is waited for: an operator that has just started need not be patient once more. */
   readonly saidFor: Millis;
 }
@@ -59,6 +61,7 @@ export function pendingObjects({ now, cluster, statefulSet, pods, claims, archiv
       ...(isAsked ? [saved] : []),
     ].map((claim) => claim.name),
     ...(isAsked && !archive?.work && { unusedClaim: saved.name }),
+    ...(isAsked && isRefused(cluster, saved) && { refusedClaim: saved.name }),
     saidFor: Math.max(0, ...(cluster.status?.blockedBy ?? []).map(({ since }) => now - Date.parse(since))) || 0,
   };
 }

@@ -23,16 +23,18 @@ import { AlreadyExistsError } from "../kube/errors.ts";
 import type { EventRecorder } from "../kube/events.ts";
 import type { Expectations } from "../kube/expectations.ts";
 import { resources } from "../kube/objects.ts";
-import { createBriefStatus } from "./brief-status.ts";
+import { livePriority } from "../kube/workqueue.ts";
+import { createBriefStatus, type StatusTiming } from "./brief-status.ts";
 import type { Children } from "./children.ts";
 import type { EngineCommands } from "./engine-commands.ts";
 import { EvidenceChanged, type Executed, execute } from "./execute.ts";
 import type { NameConflicts } from "./name-conflicts.ts";
 import type { Observer } from "./observer.ts";
+import type { OwnStatus } from "./own-status.ts";
 import { type PassResult, restMillis } from "./quiet-looks.ts";
 import { quietTime } from "./quiet-time.ts";
 import type { Refusals } from "./refusals.ts";
-import { sameStatus } from "./status-patch.ts";
+import { sameJson } from "./same-json.ts";
 
 /** While something moves. */
 const movingMillis = 1_500;
@@ -47,6 +49,7 @@ export interface ReconcilerParts {
   readonly nameConflicts: NameConflicts;
   readonly refusals: Refusals;
   readonly expectations: Expectations;
+  readonly ownStatus: OwnStatus;
   readonly events: EventRecorder;
   readonly desired: OperatorsPart;
   /** Another planner than the product's: the simulation shows that its invariants catch faulty ones. */
@@ -68,11 +71,10 @@ export function createReconciler(parts: ReconcilerParts) {
   /** What is refused is found out by trying: before this operator has, status says what the one before it found. */
   const tried = new Set<string>();
   const briefly = createBriefStatus();
-  const before = new Map<string, JetCluster>();
   return async (key: string, signal: AbortSignal): Promise<PassResult> => {
     const found = parts.observer.cluster(key);
     if (!found) {
-      before.delete(key);
+      parts.ownStatus.forget(key);
       parts.observer.forget(key);
       parts.expectations.forget(key);
       parts.refusals.forget(key);
@@ -81,9 +83,12 @@ export function createReconciler(parts: ReconcilerParts) {
       parts.onObserved(key, undefined);
       return {};
     }
-    if (!parts.expectations.satisfied(key)) return { requeueAfterMillis: staleMillis };
-    const cluster = withStatus(found, before.get(key));
-    before.set(key, cluster);
+    if (!parts.expectations.satisfied(key)) {
+      // This pass may wait for just that.
+      parts.ownStatus.expect(key, undefined);
+      return { requeueAfterMillis: staleMillis };
+    }
+    const cluster = parts.ownStatus.restored(found);
     const pass = { key, shown: found.status, observation: await parts.observer.observe(cluster, signal), signal };
     const step = plan(pass.observation);
     const status = statusOf(assess(pass.observation, step));
@@ -95,22 +100,50 @@ export function createReconciler(parts: ReconcilerParts) {
     }
     const isUntried = !tried.has(key) && saysRefused(cluster);
     tried.add(key);
-    const isOutdatedSoon = isUntried || briefly.isBrief(key, pass.observation, step);
-    if (!isOutdatedSoon || isHandsOff(step)) await writeStatus(parts, pass, status);
-    if (isHandsOff(step)) return { requeueAfterMillis: restMillis };
+    if (isHandsOff(step)) {
+      await writeStatus(parts, pass, status);
+      return { requeueAfterMillis: restMillis };
+    }
+    const timing = isUntried ? untried : briefly.timingOf(key, pass.observation, step, status);
+    let shown = timing.write === "Now" ? await writeStatus(parts, pass, status) : pass.shown;
     const children = await ensureChildren(parts, pass, step);
+    if (timing.write === "AfterChildren" && children !== "changed") shown = await writeStatus(parts, pass, status);
     const changed = children === "changed" || (children === "fit" && (await actOn(parts, pass, step)));
-    const waits = underRefusals(pass.observation, step).step.kind === "wait";
-    const moves = changed || waits || isUntried || isUnconfirmed(pass);
-    if (moves) return { requeueAfterMillis: movingMillis };
-    const opens = untilWindow(pass, step);
-    const isDone = step.kind === "done" && parts.refusals.of(key).length === 0;
-    const quiet = isDone ? quietTime(pass.observation, status) : undefined;
-    return {
-      requeueAfterMillis: Math.min(restMillis, opens),
-      ...(quiet !== undefined && { quietMillis: Math.min(quiet, opens) }),
-    };
+    const next = changed ? { requeueAfterMillis: movingMillis } : nextLook(parts, { ...pass, shown }, step, status);
+    if (timing.write !== "Later") return next;
+    // Status is behind until then.
+    return { requeueAfterMillis: Math.min(next.requeueAfterMillis, timing.withinMillis), priority: livePriority };
   };
+}
+
+const untried: StatusTiming = { write: "Later", withinMillis: movingMillis };
+
+/** After a pass that has changed nothing but status. */
+function nextLook(parts: ReconcilerParts, pass: Pass, step: Step, status: JetClusterStatus) {
+  const { key, observation, shown } = pass;
+  if (underRefusals(observation, step).step.kind === "wait") {
+    return {
+      requeueAfterMillis: waitsForFirstPod(observation)
+        ? Math.max(movingMillis, parts.observer.untilEvents(key))
+        : movingMillis,
+    };
+  }
+  if (isUnconfirmed(pass)) return { requeueAfterMillis: movingMillis };
+  const opens = untilWindow(pass, step);
+  const isDone = step.kind === "done" && parts.refusals.of(key).length === 0;
+  const cluster = { ...observation.cluster, ...(shown && { status: shown }) };
+  const quiet = isDone ? quietTime({ ...observation, cluster }, status) : undefined;
+  return {
+    requeueAfterMillis: Math.min(restMillis, opens),
+    ...(quiet !== undefined && { quietMillis: Math.min(quiet, opens) }),
+  };
+}
+
+/** There is no member to ask, and Kubernetes tells when there is one: only events can have news. */
+function waitsForFirstPod(observation: Observation): boolean {
+  const { pods, refused } = observation;
+  const isForming = ledgerOf(observation)?.operation?.kind === "Form";
+  return isForming && refused.length === 0 && pods.every(({ address }) => address === undefined);
 }
 
 /** A change that waits for a maintenance window begins when that opens. */
@@ -129,12 +162,6 @@ function saysRefused({ metadata, status }: JetCluster): boolean {
 /** Status would call the jobs unknown until the next pass. */
 function isUnconfirmed({ observation: { jobs } }: Pass): boolean {
   return jobs?.known === false && jobs.unconfirmed !== undefined;
-}
-
-/** Somebody may wipe it: what it said of jobs is how it is noticed that one is gone. */
-function withStatus(cluster: JetCluster, before: JetCluster | undefined): JetCluster {
-  if (cluster.status || !before?.status || before.metadata.uid !== cluster.metadata.uid) return cluster;
-  return { ...cluster, status: before.status };
 }
 
 interface Pass {
@@ -269,9 +296,10 @@ function carryOutOn(parts: ReconcilerParts, pass: Pass, step: Extract<Step, { ki
   });
 }
 
-async function writeStatus(parts: ReconcilerParts, pass: Pass, status: JetClusterStatus): Promise<void> {
+/** @returns the status that the API server has afterwards */
+async function writeStatus(parts: ReconcilerParts, pass: Pass, status: JetClusterStatus): Promise<Pass["shown"]> {
   const { cluster } = pass.observation;
-  if (sameStatus(pass.shown, status)) return;
+  if (sameJson(pass.shown, status)) return pass.shown;
   const { namespace, name, uid } = cluster.metadata;
   const body = {
     apiVersion: cluster.apiVersion,
@@ -288,12 +316,14 @@ async function writeStatus(parts: ReconcilerParts, pass: Pass, status: JetCluste
     );
   // An operator newer than its CustomResourceDefinition can still look after clusters.
   const writes = parts.refusals.begin(pass.key, "status", seenIn(pass));
+  parts.ownStatus.expect(pass.key, status);
   const written = await writes.attempt({ object: `JetCluster/${name}`, effect: "WriteStatus" }, apply);
   writes.end();
-  if (!written) return;
+  if (!written) return pass.shown;
   parts.expectations.expect(pass.key, written);
   for (const change of changesOf(cluster.status, status)) parts.events.record({ involved: cluster, ...change });
   recordLosingJobs(parts, cluster, status);
+  return written.status;
 }
 
 /** What a snapshot lacks is lost for good with the next restart of its job: it must be found in the events afterwards. */

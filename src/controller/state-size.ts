@@ -97,9 +97,15 @@ function newer(last: StateFacts | undefined, found: StateFacts, sameQuestion: bo
   return sameQuestion && !isNews(last, whole) ? last : whole;
 }
 
-function aboutOf({ cluster, members }: SizeQuestion): string {
-  const uuids = members.map(({ uuid }) => uuid).sort();
-  return [cluster.metadata.generation, ...uuids].join(" ");
+/** A cluster at rest is observed again and again with the same question. */
+const abouts = new WeakMap<SizeQuestion, string>();
+
+function aboutOf(question: SizeQuestion): string {
+  const { cluster, members } = question;
+  const about =
+    abouts.get(question) ?? [cluster.metadata.generation, ...members.map(({ uuid }) => uuid).sort()].join(" ");
+  abouts.set(question, about);
+  return about;
 }
 
 function isFresh({ at, stands, about }: Look, question: SizeQuestion, now: number): boolean {

@@ -4,6 +4,7 @@ import type { KubeClient } from "../kube/client.ts";
 import { ApiError, TransportError } from "../kube/errors.ts";
 import { resources } from "../kube/objects.ts";
 import { isAnyPending, type PendingObjects, type UnstartedPod } from "./pending-objects.ts";
+import type { MayBeWarned } from "./warned-objects.ts";
 
 /**
  * Why pods are not made, volumes not mounted and claims not bound is in events alone. They are read only while
@@ -12,6 +13,8 @@ import { isAnyPending, type PendingObjects, type UnstartedPod } from "./pending-
 export interface WarningEventSource {
   /** @returns nothing also where events may not be read. */
   observe(key: string, wanting: PendingObjects, signal: AbortSignal): Promise<EventFacts>;
+  /** Milliseconds until `observe` would read them; 0 where nothing is wanting. */
+  untilDue(key: string): number;
   forget(key: string): void;
 }
 
@@ -32,7 +35,11 @@ interface Look extends EventFacts {
 }
 
 /** @param now milliseconds of a clock that only goes forward. */
-export function createWarningEventSource(client: KubeClient, now: () => number): WarningEventSource {
+export function createWarningEventSource(
+  client: KubeClient,
+  now: () => number,
+  mayBeWarned: MayBeWarned = async () => true,
+): WarningEventSource {
   const looks = new Map<string, Look>();
   return {
     async observe(key, wanting, signal) {
@@ -45,10 +52,18 @@ export function createWarningEventSource(client: KubeClient, now: () => number):
       // What ended a member was told before it ended, and the next one may be ready soon.
       const isLate = wanting.ended.length > 0 || Math.max(wanting.saidFor, at - last.since) >= patienceMillis;
       const isDue = isLate && at - (last.askedAt ?? -everyMillis) >= everyMillis && !onlyBindsLater(wanting, last);
-      const look = isDue ? { ...last, askedAt: at, ...(await ask(client, wanting, signal)) } : last;
+      const look = isDue ? { ...last, askedAt: at, ...(await ask(client, mayBeWarned, wanting, signal)) } : last;
       looks.set(key, look);
       const { bindLater } = look;
       return { troubles: look.troubles.filter((trouble) => isStillWanting(trouble, wanting)), bindLater };
+    },
+    untilDue(key) {
+      const look = looks.get(key);
+      if (!look) return 0;
+      return Math.max(
+        0,
+        (look.askedAt === undefined ? look.since + patienceMillis : look.askedAt + everyMillis) - now(),
+      );
     },
     forget: (key) => void looks.delete(key),
   };
@@ -71,29 +86,40 @@ function onlyBindsLater(
   return !others && claims.every((claim) => claim === unusedClaim && bindLater.includes(claim));
 }
 
-async function ask(client: KubeClient, wanting: PendingObjects, signal: AbortSignal): Promise<EventFacts> {
+async function ask(
+  client: KubeClient,
+  mayBeWarned: MayBeWarned,
+  wanting: PendingObjects,
+  signal: AbortSignal,
+): Promise<EventFacts> {
   const troubles: WarningEvent[] = [];
   const bindLater: string[] = [];
+  const { namespace } = wanting;
+  const all = (about: About) => eventsOf(client, namespace, about, signal);
+  const ifWarned = async (about: About) => ((await mayBeWarned({ namespace, ...about }, signal)) ? all(about) : []);
   try {
     if (wanting.pods.length > 0) {
-      const maker = { kind: "StatefulSet", name: wanting.statefulSet };
-      const events = await eventsOf(client, wanting.namespace, maker, signal);
+      const events = await ifWarned({ kind: "StatefulSet", name: wanting.statefulSet });
       troubles.push(...wanting.pods.flatMap((pod) => whyNotMade(pod, events)));
     }
     for (const pod of wanting.unstarted.slice(0, askedAtMost)) {
-      const events = await eventsOf(client, wanting.namespace, { kind: "Pod", name: pod.name, uid: pod.uid }, signal);
+      const events = await ifWarned({ kind: "Pod", name: pod.name, uid: pod.uid });
       troubles.push(...whyNotMounted(pod, events));
     }
     for (const pod of wanting.ended.slice(0, askedAtMost)) {
-      const events = await eventsOf(client, wanting.namespace, { kind: "Pod", name: pod.name, uid: pod.uid }, signal);
+      const events = await all({ kind: "Pod", name: pod.name, uid: pod.uid });
       troubles.push(...whyKilled(pod, events));
     }
     if (wanting.job) {
-      const events = await eventsOf(client, wanting.namespace, { kind: "Job", ...wanting.job }, signal);
+      const events = await ifWarned({ kind: "Job", ...wanting.job });
       troubles.push(...whyNoPod(wanting.job, events));
     }
     for (const claim of wanting.claims.slice(0, askedAtMost)) {
-      const events = await eventsOf(client, wanting.namespace, { kind: "PersistentVolumeClaim", name: claim }, signal);
+      // What status says of a refusal is taken back by an event that is no Warning.
+      const events = await (claim === wanting.refusedClaim ? all : ifWarned)({
+        kind: "PersistentVolumeClaim",
+        name: claim,
+      });
       const last = events[0];
       if (last?.reason === "WaitForFirstConsumer") bindLater.push(claim);
       if (last?.type === "Warning") troubles.push({ object: `PersistentVolumeClaim/${claim}`, says: told(last) });
@@ -105,11 +131,18 @@ async function ask(client: KubeClient, wanting: PendingObjects, signal: AbortSig
   return { troubles, bindLater };
 }
 
-/** Newest first. @param about fields of the object; of a pod also its uid, because the one before it had the same name */
+/** Fields of an object; of a pod also its uid, because the one before it had the same name. */
+interface About {
+  readonly kind: string;
+  readonly name: string;
+  readonly uid?: string;
+}
+
+/** Newest first. */
 async function eventsOf(
   client: KubeClient,
   namespace: string,
-  about: { readonly kind: string; readonly name: string; readonly uid?: string },
+  about: About,
   signal: AbortSignal,
 ): Promise<CoreV1Event[]> {
   const fieldSelector = Object.entries(about)

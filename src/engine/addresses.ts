@@ -1,4 +1,4 @@
-import { BlockList, isIP } from "node:net";
+import { BlockList, isIP, SocketAddress } from "node:net";
 
 export interface MemberAddress {
   /** An IP address as text; names are never resolved. */
@@ -92,7 +92,8 @@ function policy(refused: readonly Range[]): AddressPolicy {
       if (version === 0 || host.includes("%")) return "the host is not a plain IP address";
       if (!Number.isInteger(port) || port < 1 || port > 65_535) return `port ${port} is not within 1 and 65535`;
       const family = version === 4 ? "ipv4" : "ipv6";
-      return lists[family].find(({ list }) => list.check(host, family))?.name;
+      const address = new SocketAddress({ address: host, family });
+      return lists[family].find(({ list }) => list.check(address))?.name;
     },
   };
 }

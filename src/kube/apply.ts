@@ -41,8 +41,8 @@ export function createApplier(client: KubeClient, fieldManager: string): Applier
     async ensure({ ref, desired, live, whole = [] }, call) {
       if (live && !ownedFieldsDiffer(desired, live, whole)) return undefined;
       const key = `${ref.resource.plural}/${keyOf(desired)}`;
-      const wanted = hashOf(desired);
-      if (live && futile.get(key) === `${live.metadata.resourceVersion} ${wanted}`) return undefined;
+      const attempt = ({ metadata }: KubeObject) => `${metadata.resourceVersion} ${hashOf(desired)}`;
+      if (live && futile.has(key) && futile.get(key) === attempt(live)) return undefined;
       const metadata = { ...desired.metadata, ...(!live && { resourceVersion: versionOfNone }) };
       const written = await client.apply<KubeObject>(
         ref,
@@ -52,7 +52,7 @@ export function createApplier(client: KubeClient, fieldManager: string): Applier
       );
       futile.delete(key);
       if (ownedFieldsDiffer(desired, written, whole)) {
-        futile.set(key, `${written.metadata.resourceVersion} ${wanted}`);
+        futile.set(key, attempt(written));
         const [oldest] = futile.keys();
         if (futile.size > rememberedAtMost && oldest !== undefined) futile.delete(oldest);
       }

@@ -6,6 +6,7 @@ import {
   type AddOptions,
   backgroundPriority,
   createWorkqueue,
+  type Priority,
   type Workqueue,
   type WorkqueueObserver,
 } from "./workqueue.ts";
@@ -13,6 +14,8 @@ import {
 export interface ReconcileResult {
   /** Look again after this time even if nothing happens. */
   readonly requeueAfterMillis?: number | undefined;
+  /** Of that look. Default: behind all else. */
+  readonly priority?: Priority;
 }
 
 /** @throws anything: the key comes again after a back-off. The signal aborts at the deadline and at shutdown. */
@@ -90,11 +93,11 @@ async function pass(
 ): Promise<PassResult> {
   const deadline = createDeadline(clock, options.deadlineMillis, `reconcile ${key}`, signal);
   try {
-    const { requeueAfterMillis } = await options.reconcile(key, deadline.signal);
+    const { requeueAfterMillis, priority = backgroundPriority } = await options.reconcile(key, deadline.signal);
     queue.forget(key);
     if (requeueAfterMillis === undefined) return "success";
     // Behind the first looks after a start: a few clusters whose members do not answer would keep all others from theirs.
-    queue.add(key, { afterMillis: requeueAfterMillis, priority: backgroundPriority });
+    queue.add(key, { afterMillis: requeueAfterMillis, priority });
     return "requeue_after";
   } catch (error) {
     queue.addRateLimited(key);

@@ -4,7 +4,7 @@ import { ForbiddenError } from "./errors.ts";
 import type { ExpectationCache } from "./expectations.ts";
 import type { KubeObject, Resource } from "./objects.ts";
 import { type Drop, type ReflectorObserver, type ReflectorSink, reflect } from "./reflector.ts";
-import { createStore, type Lister, type StoreChange } from "./store.ts";
+import { createStore, type Lister, type StoreChange, sameVersion } from "./store.ts";
 
 export interface InformerOptions<T> {
   readonly client: KubeClient;
@@ -65,6 +65,10 @@ export function createInformer<T = KubeObject>(options: InformerOptions<T>): Inf
       reached.set(scope, version);
       for (const change of changes) tell(change);
       wakeWhenSynced();
+    },
+    known(object) {
+      const stored = store.get(object.metadata.namespace, object.metadata.name) as KubeObject | undefined;
+      return stored && sameVersion(stored, object) ? stored : undefined;
     },
     put: (object) => tell(store.put(object)),
     remove: (object) => tell(store.remove(object)),

@@ -10,6 +10,8 @@ import { shareParts } from "./shared-parts.ts";
 /** Where a reflector puts what it sees. Must not throw. */
 export interface ReflectorSink {
   replace(objects: KubeObject[], resourceVersion: string): void;
+  /** This very version of it, where it has that already: else a second list would hold everything twice. */
+  known?(object: KubeObject): KubeObject | undefined;
   put(object: KubeObject): void;
   remove(object: KubeObject): void;
   /** Everything up to this version has been seen. */
@@ -104,7 +106,7 @@ async function listAll(options: ReflectorOptions, signal: AbortSignal): Promise<
   for (;;) {
     const query = { namespace, labelSelector, limit: pageSize, continue: next };
     const page = await client.list<KubeObject>(resource, query, { signal });
-    for (const object of page.items ?? []) objects.push(received(object, options));
+    for (const object of page.items ?? []) objects.push(sink.known?.(object) ?? received(object, options));
     next = page.metadata.continue;
     if (next) continue;
     const version = page.metadata.resourceVersion;

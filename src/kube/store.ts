@@ -107,7 +107,7 @@ function shareSpec(previous: KubeObject, next: KubeObject & { spec?: unknown }):
   if (spec !== undefined && next.spec !== undefined) next.spec = spec;
 }
 
-function sameVersion(a: KubeObject, b: KubeObject): boolean {
+export function sameVersion(a: KubeObject, b: KubeObject): boolean {
   return (
     a.metadata.uid === b.metadata.uid &&
     a.metadata.resourceVersion !== undefined &&

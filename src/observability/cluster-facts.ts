@@ -67,7 +67,7 @@ export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus)
       seconds: archive.seconds,
     },
     backups: backupsOf(status),
-    conditions: status.conditions ?? [],
+    conditions: (status.conditions ?? []).map(({ type, status: is }) => ({ type, status: is })),
     notKept: countBy((status.notKept ?? []).map(({ kind }) => kind)),
     blockedBy: (status.blockedBy ?? []).map(({ check }) => check),
     jobs: countBy((status.jobs ?? []).map((job) => job.status)),

@@ -35,19 +35,28 @@ export function createControllerMetrics(registry: Registry, options: ControllerM
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
     ...common,
   });
-  const active = new Gauge({ name: "controller_runtime_active_workers", help: "Reconciles going on.", ...common });
+  let active = 0;
+  new Gauge({
+    name: "controller_runtime_active_workers",
+    help: "Reconciles going on.",
+    ...common,
+    collect() {
+      this.set({ controller }, active);
+    },
+  });
   const most = new Gauge({
     name: "controller_runtime_max_concurrent_reconciles",
     help: "Reconciles that may go on at the same time.",
     ...common,
   });
   most.set({ controller }, workers);
-  active.set({ controller }, 0);
   errors.inc({ controller }, 0);
   for (const result of results) total.inc({ controller, result }, 0);
   return {
     ...createWorkqueueMetrics(registry, controller, options.unfinished),
-    activeWorkers: (count) => active.set({ controller }, count),
+    activeWorkers: (count) => {
+      active = count;
+    },
     reconciled(result, seconds) {
       total.inc({ controller, result });
       if (result === "error") errors.inc({ controller });

@@ -16,18 +16,28 @@ export function createWorkqueueMetrics(registry: Registry, name: string, unfinis
   const common = { labelNames: ["name"] as const, registers: [registry] };
   const adds = new Counter({ name: "workqueue_adds_total", help: "Items put into the queue.", ...common });
   const retries = new Counter({ name: "workqueue_retries_total", help: "Items put back after a failure.", ...common });
-  const depth = new Gauge({ name: "workqueue_depth", help: "Items that wait for a worker.", ...common });
+  let depth = 0;
+  gaugeOf("workqueue_depth", "Items that wait for a worker.", () => depth);
   const waited = histogram("workqueue_queue_duration_seconds", "Time an item waited for a worker.");
   const worked = histogram("workqueue_work_duration_seconds", "Time a worker took for an item.");
-  gaugeOf("workqueue_unfinished_work_seconds", "Time spent so far on the items in work, summed.", "sum");
-  gaugeOf("workqueue_longest_running_processor_seconds", "Time spent so far on the oldest item in work.", "longest");
+  gaugeOf(
+    "workqueue_unfinished_work_seconds",
+    "Time spent so far on the items in work, summed.",
+    () => unfinished().sum,
+  );
+  gaugeOf(
+    "workqueue_longest_running_processor_seconds",
+    "Time spent so far on the oldest item in work.",
+    () => unfinished().longest,
+  );
   // Present from the start: a rate over a counter that appears later misses its first step.
   adds.inc({ name }, 0);
   retries.inc({ name }, 0);
-  depth.set({ name }, 0);
   return {
     added: () => adds.inc({ name }),
-    depth: (keys) => depth.set({ name }, keys),
+    depth: (keys) => {
+      depth = keys;
+    },
     waited: (seconds) => waited.observe({ name }, seconds),
     worked: (seconds) => worked.observe({ name }, seconds),
     retried: () => retries.inc({ name }),
@@ -37,13 +47,13 @@ export function createWorkqueueMetrics(registry: Registry, name: string, unfinis
     return new Histogram({ name: metric, help, buckets, ...common });
   }
 
-  function gaugeOf(metric: string, help: string, field: "sum" | "longest"): void {
+  function gaugeOf(metric: string, help: string, value: () => number): void {
     new Gauge({
       name: metric,
       help,
       ...common,
       collect() {
-        this.set({ name }, unfinished()[field]);
+        this.set({ name }, value());
       },
     });
   }

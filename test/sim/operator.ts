@@ -8,7 +8,9 @@ import { guardCommands } from "../../src/controller/guard-commands.ts";
 import { createJobSource } from "../../src/controller/jobs.ts";
 import { createMemberSource } from "../../src/controller/members.ts";
 import { createNameConflicts } from "../../src/controller/name-conflicts.ts";
+import { queuedAs, type Urgency, urgencyOf } from "../../src/controller/news.ts";
 import { createObserver, hashKey } from "../../src/controller/observer.ts";
+import { createOwnStatus } from "../../src/controller/own-status.ts";
 import { createQuietLooks, type QuietLooks } from "../../src/controller/quiet-looks.ts";
 import { createReconciler } from "../../src/controller/reconciler.ts";
 import { createRefusals } from "../../src/controller/refusals.ts";
@@ -68,6 +70,7 @@ export class OperatorProcess {
   readonly #informers: LaggingInformer<unknown>[] = [];
   readonly #snapshots: SnapshotSource;
   readonly #looks: QuietLooks;
+  readonly #ownStatus = createOwnStatus();
   #timer: { at: number; timer: Timer } | undefined;
   #running = false;
   #again = false;
@@ -132,9 +135,10 @@ export class OperatorProcess {
   }
 
   /** Something has changed. */
-  #wake(): void {
+  #wake(urgency: Urgency = "Now"): void {
+    if (urgency === "Never") return;
     this.#looks.wake(this.#key);
-    this.enqueue(20);
+    this.enqueue(queuedAs[urgency].afterMillis ?? 20);
   }
 
   #compose(): QuietLooks {
@@ -169,6 +173,7 @@ export class OperatorProcess {
       engine: guardCommands(createEngineCommands(rest, jobs), leads),
       children: gateAndBudget(client, caches),
       ...{ nameConflicts, refusals },
+      ownStatus: this.#ownStatus,
       expectations: createExpectations(cacheOf),
       events: { record: onEvent, drain: () => Promise.resolve() },
       desired,
@@ -182,7 +187,10 @@ export class OperatorProcess {
   #caches(): Caches {
     const { api, timeline, lag } = this.#parts;
     const informer = <T>(resource: Resource) => {
-      const made = createLaggingInformer<T>(api, timeline, resource, { lag, onChange: () => this.#wake() });
+      const made = createLaggingInformer<T>(api, timeline, resource, {
+        lag,
+        onChange: (change) => this.#wake(urgencyOf(change, this.#ownStatus)),
+      });
       this.#informers.push(made as LaggingInformer<unknown>);
       return made;
     };

@@ -1,8 +1,7 @@
 import type { V1ContainerStatus, V1Job, V1PersistentVolumeClaim, V1Pod } from "@kubernetes/client-node";
 import { annotation, archiveContainerName, uploadContainerName } from "../../api/names.ts";
-import { readStamp } from "../stamp.ts";
 import { type ArchiveFacts, type ArchiveWork, readArchiveResult, readRefusal } from "./archive.ts";
-import { isNodeLost } from "./objects.ts";
+import { isNodeLost, stampOn } from "./objects.ts";
 
 /** The claim that archives lie on. */
 export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: string): ArchiveFacts["claim"] {
@@ -16,7 +15,7 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     deleting: claim.metadata?.deletionTimestamp !== undefined,
     capacity: claim.status?.capacity?.["storage"],
     requested: claim.spec?.resources?.requests?.["storage"],
-    stamp: readStamp(claim.metadata?.annotations?.[annotation.stamp]),
+    stamp: stampOn(claim),
     tied: (claim.metadata?.ownerReferences ?? []).some((owner) => owner.uid === clusterUid),
   };
 }

@@ -18,9 +18,11 @@ export interface Engine {
 /** Taken where `spec.version` is absent, once, and kept in the ledger from then on. */
 export const newestVersion = "5.7.0";
 
+const accepted = new RegExp(versionPattern);
+
 /** @throws RangeError for a version that the schema would have refused. */
 export function engineOf(version: string, edition: Engine["edition"]): Engine {
-  if (!new RegExp(versionPattern).test(version)) {
+  if (!accepted.test(version)) {
     throw new RangeError(`engine version "${version}": 4.5.x, or 5.2.x and newer are accepted`);
   }
   const [major = 0, minor = 0] = version.split(".").map(Number);

@@ -3,7 +3,7 @@ import type { JetCluster } from "../../api/jet-cluster.ts";
 import { readMapStores } from "../../api/map-stores.ts";
 import { annotation, engineContainerName } from "../../api/names.ts";
 import { readLedger } from "../ledger.ts";
-import { readStamp } from "../stamp.ts";
+import { readStamp, type Stamp } from "../stamp.ts";
 import { memberAddress, memberFamily, podFamilies } from "./ip-families.ts";
 import { lastWordsOf } from "./last-words.ts";
 import type { BudgetFacts, ClaimFacts, ContainerEnd, PodFacts, StatefulSetFacts } from "./observation.ts";
@@ -36,10 +36,16 @@ export function podFacts(cluster: JetCluster, pods: readonly Raw<V1Pod>[]): PodF
   return pods
     .flatMap((pod) => {
       const ordinal = ordinalOf(pod.metadata?.name ?? "", cluster.metadata.name);
-      return ordinal === undefined ? [] : [factsOfPod(pod, ordinal)];
+      if (ordinal === undefined) return [];
+      const facts = readPods.get(pod) ?? factsOfPod(pod, ordinal);
+      readPods.set(pod, facts);
+      return facts;
     })
     .sort((a, b) => a.ordinal - b.ordinal);
 }
+
+/** Each pass looks several times, and no object is ever changed in place. */
+const readPods = new WeakMap<object, PodFacts>();
 
 function factsOfPod(pod: Raw<V1Pod>, ordinal: number): PodFacts {
   const terminating = pod.metadata?.deletionTimestamp !== undefined;
@@ -126,11 +132,12 @@ function endOf(pod: Raw<V1Pod>): ContainerEnd | undefined {
   };
 }
 
+const byLimitRange = new RegExp(`memory[^;]* limit for container ${engineContainerName}(;|$)`);
+
 /** The kubelet tells the limits since Kubernetes 1.33; a LimitRange leaves its mark in every version. */
 function hasMemoryLimit(pod: Raw<V1Pod>): boolean {
   const mark = pod.metadata?.annotations?.["kubernetes.io/limit-ranger"] ?? "";
-  const byRange = new RegExp(`memory[^;]* limit for container ${engineContainerName}(;|$)`).test(mark);
-  return byRange || engineOf(pod)?.resources?.limits?.["memory"] !== undefined;
+  return byLimitRange.test(mark) || engineOf(pod)?.resources?.limits?.["memory"] !== undefined;
 }
 
 /** Another container of the pod may wait while the member runs. */
@@ -173,12 +180,19 @@ export function claimFacts(cluster: JetCluster, claims: readonly Raw<V1Persisten
           restored: claim.spec?.dataSource !== undefined || claim.spec?.dataSourceRef !== undefined,
           deleting: claim.metadata?.deletionTimestamp !== undefined,
           requested: claim.spec?.resources?.requests?.["storage"],
-          stamp: readStamp(claim.metadata?.annotations?.[annotation.stamp]),
+          stamp: stampOn(claim),
           tied: (claim.metadata?.ownerReferences ?? []).some((owner) => owner.uid === cluster.metadata.uid),
         },
       ];
     })
     .sort((a, b) => a.ordinal - b.ordinal);
+}
+
+const readStamps = new WeakMap<object, Stamp | undefined>();
+
+export function stampOn(claim: Raw<V1PersistentVolumeClaim>): Stamp | undefined {
+  if (!readStamps.has(claim)) readStamps.set(claim, readStamp(claim.metadata?.annotations?.[annotation.stamp]));
+  return readStamps.get(claim);
 }
 
 /** `orders-2` of `orders` → 2; undefined for anything else. */

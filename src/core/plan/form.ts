@@ -9,6 +9,7 @@ import { expectedReplicas, type Ledger, type LedgerOperation } from "../ledger.t
 import { retemplate } from "../ledger-stop-transitions.ts";
 import {
   finishOperation,
+  identified,
   openLedger,
   type Reopening,
   reform,
@@ -21,7 +22,8 @@ import { lineOf } from "./archive-restore.ts";
 import { archiveVolumeThere, ownArchive } from "./archive-volume.ts";
 import { beginFromBackup } from "./begin-from-backup.ts";
 import { planEffect, timeOf } from "./evidence.ts";
-import { firstUnmet, healthy } from "./gates.ts";
+import { firstUnmet, healthy, jobsKnown } from "./gates.ts";
+import { identityNow } from "./members.ts";
 import { outdatedPods } from "./outdated.ts";
 import { minorVersionChanged } from "./restart.ts";
 import { blocked, type Step, type Unmet, waitOrBlocked } from "./step.ts";
@@ -112,13 +114,7 @@ export function continueForm(observation: Observation, ledger: Ledger, operation
   const neverFormed = ledger.formedSize === undefined;
   const other = neverFormed ? formOfOtherPods(observation, ledger, unmet) : undefined;
   if (other) return other;
-  if (!unmet) {
-    return planEffect(
-      observation,
-      { kind: "WriteLedger", ledger: finishOperation(ledger, operation.to, timeOf(observation)) },
-      `formed: one view of ${operation.to} members`,
-    );
-  }
+  if (!unmet) return finishForm(observation, ledger, operation);
   const wanted = desiredReplicas(observation.cluster.spec);
   const replicas = observation.statefulSet?.replicas ?? 0;
   if (neverFormed && wanted > 0 && wanted !== operation.to) {
@@ -130,6 +126,20 @@ export function continueForm(observation: Observation, ledger: Ledger, operation
     );
   }
   return waitOrBlocked(unmet);
+}
+
+/** Of a cluster that has no past, who it is is written down with it: there is nothing to compare that with. */
+function finishForm(observation: Observation, ledger: Ledger, { to }: LedgerOperation): Step {
+  const { jobs } = observation;
+  const hasPast = [ledger.formedSize, ledger.clusterId, ledger.members, ledger.unsaved, ledger.stateLost].some(
+    (fact) => fact !== undefined,
+  );
+  // Its id comes with the second reading of the jobs, in a second. Where they cannot be read at all, nothing waits for them.
+  const unheard = !hasPast && jobs?.known === false && jobs.unconfirmed && firstUnmet(observation, [jobsKnown]);
+  if (unheard) return waitOrBlocked(unheard);
+  const formed = finishOperation(ledger, to, timeOf(observation));
+  const next = hasPast ? formed : identified(formed, identityNow(observation));
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `formed: one view of ${to} members`);
 }
 
 /**

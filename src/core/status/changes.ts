@@ -21,6 +21,8 @@ function readyChange(before: JetClusterStatus | undefined, after: JetClusterStat
   const now = conditionOf(after, "Ready");
   const then = conditionOf(before, "Ready");
   if (!now || now.reason === "Reconciling" || (now.status === then?.status && now.reason === then.reason)) return;
+  // The event CreateStatefulSet tells it.
+  if (!then && now.reason === "Forming") return undefined;
   const ours = after.operation !== undefined || ownWaits.includes(now.reason);
   const expected = now.status === "True" || then === undefined || ours;
   return { type: expected ? "Normal" : "Warning", reason: now.reason, message: now.message };

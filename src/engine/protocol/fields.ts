@@ -75,8 +75,10 @@ export const uuidBytes = 17;
 export function uuidAt(bytes: Buffer, at: number): string | undefined {
   if (bytes.length < at + uuidBytes) throw new MalformedError("a UUID cut short");
   if (bytes[at] !== 0) return undefined;
-  const hex = [at + 1, at + 9].map((half) => bytes.readBigUInt64LE(half).toString(16).padStart(16, "0")).join("");
-  return hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, "$1-$2-$3-$4-$5");
+  const hex = Buffer.from(bytes.subarray(at + 1, at + uuidBytes))
+    .swap64()
+    .toString("hex");
+  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }
 
 export function uuidField(uuid: string | undefined): Buffer {

@@ -38,7 +38,7 @@ export class Line {
     this.socket = socket;
     this.#reader = reader;
     socket.on("error", (error: NodeJS.ErrnoException) => this.fail(new NoAnswerError(wordsFor(error))));
-    socket.on("close", () => this.fail(new NoAnswerError("closed by the member")));
+    socket.on("close", () => this.#failure ?? this.fail(new NoAnswerError("closed by the member")));
   }
 
   connected(): Promise<void> {

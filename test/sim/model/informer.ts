@@ -1,6 +1,6 @@
 import type { Informer } from "../../../src/kube/informer.ts";
 import type { KubeObject, Resource } from "../../../src/kube/objects.ts";
-import { createStore } from "../../../src/kube/store.ts";
+import { createStore, type StoreChange } from "../../../src/kube/store.ts";
 import type { ApiServer, Commit } from "./api-server.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -18,7 +18,7 @@ export function createLaggingInformer<T>(
   api: ApiServer,
   timeline: Timeline,
   resource: Resource,
-  options: { readonly lag: Lag; readonly onChange: () => void },
+  options: { readonly lag: Lag; readonly onChange: (change: StoreChange<KubeObject>) => void },
 ): LaggingInformer<T> {
   const store = createStore<T>();
   let reached = api.version;
@@ -27,10 +27,9 @@ export function createLaggingInformer<T>(
   store.replace(api.list(resource));
   const deliver = (commit: Commit) => {
     if (!open) return;
-    if (commit.type === "DELETED") store.remove(commit.object);
-    else store.put(commit.object);
+    const change = commit.type === "DELETED" ? store.remove(commit.object) : store.put(commit.object);
     reached = Number(commit.object.metadata.resourceVersion);
-    options.onChange();
+    if (change) options.onChange(change as StoreChange<KubeObject>);
   };
   api.listen((commit) => {
     if (!open || commit.resource.plural !== resource.plural) return;

@@ -1,22 +1,28 @@
 import { expect, test } from "vitest";
 import { createBriefStatus } from "../../../src/controller/brief-status.ts";
 import type { Refusal } from "../../../src/core/evidence/observation.ts";
+import { openLedger } from "../../../src/core/ledger-transitions.ts";
 import { planEffect } from "../../../src/core/plan/evidence.ts";
 import { plan } from "../../../src/core/plan/plan.ts";
 import type { Step } from "../../../src/core/plan/step.ts";
-import { now, observe } from "../core/observation-fixture.ts";
+import { type Case, clusterUid, now, observe } from "../core/observation-fixture.ts";
 
 const writing = planEffect(observe({}), { kind: "AddFinalizer" }, "");
 const asking = planEffect(observe({}), { kind: "ResumeJob", job: "a" }, "");
-const ready = (status: "True" | "False") => ({
-  conditions: [{ type: "Ready", status, reason: "R", message: "", lastTransitionTime: "2026-01-01T00:00:00Z" }],
+const ready = (status: "True" | "False", reason = "R") => ({
+  conditions: [{ type: "Ready", status, reason, message: "", lastTransitionTime: "2026-01-01T00:00:00Z" }],
 });
+
+const key = "shop/orders";
+const other = { ...ready("False"), replicas: 3 };
 
 /** Is the status of passes with these steps, four seconds after each other, left unwritten? */
 function left(status: "True" | "False" | undefined, steps: readonly Step[]): boolean[] {
   const briefly = createBriefStatus();
   const seen = observe(status ? { status: ready(status) } : {});
-  return steps.map((step, index) => briefly.isBrief("shop/orders", { ...seen, now: now + index * 4_000 }, step));
+  return steps.map(
+    (step, index) => briefly.timingOf(key, { ...seen, now: now + index * 4_000 }, step, other).write === "Later",
+  );
 }
 
 test("what one write to the API server outdates is not told, but never for longer than 10 s", () => {
@@ -33,8 +39,48 @@ test("of a new cluster, of one that is Ready, and before members are asked to do
 test("a write that the API server refuses, or that waits for a child that it refuses, outdates nothing", () => {
   const making = plan(observe({}));
   const isBrief = (step: Step, refusal: Refusal) =>
-    createBriefStatus().isBrief("shop/orders", observe({ status: ready("False"), refused: [refusal] }), step);
+    createBriefStatus().timingOf(key, observe({ status: ready("False"), refused: [refusal] }), step, other).write ===
+    "Later";
   expect(isBrief(making, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(false);
   expect(isBrief(writing, { object: "JetCluster/orders", effect: "AddFinalizer", says: "no" })).toBe(false);
   expect(isBrief(writing, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(true);
+});
+
+const forming: Case = {
+  ...{ size: 3, pods: [0], status: ready("False", "Forming") },
+  ledger: openLedger({ uid: clusterUid, version: "5.7.0", size: 3, at: "2026-01-01T11:59:00.000Z" }),
+};
+
+function timings(about: Case, seconds: readonly number[], status = other) {
+  const briefly = createBriefStatus();
+  const seen = observe(about);
+  return seconds.map((at) => briefly.timingOf(key, { ...seen, now: now + at * 1_000 }, plan(seen), status));
+}
+
+test("how far the first pods are is told once in 10 s, and a pass is asked for by then", () => {
+  expect(timings(forming, [0, 4, 10, 11])).toEqual([
+    { write: "Later", withinMillis: 10_000 },
+    { write: "Later", withinMillis: 6_000 },
+    { write: "Now" },
+    { write: "Later", withinMillis: 10_000 },
+  ]);
+});
+
+test.each<[string, Case]>([
+  ["a pod's trouble", { ...forming, pod: { 0: { trouble: "ImagePullBackOff" } } }],
+  ["what events say", { ...forming, troubles: [{ object: "Pod/orders-1", says: "exceeded quota" }] }],
+  [
+    "what a cluster waits for that had formed",
+    { size: 3, pod: { 0: { ready: false } }, status: ready("False", "Forming") },
+  ],
+])("%s is told at once", (_, about) => {
+  expect(timings(about, [0])).toEqual([{ write: "Now" }]);
+});
+
+test("the first Ready follows the children, unless they are written without end", () => {
+  const formed = { size: 3, status: ready("False", "Forming") };
+  expect(timings(formed, [0, 10], { ...other, ...ready("True") })).toEqual([
+    { write: "AfterChildren" },
+    { write: "Now" },
+  ]);
 });

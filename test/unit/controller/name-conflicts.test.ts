@@ -3,6 +3,7 @@ import type { JetClusterStatus } from "../../../src/api/jet-cluster.ts";
 import type { Caches } from "../../../src/controller/caches.ts";
 import { createChildren } from "../../../src/controller/children.ts";
 import { createNameConflicts } from "../../../src/controller/name-conflicts.ts";
+import { createOwnStatus } from "../../../src/controller/own-status.ts";
 import { createReconciler, type ReconcilerParts } from "../../../src/controller/reconciler.ts";
 import { createRefusals } from "../../../src/controller/refusals.ts";
 import type { Observation } from "../../../src/core/evidence/observation.ts";
@@ -58,6 +59,7 @@ function world() {
       client,
       desired,
       nameConflicts,
+      ownStatus: createOwnStatus(),
       refusals: createRefusals(() => undefined),
       children: createChildren(client, caches),
     },

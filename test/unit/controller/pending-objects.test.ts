@@ -53,7 +53,7 @@ test.each<[string, Case, object]>([
   [
     "an archive claim whose volume is refused",
     aged("ArchiveVolumeUnavailable"),
-    { claims: [claim.name], unusedClaim: claim.name },
+    { claims: [claim.name], unusedClaim: claim.name, refusedClaim: claim.name },
   ],
   ["no archive claim that says itself what it lacks", aged("ArchiveVolumeUnavailable", { withoutClass: true }), {}],
   ["the pod that saves, which does not start", savedBy({ address: undefined }), { unstarted: [archivePod] }],

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../../src/api/jet-cluster.ts";
 import { finalizer } from "../../../src/api/names.ts";
 import { createNameConflicts } from "../../../src/controller/name-conflicts.ts";
+import { createOwnStatus } from "../../../src/controller/own-status.ts";
 import { createReconciler, type ReconcilerParts } from "../../../src/controller/reconciler.ts";
 import { createRefusals, type Writes } from "../../../src/controller/refusals.ts";
 import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
@@ -46,6 +47,7 @@ test("a terminating namespace that refuses every child keeps no JetCluster from 
     refusals: createRefusals(() => undefined),
     expectations: createExpectations(() => ({ get: () => undefined, reachedVersion: () => undefined })),
     events: { record: () => undefined },
+    ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
     onActed: () => undefined,
@@ -99,6 +101,7 @@ test("a refused child keeps pods from being made, is said in status, and once it
     ...{ refusals, nameConflicts: createNameConflicts() },
     expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
+    ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
     onActed: () => undefined,
@@ -127,6 +130,7 @@ test("what members said before an effect is old afterwards, also when it failed:
     nameConflicts: createNameConflicts(),
     refusals: createRefusals(() => undefined),
     expectations: createExpectations(() => ({ get: () => undefined, reachedVersion: () => undefined })),
+    ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
   } as unknown as ReconcilerParts;
@@ -159,6 +163,7 @@ test("a status that the API server does not take keeps nobody from what is to be
     ...{ refusals, nameConflicts: createNameConflicts() },
     expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
+    ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
     onActed: () => undefined,
@@ -180,6 +185,7 @@ function partsAround(observation: Observation, more: object): ReconcilerParts {
     ...{ refusals: createRefusals(() => undefined), nameConflicts: createNameConflicts() },
     expectations: { satisfied: () => true, expect: () => undefined },
     events: { record: () => undefined },
+    ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
     ...more,
@@ -290,4 +296,39 @@ test("of a new cluster something is said before a webhook may hold up what is wr
   const reconcile = createReconciler(partsAround(observation, { client, children: { ensure } }));
   await reconcile("shop/orders", new AbortController().signal);
   expect(done).toEqual(["status", "children"]);
+});
+
+test("a new cluster is Ready only when its Service lets clients in", async () => {
+  const forming = { type: "Ready", status: "False", reason: "Forming", message: "", lastTransitionTime: "" } as const;
+  const observation = observe({ size: 3, status: { conditions: [forming] } });
+  const done: string[] = [];
+  const client = {
+    async apply(_: unknown, body: JetCluster) {
+      done.push(`Ready ${body.status?.conditions?.[0]?.status}`);
+      return body;
+    },
+  };
+  const ensure = async () => {
+    const written = done.length === 0 ? [{ kind: "Service", metadata: { name: "orders" } }] : [];
+    done.push(...written.map(({ kind }) => kind));
+    return { written, deleted: [], taken: [], reverted: [] };
+  };
+  const reconcile = createReconciler(partsAround(observation, { client, children: { ensure } }));
+  for (let i = 0; i < 2; i += 1) await reconcile("shop/orders", new AbortController().signal);
+  expect(done).toEqual(["Service", "Ready True"]);
+});
+
+test("the pass that writes the last status is the last one: its own write coming back needs none", async () => {
+  const observation = observe({ size: 3 });
+  const ownStatus = createOwnStatus();
+  let written = observation.cluster;
+  const client = {
+    async apply(_: unknown, { status }: JetCluster) {
+      written = { ...written, status: JSON.parse(JSON.stringify(status)) };
+      return written;
+    },
+  };
+  const reconcile = createReconciler(partsAround(observation, { client, ownStatus }));
+  expect(await reconcile("shop/orders", new AbortController().signal)).toMatchObject({ quietMillis: 600_000 });
+  expect(ownStatus.isEcho(written)).toBe(true);
 });

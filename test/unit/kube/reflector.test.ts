@@ -54,6 +54,19 @@ describe("a reflector", () => {
     expect(watch().query).toMatchObject({ resourceVersion: "10", timeoutSeconds: 450 });
   });
 
+  test("a second list holds no copy of what is known, and brings what has changed", async () => {
+    const [before, again] = [object("a", 5), object("a", 5)];
+    const { informer, run } = await setUp(listOf(10, before, object("b", 6)), listOf(12, again, object("b", 11)));
+    stop.abort();
+    await run;
+    stop = new AbortController();
+    void informer.run(stop.signal);
+    await settle();
+    expect(informer.get("ns", "a")).toBe(before);
+    expect(again).toEqual(object("a", 5));
+    expect(informer.get("ns", "b")?.metadata.resourceVersion).toBe("11");
+  });
+
   test("keeps neither managed fields nor kubectl's copy of the last configuration", async () => {
     const big = (name: string, version: number) => {
       const { metadata } = object(name, version);

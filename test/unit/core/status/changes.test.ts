@@ -21,7 +21,8 @@ const rolling = status(["False", "Rolling"], undefined, "Roll");
 const stuck = status(["False", "Rolling"], ["True", "PodsNotReady"], "Roll");
 
 const cases: [string, JetClusterStatus | undefined, JetClusterStatus, string[]][] = [
-  ["the first word about a cluster is no warning", undefined, status(["False", "Forming"]), ["Normal Forming"]],
+  ["the first word about a cluster is no warning", undefined, status(["False", "Paused"]), ["Normal Paused"]],
+  ["that it forms, nothing: the StatefulSet's creation tells it", undefined, status(["False", "Forming"]), []],
   ["a cluster that becomes ready", rolling, isReady, ["Normal Ready"]],
   ["a member that is missing", isReady, status(["False", "PodsNotReady"]), ["Warning PodsNotReady"]],
   ["the same as before, nothing", isReady, isReady, []],

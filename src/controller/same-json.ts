@@ -1,0 +1,22 @@
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Would both be the same as JSON? The order of keys, and absent against undefined, do not count. */
+export function sameJson(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return asJson(a) === asJson(b);
+  if (Array.isArray(a) || Array.isArray(b)) {
+    if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
+    return a.every((item, index) => sameJson(item ?? null, b[index] ?? null));
+  }
+  let more = 0;
+  for (const key in a) {
+    const value = (a as Fields)[key];
+    if (value === undefined) continue;
+    if (!Object.hasOwn(b, key) || !sameJson(value, (b as Fields)[key])) return false;
+    more += 1;
+  }
+  for (const key in b) if ((b as Fields)[key] !== undefined) more -= 1;
+  return more === 0;
+}
+
+const asJson = (value: unknown) => (typeof value === "number" && !Number.isFinite(value) ? null : value);

@@ -1,0 +1,69 @@
+import { expect, test } from "vitest";
+import type { JetCluster } from "../../../src/api/jet-cluster.ts";
+import { type Urgency, urgencyOf } from "../../../src/controller/news.ts";
+import { createOwnStatus } from "../../../src/controller/own-status.ts";
+import type { KubeObject } from "../../../src/kube/objects.ts";
+import type { StoreChange } from "../../../src/kube/store.ts";
+
+const metadata = { name: "orders", namespace: "shop", uid: "u", generation: 1 };
+const object = (kind: string, status?: object, more: object = {}) =>
+  ({ kind, metadata: { ...metadata, resourceVersion: JSON.stringify([status, more]), ...more }, status }) as KubeObject;
+const change = (previous: KubeObject | undefined, next: KubeObject | undefined) =>
+  ({ previous, object: next, initial: false }) as StoreChange<KubeObject>;
+
+const pending = { phase: "Pending" };
+const containers = (state: object) => ({ ...pending, containerStatuses: [{ state }] });
+const set = object("StatefulSet", { replicas: 1 });
+const budget = (observedGeneration: number, currentHealthy: number) =>
+  object("PodDisruptionBudget", { observedGeneration, currentHealthy });
+
+test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
+  ["a new JetCluster", undefined, object("JetCluster"), "Next"],
+  ["a status that somebody else wrote", object("JetCluster"), object("JetCluster", { replicas: 1 }), "Now"],
+  ["a StatefulSet's status", set, object("StatefulSet", { replicas: 2 }), "Never"],
+  ["its spec", set, object("StatefulSet", { replicas: 1 }, { generation: 2 }), "Now"],
+  ["its ledger", set, object("StatefulSet", { replicas: 1 }, { annotations: { ledger: "{}" } }), "Now"],
+  ["its deletion", set, object("StatefulSet", { replicas: 1 }, { deletionTimestamp: "now" }), "Now"],
+  ["another one of its name", set, object("StatefulSet", { replicas: 1 }, { uid: "other" }), "Now"],
+  ["a budget's count of pods", budget(1, 2), budget(1, 3), "Never"],
+  ["a budget that is taken up", budget(0, 3), budget(1, 3), "Now"],
+  ["a Job's status", object("Job", {}), object("Job", { failed: 1 }), "Now"],
+  ["a new pod", undefined, object("Pod", pending), "Soon"],
+  ["a pod that is set up", object("Pod", pending), object("Pod", containers({ waiting: {} })), "Soon"],
+  [
+    "a member that runs beside a sidecar that does not",
+    object("Pod", pending),
+    object("Pod", containers({ running: {} })),
+    "Now",
+  ],
+  [
+    "a member that ends there",
+    object("Pod", containers({ running: {} })),
+    object("Pod", containers({ waiting: {} })),
+    "Now",
+  ],
+  ["a pod that runs", object("Pod", pending), object("Pod", { phase: "Running" }), "Now"],
+  ["a pod that is gone", object("Pod", pending), undefined, "Now"],
+])("%s", (_, previous, next, urgency) => {
+  expect(urgencyOf(change(previous, next), createOwnStatus())).toBe(urgency);
+});
+
+test("our own status coming back is no news, once, and only by itself", () => {
+  const status = { replicas: 3 };
+  const after = (next: KubeObject, ownStatus = createOwnStatus()) => {
+    ownStatus.expect("shop/orders", status);
+    return [1, 2].map(() => urgencyOf(change(object("JetCluster"), next), ownStatus));
+  };
+  expect(after(object("JetCluster", status))).toEqual(["Never", "Now"]);
+  expect(after(object("JetCluster", { replicas: 5 }))).toEqual(["Now", "Now"]);
+  expect(after(object("JetCluster", status, { generation: 2 }))).toEqual(["Now", "Now"]);
+});
+
+test("a status that no pass has read is remembered when somebody wipes it", () => {
+  const ownStatus = createOwnStatus();
+  const status = { replicas: 3 };
+  ownStatus.restored(object("JetCluster", { replicas: 1 }) as JetCluster);
+  ownStatus.expect("shop/orders", status);
+  ownStatus.isEcho(object("JetCluster", status) as JetCluster);
+  expect(ownStatus.restored(object("JetCluster") as JetCluster).status).toEqual(status);
+});

@@ -1,0 +1,63 @@
+import { expect, test } from "vitest";
+import type { PendingObjects } from "../../../src/controller/pending-objects.ts";
+import { createWarnedObjects } from "../../../src/controller/warned-objects.ts";
+import { createWarningEventSource } from "../../../src/controller/warning-events.ts";
+import type { KubeClient } from "../../../src/kube/client.ts";
+import { fakeClient } from "../kube/fake-client.ts";
+
+const refused = {
+  ...{ type: "Warning", reason: "FailedCreate", involvedObject: { kind: "StatefulSet", name: "b" } },
+  message: "create Pod b-0 in StatefulSet b failed error: exceeded quota",
+};
+
+function namespaceWith(metadata: object = {}) {
+  const asked: string[] = [];
+  let now = 0;
+  const list = async (_: unknown, { fieldSelector = "" }) => {
+    asked.push(fieldSelector.replaceAll("involvedObject.", ""));
+    return { metadata, items: [refused] };
+  };
+  const client = fakeClient({ list: list as KubeClient["list"] });
+  const source = createWarningEventSource(
+    client,
+    () => now,
+    createWarnedObjects(client, () => now),
+  );
+  const troubles = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
+    now = seconds * 1_000;
+    const wanting = { namespace: "shop", statefulSet: name, pods: [`${name}-0`], unstarted: [], ended: [], claims: [] };
+    return (await source.observe(name, { ...wanting, saidFor: 60_000, ...more }, new AbortController().signal))
+      .troubles;
+  };
+  return { asked, troubles, source };
+}
+
+test("one question serves all clusters of a namespace for 5 s; only what has a Warning is asked after", async () => {
+  const { asked, troubles } = namespaceWith();
+  expect(await troubles(0, "a", { claims: ["a-archive"] })).toEqual([]);
+  expect(await troubles(1, "b")).toEqual([{ object: "Pod/b-0", says: "FailedCreate: exceeded quota" }]);
+  await troubles(4, "c");
+  await troubles(5, "d");
+  expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=b", "type=Warning"]);
+});
+
+test("where there are more Warnings than are read, each object is asked after", async () => {
+  const { asked, troubles } = namespaceWith({ continue: "more" });
+  await troubles(0, "a");
+  expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=a"]);
+});
+
+test("a claim that status calls refused is asked after: what takes that back is no Warning", async () => {
+  const { asked, troubles } = namespaceWith();
+  await troubles(0, "a", { pods: [], claims: ["a-archive"], refusedClaim: "a-archive" });
+  expect(asked).toEqual(["kind=PersistentVolumeClaim,name=a-archive"]);
+});
+
+test("a cluster without a member is told when its events are read next", async () => {
+  const { source, troubles } = namespaceWith();
+  const dueAfter = async (seconds: number) => {
+    await troubles(seconds, "a", { saidFor: 0 });
+    return source.untilDue("a") / 1_000;
+  };
+  expect([await dueAfter(0), await dueAfter(4), await dueAfter(10), await dueAfter(25)]).toEqual([10, 6, 20, 5]);
+});
