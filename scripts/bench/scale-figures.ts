@@ -6,6 +6,7 @@ export interface ScaleTask {
   /** The operator's bundle, and the CustomResourceDefinition that belongs to it. */
   readonly program: string;
   readonly crd: string;
+  readonly nodeOptions: readonly string[];
   /** Running in each cluster. */
   readonly jobs: number;
   readonly memoryMiB: number;
@@ -24,19 +25,28 @@ export interface Latency {
 
 export interface Phase extends Cost {
   readonly name: string;
-  /** Until it had happened; what it cost counts on until nothing more is written. */
+  /** Until it had happened; what it cost counts on until nothing more is written, but for the CPU of `coming up`. */
   readonly seconds: number;
   readonly latency?: Latency;
 }
 
-export const tableHead = `| | s | CPU, s | ms a cluster | requests | writes | resident, MB | edit to child, ms p50 / p99 |
-|---|---|---|---|---|---|---|---|`;
+export const tableHead = `| | s | CPU, s | ms a cluster | requests | writes | resident, MB | peak | edit to child, ms p50 / p99 |
+|---|---|---|---|---|---|---|---|---|`;
 
 export function tableLine(phase: Phase, clusters: number): string {
-  const { name, seconds, cpuSeconds, requests, writes, residentMB, latency } = phase;
+  const { name, seconds, cpuSeconds, requests, writes, residentMB, peakMB, latency } = phase;
   const asked = Object.values(requests).reduce((all, times) => all + times, 0);
   const told = latency ? `${Math.round(latency.p50)} / ${Math.round(latency.p99)}` : "";
   const each = Math.round((1_000 * cpuSeconds) / clusters);
-  const cells = [name, seconds.toFixed(1), cpuSeconds.toFixed(2), each, asked, writes, Math.round(residentMB), told];
+  const cells = [
+    name,
+    seconds.toFixed(1),
+    cpuSeconds.toFixed(2),
+    each,
+    asked,
+    writes,
+    ...[residentMB, peakMB].map(Math.round),
+    told,
+  ];
   return `| ${cells.join(" | ")} |`;
 }

@@ -11,7 +11,7 @@ import { auditPolicy, type Cost, costMeter, operatorIdle, operatorProcess, opera
 
 /** `npm run bench -- scale`, within a network namespace of its own. Its task is its one argument; it writes its figures to a file. */
 const task = JSON.parse(process.argv[2] ?? "") as ScaleTask;
-const { clusters: count, program, crd, memoryMiB, profile } = task;
+const { clusters: count, program, nodeOptions, crd, memoryMiB, profile } = task;
 
 const minute = 60_000;
 /** No request but those of the Lease for so long: whatever was to follow has followed. */
@@ -41,7 +41,7 @@ const server = await startTestApiServer({
   ],
 });
 const kubeconfig = await server.kubeconfigFor(operatorUser, ["system:masters"]);
-const operator = operatorProcess({ program, kubeconfig, directory, memoryMiB, profile });
+const operator = operatorProcess({ program, nodeOptions, kubeconfig, directory, memoryMiB, profile });
 const stopping = new AbortController();
 
 try {
@@ -83,13 +83,15 @@ try {
 
   operator.start();
   await phase("start", async () => undefined);
-  await phase("coming up", async () => {
-    await clusters.create(count);
-    await clusters.allReady(count, 90 * minute);
-    return undefined;
-  });
+  const began = Date.now();
+  await clusters.create(count);
+  await clusters.allReady(count, 120 * minute);
+  const [seconds, untilReady] = [(Date.now() - began) / 1_000, costNow()];
   // A new claim is asked after for so long, and connections are opened that are kept.
-  await wait("the first minute", minute);
+  await new Promise((resolve) => setTimeout(resolve, minute));
+  const settling = sum([costNow(), await untilQuiet()]);
+  record({ name: "coming up", seconds, ...sum([settling, untilReady]), cpuSeconds: untilReady.cpuSeconds });
+  record({ name: "settling", seconds: (Date.now() - began) / 1_000 - seconds, ...settling, requests: {}, writes: 0 });
   await wait("at rest", restMillis);
   await phase("edits", () => clusters.edit(Math.min(count, 50), "one by one"));
   await phase("100 edits at once", () => clusters.edit(Math.min(count, 100), "at once"));
@@ -126,5 +128,6 @@ function sum(costs: readonly Cost[]): Cost {
     writes: costs.reduce((all, { writes }) => all + writes, 0),
     requests,
     residentMB: costs.at(-1)?.residentMB ?? 0,
+    peakMB: costs.at(-1)?.peakMB ?? 0,
   };
 }

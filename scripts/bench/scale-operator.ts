@@ -16,8 +16,13 @@ rules:
 - {level: None}
 `;
 
-/** What the chart's container has. */
-const nodeOptions = ["--max-semi-space-size=1", "--no-maglev", "--no-sparkplug", "--max-lazy"];
+/** Those that the image of a checkout starts Node with. */
+export function nodeOptionsOf(dockerfile: string): string[] {
+  const [, words = "[]"] = /^ENTRYPOINT (.*)$/m.exec(readFileSync(dockerfile, "utf8").replaceAll("\\\n", "")) ?? [];
+  return (JSON.parse(words) as string[]).filter((word) => word.startsWith("--"));
+}
+
+/** As the chart's container has it. */
 const allocator = {
   ...{ MALLOC_ARENA_MAX: "1", MALLOC_TRIM_THRESHOLD_: "131072", MALLOC_MMAP_THRESHOLD_: "131072" },
 };
@@ -25,6 +30,7 @@ const allocator = {
 interface OperatorOptions {
   /** The bundle of its image. */
   readonly program: string;
+  readonly nodeOptions: readonly string[];
   readonly kubeconfig: string;
   readonly directory: string;
   /** Of the pod, as the chart divides it. */
@@ -34,6 +40,7 @@ interface OperatorOptions {
 
 export function operatorProcess({
   program,
+  nodeOptions,
   kubeconfig,
   directory,
   memoryMiB,
@@ -71,6 +78,8 @@ export interface Cost {
   readonly requests: Readonly<Record<string, number>>;
   readonly writes: number;
   readonly residentMB: number;
+  /** The most that the process has had since it began. */
+  readonly peakMB: number;
 }
 
 const isWrite = (request: string) => !/^(get|list) /.test(request);
@@ -81,7 +90,7 @@ export function costMeter(operator: ManagedProcess, auditLog: string): () => Cos
   let [cpuBefore, bytesBefore, pidBefore] = [0, 0, operator.pid];
   return () => {
     const { pid } = operator;
-    const cpu = usageOf(pid)?.[1] ?? 0;
+    const [peakBytes, cpu] = usageOf(pid) ?? [0, 0];
     if (pid !== pidBefore) [cpuBefore, pidBefore] = [0, pid];
     const added = Buffer.alloc(fstatSync(log).size - bytesBefore);
     readSync(log, added, { position: bytesBefore });
@@ -96,7 +105,7 @@ export function costMeter(operator: ManagedProcess, auditLog: string): () => Cos
     const cpuSeconds = (cpu - cpuBefore) / 1_000;
     [cpuBefore, bytesBefore] = [cpu, bytesBefore + added.lastIndexOf("\n") + 1];
     const writes = Object.entries(requests).reduce((sum, [kind, count]) => sum + (isWrite(kind) ? count : 0), 0);
-    return { cpuSeconds, requests, writes, residentMB: residentMB(pid) };
+    return { cpuSeconds, requests, writes, residentMB: residentMB(pid), peakMB: peakBytes / 1_024_000 };
   };
 }
 

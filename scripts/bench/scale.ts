@@ -10,6 +10,7 @@ import { isolated } from "../isolated.ts";
 import { command } from "../stages.ts";
 import { wholeNumber } from "./arguments.ts";
 import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-figures.ts";
+import { nodeOptionsOf } from "./scale-operator.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const crdPath = "crds/jet-operator.io_jetclusters.yaml";
@@ -53,6 +54,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
       const task: ScaleTask = {
         ...common,
         program,
+        nodeOptions: nodeOptionsOf(join(home, "Dockerfile")),
         crd: join(home, crdPath),
         figures: join(directory, "figures.json"),
       };
@@ -80,6 +82,6 @@ async function checkout(commit: string, directory: string): Promise<string> {
 
 async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly Phase[]> {
   const program = join(import.meta.dirname, "scale-isolated.ts");
-  await command(isolated([process.execPath, program, JSON.stringify(task)]), { signal, timeoutMillis: 7_200_000 });
+  await command(isolated([process.execPath, program, JSON.stringify(task)]), { signal, timeoutMillis: 14_400_000 });
   return JSON.parse(readFileSync(task.figures, "utf8")) as Phase[];
 }
