@@ -124,7 +124,7 @@ const withoutUnusedTransports: Plugin = {
 const builtinsByRequire: Plugin = {
   name: "builtins by require",
   setup(context) {
-    const filter = /^(node:)?(http|tls|crypto|util)$/;
+    const filter = /^(node:)?(https?|tls|net|crypto|util|fs|zlib|child_process)$/;
     context.onResolve({ filter }, ({ path, kind }) =>
       kind === "import-statement" ? { path, namespace: "builtin" } : undefined,
     );

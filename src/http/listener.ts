@@ -32,7 +32,7 @@ const limits = {
 export async function listen(name: string, address: ListenAddress, handler: RequestListener): Promise<HttpListener> {
   const { maxHeaderSize, headersTimeout, requestTimeout, keepAliveTimeout } = limits;
   const server = createServer(
-    { maxHeaderSize, headersTimeout, requestTimeout, keepAliveTimeout, connectionsCheckingInterval: 1_000 },
+    { maxHeaderSize, headersTimeout, requestTimeout, keepAliveTimeout, connectionsCheckingInterval: headersTimeout },
     handler,
   );
   server.maxRequestsPerSocket = limits.maxRequestsPerSocket;

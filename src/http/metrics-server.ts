@@ -1,5 +1,6 @@
 import type { Registry } from "prom-client";
-import { application } from "./application.ts";
+import { WideRegistry } from "../observability/wide-gauge.ts";
+import { application, type Reply } from "./application.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
 /**
@@ -12,7 +13,9 @@ export function startMetricsServer(
   registry: Registry,
   onFault: (error: unknown) => void,
 ): Promise<HttpListener> {
-  const render = shared(() => registry.metrics());
+  const render = shared<Reply["body"]>(() =>
+    registry instanceof WideRegistry ? registry.parts() : registry.metrics(),
+  );
   const headers = { "Content-Type": registry.contentType };
   const app = application({ "/metrics": async () => ({ status: 200, headers, body: await render() }) }, onFault);
   return listen("/metrics", address, app);

@@ -30,10 +30,10 @@ export class WideGauge extends Gauge {
     this.#options = options;
   }
 
-  /** What prom-client would write. */
-  text(): string {
+  /** What prom-client would write, piece by piece. */
+  *texts(): Generator<string> {
     const { name, help, groups } = this.#options;
-    const parts = [`# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}`, `# TYPE ${name} gauge`];
+    yield `# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}\n# TYPE ${name} gauge\n`;
     for (const [common, samples] of groups()) {
       if (samples.length === 0) continue;
       const start = `${name}{${labelsText(common).slice(1)}`;
@@ -41,21 +41,38 @@ export class WideGauge extends Gauge {
       const lines = new Map<string, string>();
       for (const [own, value] of samples) {
         const labels = labelsText(own);
-        lines.set(labels, `${start}${labels}} ${value}`);
+        lines.set(labels, `${start}${labels}} ${value}\n`);
       }
-      parts.push([...lines.values()].join("\n"));
+      yield [...lines.values()].join("");
     }
-    return parts.join("\n");
   }
 }
+
+/** Small enough to die young: as one string a scrape of thousands of clusters would take a third of the heap. */
+const partCharacters = 32 * 1024;
 
 /** Lets wide gauges write their own text. For Prometheus' format, without default labels. */
 export class WideRegistry extends Registry {
   override async metrics(): Promise<string> {
-    const texts = this.getMetricsAsArray().map((metric) =>
-      metric instanceof WideGauge ? metric.text() : this.getSingleMetricAsString(metric.name),
-    );
-    return (await Promise.all(texts)).map((text) => `${text}\n`).join("\n");
+    return Buffer.concat(await this.parts()).toString();
+  }
+
+  /** The same text, outside of the heap. */
+  async parts(): Promise<Buffer[]> {
+    const parts: Buffer[] = [];
+    let text = "";
+    for (const [index, metric] of this.getMetricsAsArray().entries()) {
+      if (index > 0) text += "\n";
+      const texts =
+        metric instanceof WideGauge ? metric.texts() : [await this.getSingleMetricAsString(metric.name), "\n"];
+      for (const more of texts) {
+        text += more;
+        if (text.length < partCharacters) continue;
+        parts.push(Buffer.from(text));
+        text = "";
+      }
+    }
+    return [...parts, Buffer.from(text)];
   }
 }
 

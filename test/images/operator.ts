@@ -58,9 +58,9 @@ function bundledFiles(): string[] {
 
 /** How the image starts. */
 export const operatorImageConfig: ImageConfig = {
-  // Memory before speed (docs/decisions/0012): a small young generation, no compilers between interpreter and TurboFan.
   Entrypoint: [
-    ...["node", "--max-semi-space-size=1", "--no-maglev", "--no-sparkplug", "--max-lazy"],
+    ...["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=40"],
+    ...["--no-memory-reducer", "--no-parallel-scavenge", "--no-opt", "--no-maglev-inlining", "--max-lazy"],
     `${home}/${operatorBundle.main}`,
   ],
   WorkingDir: home,
