@@ -20,6 +20,7 @@ export type StatusTiming =
 
 export interface BriefStatus {
   timingOf(key: string, observation: Observation, step: Step, status: JetClusterStatus): StatusTiming;
+  /** Status is not behind any more, or the cluster is gone. */
   forget(key: string): void;
 }
 
@@ -41,8 +42,6 @@ export function createBriefStatus(): BriefStatus {
       since.set(key, began);
       const withinMillis = behindAtMostMillis - Math.abs(now - began);
       if (withinMillis > 0) return write === "Later" ? { write, withinMillis } : { write };
-      // Writes that follow each other without end are all told; of a wait it is enough to tell once in that time.
-      if (step.kind === "wait") since.delete(key);
       return { write: "Now" };
     },
     forget: (key) => void since.delete(key),

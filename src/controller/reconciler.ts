@@ -29,15 +29,13 @@ import type { Children } from "./children.ts";
 import type { EngineCommands } from "./engine-commands.ts";
 import { EvidenceChanged, type Executed, execute } from "./execute.ts";
 import type { NameConflicts } from "./name-conflicts.ts";
+import { movingMillis, nextLook } from "./next-look.ts";
 import type { Observer } from "./observer.ts";
 import type { OwnStatus } from "./own-status.ts";
 import { type PassResult, restMillis } from "./quiet-looks.ts";
-import { quietTime } from "./quiet-time.ts";
 import type { Refusals } from "./refusals.ts";
 import { sameJson } from "./same-json.ts";
 
-/** While something moves. */
-const movingMillis = 1_500;
 /** The cache has not seen our own last write yet. */
 const staleMillis = 200;
 
@@ -105,63 +103,49 @@ export function createReconciler(parts: ReconcilerParts) {
       return { requeueAfterMillis: restMillis };
     }
     const timing = isUntried ? untried : briefly.timingOf(key, pass.observation, step, status);
-    let shown = timing.write === "Now" ? await writeStatus(parts, pass, status) : pass.shown;
-    const children = await ensureChildren(parts, pass, step);
-    if (timing.write === "AfterChildren" && children !== "changed") shown = await writeStatus(parts, pass, status);
-    const changed = children === "changed" || (children === "fit" && (await actOn(parts, pass, step)));
-    const next = changed ? { requeueAfterMillis: movingMillis } : nextLook(parts, { ...pass, shown }, step, status);
-    if (timing.write !== "Later") return next;
-    // Status is behind until then.
-    return { requeueAfterMillis: Math.min(next.requeueAfterMillis, timing.withinMillis), priority: livePriority };
+    return follow(parts, pass, { step, status, timing, onTold: () => briefly.forget(key) });
   };
+}
+
+interface Decided {
+  readonly step: Step;
+  readonly status: JetClusterStatus;
+  readonly timing: StatusTiming;
+  onTold(): void;
+}
+
+/** Status, children and effect. */
+async function follow(
+  parts: ReconcilerParts,
+  pass: Pass,
+  { step, status, timing, onTold }: Decided,
+): Promise<PassResult> {
+  const tell = async () => {
+    const shown = await writeStatus(parts, pass, status);
+    onTold();
+    return shown;
+  };
+  let shown = timing.write === "Now" ? await tell() : pass.shown;
+  const children = await ensureChildren(parts, pass, step).catch(async (error: unknown) => {
+    // No pass follows at once.
+    if (timing.write !== "Now" && timing !== untried) await tell();
+    throw error;
+  });
+  if (timing.write === "AfterChildren" && children !== "changed") shown = await tell();
+  const changed = children === "changed" || (children === "fit" && (await actOn(parts, pass, step)));
+  const next = changed ? { requeueAfterMillis: movingMillis } : nextLook(parts, { ...pass, shown, step, status });
+  if (timing.write !== "Later") return next;
+  // Status is behind until then.
+  return { requeueAfterMillis: Math.min(next.requeueAfterMillis, timing.withinMillis), priority: livePriority };
 }
 
 const untried: StatusTiming = { write: "Later", withinMillis: movingMillis };
-
-/** After a pass that has changed nothing but status. */
-function nextLook(parts: ReconcilerParts, pass: Pass, step: Step, status: JetClusterStatus) {
-  const { key, observation, shown } = pass;
-  if (underRefusals(observation, step).step.kind === "wait") {
-    return {
-      requeueAfterMillis: waitsForFirstPod(observation)
-        ? Math.max(movingMillis, parts.observer.untilEvents(key))
-        : movingMillis,
-    };
-  }
-  if (isUnconfirmed(pass)) return { requeueAfterMillis: movingMillis };
-  const opens = untilWindow(pass, step);
-  const isDone = step.kind === "done" && parts.refusals.of(key).length === 0;
-  const cluster = { ...observation.cluster, ...(shown && { status: shown }) };
-  const quiet = isDone ? quietTime({ ...observation, cluster }, status) : undefined;
-  return {
-    requeueAfterMillis: Math.min(restMillis, opens),
-    ...(quiet !== undefined && { quietMillis: Math.min(quiet, opens) }),
-  };
-}
-
-/** There is no member to ask, and Kubernetes tells when there is one: only events can have news. */
-function waitsForFirstPod(observation: Observation): boolean {
-  const { pods, refused } = observation;
-  const isForming = ledgerOf(observation)?.operation?.kind === "Form";
-  return isForming && refused.length === 0 && pods.every(({ address }) => address === undefined);
-}
-
-/** A change that waits for a maintenance window begins when that opens. */
-function untilWindow({ observation }: Pass, step: Step): number {
-  const opensAt = step.kind === "done" ? step.postponed?.window.opensAt : undefined;
-  return opensAt === undefined ? Number.POSITIVE_INFINITY : opensAt - observation.now;
-}
 
 const refusals = ["ChildRefused", "StateRefused", "JobCommandRefused"];
 
 function saysRefused({ metadata, status }: JetCluster): boolean {
   const isOfThisSpec = status?.observedGeneration === metadata.generation;
   return isOfThisSpec && (status?.blockedBy ?? []).some(({ check }) => refusals.includes(check));
-}
-
-/** Status would call the jobs unknown until the next pass. */
-function isUnconfirmed({ observation: { jobs } }: Pass): boolean {
-  return jobs?.known === false && jobs.unconfirmed !== undefined;
 }
 
 interface Pass {

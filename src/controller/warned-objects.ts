@@ -2,7 +2,7 @@ import type { CoreV1Event } from "@kubernetes/client-node";
 import type { KubeClient } from "../kube/client.ts";
 import { resources } from "../kube/objects.ts";
 
-/** May the object have a Warning? False only where it is known to have none. @throws the errors of `kube/errors.ts` */
+/** May the object have a Warning? False only where it is known to have none. */
 export type MayBeWarned = (
   object: { readonly namespace: string; readonly kind: string; readonly name: string },
   signal: AbortSignal,
@@ -14,7 +14,7 @@ const eventsAtMost = 200;
 
 interface Look {
   readonly at: number;
-  /** As `Kind/name`. Undefined: more than were read. */
+  /** As `Kind/name`. Undefined: more than were read, or none could be. */
   readonly warned: Promise<ReadonlySet<string> | undefined>;
 }
 
@@ -36,7 +36,7 @@ export function createWarnedObjects(client: KubeClient, now: () => number): MayB
       if (now() - at < freshMillis) break;
       looks.delete(each);
     }
-    const look = looks.get(namespace) ?? { at: now(), warned: ask(namespace, signal) };
+    const look = looks.get(namespace) ?? { at: now(), warned: ask(namespace, signal).catch(() => undefined) };
     looks.set(namespace, look);
     return (await look.warned)?.has(`${kind}/${name}`) ?? true;
   };

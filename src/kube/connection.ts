@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { Agent } from "node:http";
 import { type RequestOptions, Agent as TlsAgent } from "node:https";
-import { createSecureContext } from "node:tls";
+import { checkServerIdentity, createSecureContext } from "node:tls";
 import { urlToHttpOptions } from "node:url";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { HttpProxyAgent, HttpsProxyAgent } from "hpagent";
@@ -48,7 +48,9 @@ export function createConnection(config: KubeConfig): Connection {
     if (pool?.print !== print) pool = { print, agent: createAgent(server, tls, proxy) };
     return pool.agent;
   };
-  const { protocol, hostname, port } = urlToHttpOptions(server);
+  const { protocol, port, hostname: bare } = urlToHttpOptions(server);
+  // A proxy is told an IPv6 address in brackets.
+  const hostname = proxy === undefined ? bare : server.hostname;
   const readRoute = async (): Promise<Route> => {
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
@@ -83,7 +85,7 @@ export function createConnection(config: KubeConfig): Connection {
 function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): Agent {
   const kept = { keepAlive: true, keepAliveMsecs: keepAliveMillis, timeout: keepAliveMillis };
   if (server.protocol === "http:")
-    return proxy === undefined ? new Agent(kept) : new HttpProxyAgent({ ...kept, proxy });
+    return proxy === undefined ? new Agent(kept) : new HttpProxyAgent({ ...kept, proxy: dialled(proxy) });
   const { ca, cert, key, rejectUnauthorized, servername } = tls;
   const options = {
     ...kept,
@@ -92,7 +94,19 @@ function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): A
     ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
     ...(servername !== undefined && { servername }),
   };
-  return proxy === undefined ? new TlsAgent(options) : new HttpsProxyAgent({ ...options, proxy });
+  if (proxy === undefined) return new TlsAgent(options);
+  const name = servername ?? urlToHttpOptions(server).hostname ?? "";
+  return new HttpsProxyAgent({
+    ...options,
+    proxy: dialled(proxy),
+    checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+  });
+}
+
+/** hpagent dials a URL's host as it stands, also an IPv6 address in brackets. */
+function dialled(proxy: string): URL {
+  const url = new URL(proxy);
+  return Object.defineProperty(url, "hostname", { value: urlToHttpOptions(url).hostname });
 }
 
 function fingerprint({ ca, cert, key, rejectUnauthorized, servername }: TlsOptions): string {

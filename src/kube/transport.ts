@@ -82,6 +82,8 @@ async function attempt<T>(
     return await observed(parts, request, signal, async () => {
       const answer = await open(parts, request, { signal, mayWrite });
       const text = await readText(answer, bodyLimitBytes);
+      // An answer that is given up ends as if it were empty.
+      signal.throwIfAborted();
       return { code: answer.statusCode, value: (text === "" ? undefined : parts.parse(text)) as T };
     });
   } finally {

@@ -9,7 +9,7 @@ export const backgroundPriority: Priority = -100;
 
 export interface AddOptions {
   readonly priority?: Priority;
-  /** Earliest time of the work, from now. An earlier time already asked for stays. */
+  /** Earliest time of the work, from now. An earlier time, and a higher priority, already asked for stay. */
   readonly afterMillis?: number;
 }
 
@@ -153,8 +153,10 @@ class PriorityWorkqueue implements Workqueue {
   #addLater(key: string, priority: Priority, afterMillis: number): void {
     const readyAt = this.#clock.monotonic() + afterMillis;
     const before = this.#delayed.get(key);
-    if (before && before.readyAt <= readyAt) return;
-    const added = this.#entry(key, priority, readyAt);
+    if (before && before.readyAt <= readyAt && before.priority >= priority) return;
+    const added = before
+      ? this.#entry(key, Math.max(priority, before.priority), Math.min(readyAt, before.readyAt))
+      : this.#entry(key, priority, readyAt);
     this.#delayed.set(key, added);
     this.#later.push(added);
     if (this.#later.peek() === added) this.#setTimer();

@@ -57,12 +57,12 @@ function timings(about: Case, seconds: readonly number[], status = other) {
   return seconds.map((at) => briefly.timingOf(key, { ...seen, now: now + at * 1_000 }, plan(seen), status));
 }
 
-test("how far the first pods are is told once in 10 s, and a pass is asked for by then", () => {
+test("how far the first pods are is told within 10 s, and a pass is asked for by then", () => {
   expect(timings(forming, [0, 4, 10, 11])).toEqual([
     { write: "Later", withinMillis: 10_000 },
     { write: "Later", withinMillis: 6_000 },
     { write: "Now" },
-    { write: "Later", withinMillis: 10_000 },
+    { write: "Now" },
   ]);
 });
 

@@ -332,3 +332,13 @@ test("the pass that writes the last status is the last one: its own write coming
   expect(await reconcile("shop/orders", new AbortController().signal)).toMatchObject({ quietMillis: 600_000 });
   expect(ownStatus.isEcho(written)).toBe(true);
 });
+
+test("a status that was held back is written when a child's write fails", async () => {
+  const forming = { type: "Ready", status: "False", reason: "Forming", message: "", lastTransitionTime: "" } as const;
+  const written: JetCluster[] = [];
+  const client = { apply: async (_: unknown, body: JetCluster) => written.push(body) && body };
+  const children = { ensure: () => Promise.reject(new Error("no answer")) };
+  const reconcile = createReconciler(partsAround(observe({ status: { conditions: [forming] } }), { client, children }));
+  await expect(reconcile("shop/orders", new AbortController().signal)).rejects.toThrow("no answer");
+  expect(written).toHaveLength(1);
+});

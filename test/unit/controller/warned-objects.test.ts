@@ -61,3 +61,8 @@ test("a cluster without a member is told when its events are read next", async (
   };
   expect([await dueAfter(0), await dueAfter(4), await dueAfter(10), await dueAfter(25)]).toEqual([10, 6, 20, 5]);
 });
+
+test("where the namespace's Warnings cannot be read, any object may have one", async () => {
+  const mayBeWarned = createWarnedObjects(fakeClient({ list: () => Promise.reject(new Error("busy")) }), () => 0);
+  expect(await mayBeWarned({ namespace: "shop", kind: "Pod", name: "a-0" }, new AbortController().signal)).toBe(true);
+});

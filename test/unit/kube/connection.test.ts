@@ -15,7 +15,7 @@ import { createAuthority } from "../../cluster/authority.ts";
 const directory = mkdtempSync(join(tmpdir(), "jet-connection-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 const { path, issue } = await createAuthority(directory);
-await issue({ name: "server", subject: "/CN=server", alternatives: ["IP:127.0.0.1", "DNS:api.test"] });
+await issue({ name: "server", subject: "/CN=server", alternatives: ["IP:127.0.0.1", "IP:::1", "DNS:api.test"] });
 for (const name of ["old", "new"]) await issue({ name, subject: `/CN=${name}` });
 
 async function portOf(server: Server): Promise<number> {
@@ -29,12 +29,12 @@ function useCertificate(name: string): void {
 }
 
 /** @returns asks a server who it takes us for */
-async function whoAmI(more: Partial<Cluster> = {}): Promise<() => Promise<string>> {
+async function whoAmI(more: Partial<Cluster> = {}, host = "127.0.0.1"): Promise<() => Promise<string>> {
   const [ca, cert, key] = ["ca.crt", "server.crt", "server.key"].map((file) => readFileSync(path(file)));
   const server = createServer({ ca, cert, key, requestCert: true }, ({ socket }, response) =>
     response.end(JSON.stringify((socket as TLSSocket).getPeerCertificate().subject.CN)),
   );
-  const cluster = { name: "c", server: `https://127.0.0.1:${await portOf(server)}`, skipTLSVerify: false };
+  const cluster = { name: "c", server: `https://${host}:${await portOf(server)}`, skipTLSVerify: false };
   const config = new KubeConfig();
   useCertificate("old");
   const user = { name: "u", certFile: path("user.crt"), keyFile: path("user.key") };
@@ -60,14 +60,31 @@ test("a server is known by the authority and by the name that the kubeconfig giv
   expect(await (await whoAmI({ caFile: path("new.crt"), skipTLSVerify: true }))()).toBe("old");
 });
 
-test("requests go through the kubeconfig's proxy, in one tunnel", async () => {
-  let tunnels = 0;
-  const proxy = createProxy().on("connect", ({ url = "" }, client) => {
-    tunnels += 1;
-    const server = connect(Number(url.split(":")[1]), "127.0.0.1", () => client.write("HTTP/1.1 200 OK\r\n\r\n"));
-    for (const socket of [client, server]) socket.on("error", () => {});
-    client.pipe(server).pipe(client);
+/** Leads every tunnel to loopback, whatever host is asked for. */
+async function proxy() {
+  const hosts: string[] = [];
+  const server = createProxy().on("connect", ({ url = "" }, client) => {
+    const { hostname, port } = new URL(`tunnel://${url}`);
+    hosts.push(hostname);
+    const tunnel = connect(Number(port), "127.0.0.1", () => client.write("HTTP/1.1 200 OK\r\n\r\n"));
+    for (const socket of [client, tunnel]) socket.on("error", () => {});
+    client.pipe(tunnel).pipe(client);
   });
-  const ask = await whoAmI({ proxyUrl: `http://127.0.0.1:${await portOf(proxy)}` });
-  expect([await ask(), await ask(), tunnels]).toEqual(["old", "old", 1]);
+  return { hosts, proxyUrl: `http://127.0.0.1:${await portOf(server)}` };
+}
+
+test.each(["api.test", "127.0.0.1", "[::1]"])(
+  "%s is reached by the kubeconfig's proxy, in one tunnel",
+  async (host) => {
+    const { hosts, proxyUrl } = await proxy();
+    const ask = await whoAmI({ proxyUrl }, host);
+    expect([await ask(), await ask(), hosts]).toEqual(["old", "old", [host]]);
+  },
+);
+
+test("behind a proxy, too, a server of another name is refused", async () => {
+  const { proxyUrl } = await proxy();
+  await expect((await whoAmI({ proxyUrl }, "other.test"))()).rejects.toMatchObject({
+    code: "ERR_TLS_CERT_ALTNAME_INVALID",
+  });
 });

@@ -23,6 +23,15 @@ async function now(next: Promise<string | undefined>): Promise<string | undefine
 }
 
 describe("a work queue", () => {
+  test("gives a key that is due twice the earlier time and the higher priority", async () => {
+    const { clock, queue } = setUp();
+    queue.add("a", { afterMillis: 500, priority: backgroundPriority });
+    queue.add("b", { priority: backgroundPriority });
+    queue.add("a", { afterMillis: 1_000 });
+    await clock.pass(500);
+    expect([await queue.next(), await queue.next()]).toEqual(["a", "b"]);
+  });
+
   test("holds a key once, however often it is added", async () => {
     const { queue } = setUp();
     for (const key of ["a", "b", "a"]) queue.add(key);
