@@ -168,16 +168,19 @@ export function createOperator(options: OperatorOptions): Operator {
     async run(signal) {
       const stop = AbortSignal.any([signal, election.lost]);
       const standby = new AbortController();
-      const standingBy = follow(AbortSignal.any([stop, standby.signal]));
+      await election.look(stop);
+      let following = follow(AbortSignal.any([stop, standby.signal]));
       await filled(stop);
       logger.info("caches filled; waiting to lead", { lease: config.leaderElection.name });
       await election.lead(stop);
-      // Another replica wrote until a moment ago, and a watch that has died is noticed late: all is listed again.
-      standby.abort();
-      await standingBy;
-      const following = follow(stop);
-      // Told to end meanwhile: the controller ends at once, and the lease is given back as always.
-      await filled(stop).catch(() => undefined);
+      if (election.followsAnother) {
+        // It wrote until a moment ago, and a watch that has died is noticed late: all is listed again.
+        standby.abort();
+        await following;
+        following = follow(stop);
+        // Told to end meanwhile: the controller ends at once, and the lease is given back as always.
+        await filled(stop).catch(() => undefined);
+      }
       metrics.leading(true);
       logger.info("leading", { identity });
       await controller.run(stop);

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 import type { JetCluster } from "../../src/api/jet-cluster.ts";
 import { apiVersion, kind } from "../../src/api/names.ts";
@@ -12,6 +13,8 @@ import { StandInNode } from "./scale-node.ts";
 const namespace = "default";
 const nameOf = (index: number) => `bench-${index}`;
 const minute = 60_000;
+/** What else an edit brings is over by then, and does not count for the next one. */
+const afterEditMillis = 250;
 
 /** The JetClusters of a run, and a person who changes them. */
 interface Clusters {
@@ -91,7 +94,12 @@ export async function clustersOf(kubeconfig: string, jobs: number, signal: Abort
       const indexes = Array.from({ length: count }, (_, index) => index);
       const took: number[] = [];
       if (how === "at once") took.push(...(await Promise.all(indexes.map(follow))));
-      else for (const index of indexes) took.push(await follow(index));
+      else {
+        for (const index of indexes) {
+          took.push(await follow(index));
+          await pause(afterEditMillis);
+        }
+      }
       took.sort((a, b) => a - b);
       const at = (part: number) => took[Math.min(took.length - 1, Math.floor(part * took.length))] ?? Number.NaN;
       return { p50: at(0.5), p99: at(0.99) };

@@ -26,7 +26,7 @@ export interface BriefStatus {
 
 /**
  * A cluster that comes up would have its status written at each of a dozen steps. What is said first of a new one is written at once, as
- * a webhook may hold up the writes that follow, and so is everything of one that was Ready.
+ * a webhook may hold up the writes that follow, and so is all that befalls one that was Ready.
  */
 export function createBriefStatus(): BriefStatus {
   const since = new Map<string, number>();
@@ -50,7 +50,8 @@ export function createBriefStatus(): BriefStatus {
 
 function earliest(observation: Observation, step: Step, status: JetClusterStatus): StatusTiming["write"] {
   const shown = readyIn(observation.cluster.status);
-  if (!shown || shown.status === "True" || underRefusals(observation, step).step !== step) return "Now";
+  if (!shown || underRefusals(observation, step).step !== step) return "Now";
+  if (shown.status === "True") return isHarmlessEdit(observation, step, status) ? "AfterChildren" : "Now";
   if (step.kind === "effect") return briefEffects.includes(step.effect.kind) ? "Later" : "Now";
   if (shown.reason !== "Forming" || observation.refused.length > 0) return "Now";
   // Who waits for Ready connects next: the Service lets clients in by then.
@@ -58,6 +59,12 @@ function earliest(observation: Observation, step: Step, status: JetClusterStatus
   const ledger = ledgerOf(observation);
   const isNew = ledger !== undefined && ledger.formedSize === undefined;
   return isNew && step.kind === "wait" && !hasTrouble(observation) ? "Later" : "Now";
+}
+
+/** Children are all that follow it, and status would say that they have. */
+function isHarmlessEdit({ cluster }: Observation, step: Step, status: JetClusterStatus): boolean {
+  const isEdited = cluster.status?.observedGeneration !== status.observedGeneration;
+  return isEdited && step.kind === "done" && readyIn(status)?.status === "True";
 }
 
 const readyIn = (status: JetClusterStatus | undefined) => status?.conditions?.find(({ type }) => type === "Ready");

@@ -29,14 +29,18 @@ export interface HeldByCluster {
 const scheduledExecutors = "hz:impl:scheduledExecutorService";
 
 export async function heldByCluster(talk: Conversation): Promise<HeldByCluster> {
+  const [named, config, light] = await Promise.all([
+    talk.ask(distributedObjects),
+    talk.ask(memberConfig),
+    lightJobs(talk),
+  ]);
   const objects: HeldObject[] = [];
-  for (const { service, name } of await talk.ask(distributedObjects)) {
+  for (const { service, name } of named) {
     const amount = service === scheduledExecutors ? await talk.ask(tasksOf(name)) : undefined;
     objects.push({ service, name: plainName(name), amount });
   }
-  const config = await talk.ask(memberConfig);
   const stores = { queue: storesIn(config, "queue"), ringbuffer: storesIn(config, "ringbuffer") };
-  return { objects, lightJobs: await lightJobs(talk), configuredMaps: mapsIn(config), stores };
+  return { objects, lightJobs: light, configuredMaps: mapsIn(config), stores };
 }
 
 /** Also those that are done, as long as they are not disposed of. */
@@ -49,8 +53,7 @@ const running = 2;
 /** Any member lists those of all. Engines before 5.2 cannot say, and 4.x has none. */
 async function lightJobs(talk: Conversation): Promise<LightJob[]> {
   if (!atLeast(talk.peer.serverVersion, 5, 2)) return [];
-  const { time } = await talk.ask(clusterMetadata);
-  const jobs = await talk.ask(jobSummaries);
+  const [{ time }, jobs] = await Promise.all([talk.ask(clusterMetadata), talk.ask(jobSummaries)]);
   return jobs
     .filter(({ light, status }) => light && status === running)
     .map(({ nameOrId, submittedAt }) => ({ name: nameOrId, runsMillis: time - submittedAt }));

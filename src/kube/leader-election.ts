@@ -23,6 +23,10 @@ export interface LeaderElectionOptions {
  * before another replica may lead, that it is asked before every write, and that destructive writes have preconditions.
  */
 export interface LeaderElection {
+  /** Reads the lease, for `followsAnother`. Never throws. */
+  look(signal: AbortSignal): Promise<void>;
+  /** After `lead`: another replica may have written since `look`. */
+  readonly followsAnother: boolean;
   /** Resolves once this process leads; failures are tried again. @throws the signal's reason. */
   lead(signal: AbortSignal): Promise<void>;
   /** Aborted with a LeaseLostError when the lease is lost; the process should end then. */
@@ -70,6 +74,15 @@ class LeaseElection implements LeaderElection {
 
   get lost(): AbortSignal {
     return this.#lost.signal;
+  }
+
+  get followsAnother(): boolean {
+    return !this.#holder.wasVacant;
+  }
+
+  look(signal: AbortSignal): Promise<void> {
+    const timeoutMillis = this.#times.renewDeadlineMillis / 2;
+    return this.#holder.look({ signal, timeoutMillis, urgent: true }).catch(() => undefined);
   }
 
   mayWrite(): boolean {

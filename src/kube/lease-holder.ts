@@ -19,6 +19,10 @@ export interface LeaseHolder {
   readonly renewedAt: number;
   /** Who the lease named when we last saw it; empty for none. */
   readonly seenHolder: string;
+  /** We took it as `look` had found it, given back by its last holder: nobody has led in between. */
+  readonly wasVacant: boolean;
+  /** @throws when the API server does not say. */
+  look(call: CallOptions): Promise<void>;
   /** @returns false when another replica has the lease, or was faster. @throws when the API server does not say. */
   acquire(call: CallOptions): Promise<boolean>;
   /** As `acquire`, but by one write when nothing has happened in between. */
@@ -44,6 +48,9 @@ class Holder implements LeaseHolder {
   /** As the API server returned it: its version is what the next renewal replaces. */
   #held: Lease | undefined;
   #renewedAt = Number.NEGATIVE_INFINITY;
+  /** Version of the lease that `look` found without a holder. */
+  #vacantAt: string | undefined;
+  wasVacant = false;
 
   constructor(
     client: KubeClient,
@@ -71,8 +78,15 @@ class Holder implements LeaseHolder {
     return this.#record.holder();
   }
 
+  async look(call: CallOptions): Promise<void> {
+    const lease = await this.#read(call);
+    this.#vacantAt = lease?.spec?.holderIdentity ? undefined : lease?.metadata.resourceVersion;
+  }
+
   async acquire(call: CallOptions): Promise<boolean> {
     const lease = await this.#read(call);
+    // The write that follows succeeds on this version alone.
+    this.wasVacant = this.#vacantAt !== undefined && lease?.metadata.resourceVersion === this.#vacantAt;
     if (!lease) return this.#tryWrite(this.#changes.first(), call);
     this.#record.saw(lease);
     if (this.#record.heldByOther(this.#identity)) {

@@ -84,3 +84,10 @@ test("the first Ready follows the children, unless they are written without end"
     { write: "Now" },
   ]);
 });
+
+test("that an edit is followed is said after the children that follow it; any other news at once", () => {
+  const edited = { size: 3, metadata: { generation: 2 }, status: { ...ready("True"), observedGeneration: 1 } };
+  const after = (status: "True" | "False", observedGeneration: number) =>
+    timings(edited, [0], { ...other, ...ready(status), ...{ observedGeneration } })[0]?.write;
+  expect([after("True", 2), after("False", 2), after("True", 1)]).toEqual(["AfterChildren", "Now", "Now"]);
+});

@@ -42,6 +42,29 @@ describe("leader election", () => {
     expect(server.lease?.spec?.renewTime).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
   });
 
+  test.each([
+    ["had been given back when it looked", ["release", "look"], false],
+    ["was given back after that", ["look", "release"], true],
+    ["was taken and given back by a third one in between", ["release", "look", "third"], true],
+    ["was not looked at", ["release"], true],
+  ] as const)("a successor knows whether another has led: the lease %s", async (_, steps, followsAnother) => {
+    const { server, clock, election } = await leader();
+    const second = candidate(server, clock, "second");
+    const does = {
+      release: () => election.release(),
+      look: () => second.election.look(stop.signal),
+      async third() {
+        const third = createLeaderElection(server.client, { namespace: "ns", name: "lease", identity: "third", clock });
+        await third.lead(stop.signal);
+        await third.release();
+      },
+    };
+    for (const step of steps) await does[step]();
+    second.lead();
+    await clock.pass(0);
+    expect([second.leads(), second.election.followsAnother]).toEqual([true, followsAnother]);
+  });
+
   test("says why it cannot lead", async () => {
     const server = leaseServer();
     server.fault = "unreachable";
