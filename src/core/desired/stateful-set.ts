@@ -1,9 +1,9 @@
-import type { V1StatefulSet } from "@kubernetes/client-node";
+import type { V1PodTemplateSpec, V1StatefulSet } from "@kubernetes/client-node";
 import { mapStoresOf } from "../../api/map-stores.ts";
 import { annotation, childNames } from "../../api/names.ts";
 import { clusterNameOf, type DesiredContext } from "./context.ts";
 import { childMetadata, selectorLabels } from "./metadata.ts";
-import { podTemplate, templateHash } from "./pod-template.ts";
+import { podTemplate } from "./pod-template.ts";
 import { restartHash, specHash } from "./spec-hash.ts";
 import { claimTemplates } from "./volumes.ts";
 
@@ -15,13 +15,13 @@ export interface Start {
 }
 
 /** What the StatefulSet says of the template that it carries; written together with it. */
-function templateAnnotations(context: DesiredContext): Record<string, string> {
+function templateAnnotations(context: DesiredContext, template: V1PodTemplateSpec): Record<string, string> {
   return {
     [annotation.specHash]: specHash(context),
     [annotation.restartHash]: restartHash(context),
     [annotation.clusterName]: clusterNameOf(context),
     [annotation.mapStores]: JSON.stringify(mapStoresOf(context.cluster.spec)),
-    [annotation.templateHash]: templateHash(context),
+    [annotation.templateHash]: template.metadata?.annotations?.[annotation.templateHash] ?? "",
   };
 }
 
@@ -29,6 +29,7 @@ function templateAnnotations(context: DesiredContext): Record<string, string> {
 export function statefulSet(context: DesiredContext, { replicas, ledger }: Start): V1StatefulSet {
   const names = childNames(context.cluster.metadata.name);
   const metadata = childMetadata(context, names.statefulSet);
+  const template = podTemplate(context);
   return {
     apiVersion: "apps/v1",
     kind: "StatefulSet",
@@ -36,7 +37,7 @@ export function statefulSet(context: DesiredContext, { replicas, ledger }: Start
       ...metadata,
       annotations: {
         [annotation.ledger]: ledger,
-        ...templateAnnotations(context),
+        ...templateAnnotations(context, template),
       },
     },
     spec: {
@@ -50,7 +51,7 @@ export function statefulSet(context: DesiredContext, { replicas, ledger }: Start
       // Never its own: at replicas 0 of a stopped cluster it would wipe the data that the stop has saved.
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
       volumeClaimTemplates: claimTemplates(context),
-      template: podTemplate(context),
+      template,
     },
   };
 }
