@@ -324,12 +324,13 @@ function* entriesIn(raw: Buffer): Generator<Entry, void, void> {
 /** @returns undefined when a length leads out of the block. */
 function countsOf(raw: Buffer): Unpacked<BlockCounts> | undefined {
   const lengths = new DataView(raw.buffer, raw.byteOffset, raw.length);
-  let [entries, at] = [0, 0];
-  for (; at < raw.length; entries++) {
-    if (raw.length - at < entryHeadBytes) return undefined;
+  // Asked once: it is not free where memory could be given away.
+  const end = raw.length;
+  let entries = 0;
+  let at = 0;
+  for (; at < end; entries++) {
+    if (end - at < entryHeadBytes) return undefined;
     at += entryHeadBytes + lengths.getUint32(at, true) + lengths.getUint32(at + 4, true);
   }
-  return at === raw.length
-    ? { entries, content: { entries, bytes: raw.length - entries * entryHeadBytes } }
-    : undefined;
+  return at === end ? { entries, content: { entries, bytes: end - entries * entryHeadBytes } } : undefined;
 }

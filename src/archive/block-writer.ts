@@ -37,6 +37,8 @@ class BlockWriter implements MapFileWriter {
   #block: Buffer;
   /** Of the block: a third faster than a Buffer's own methods, which counts with small entries. */
   #lengths: DataView;
+  /** Of every block of the file. */
+  readonly #blockBytes: number;
   #used = 0;
   #blockEntries = 0;
   #entries = 0;
@@ -44,6 +46,7 @@ class BlockWriter implements MapFileWriter {
 
   constructor(file: BlockFile) {
     this.#file = file;
+    this.#blockBytes = file.block.length;
     this.#block = file.block;
     this.#lengths = viewOf(this.#block);
   }
@@ -108,7 +111,7 @@ class BlockWriter implements MapFileWriter {
   #begin(keyBytes: number, valueBytes: number): number | undefined {
     const at = this.#used + entryHeadBytes;
     const end = at + keyBytes + valueBytes;
-    if (end > this.#block.length) return undefined;
+    if (end > this.#blockBytes) return undefined;
     this.#lengths.setUint32(this.#used, keyBytes, true);
     this.#lengths.setUint32(this.#used + 4, valueBytes, true);
     this.#used = end;

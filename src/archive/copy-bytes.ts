@@ -8,16 +8,20 @@ export class ByteCopier {
   readonly #into: Buffer;
   readonly #fromWords: DataView;
   readonly #intoWords: DataView;
+  /** The last places where a word begins: to ask a buffer for its length is not free where it could be given away. */
+  readonly #fromLast: number;
+  readonly #intoLast: number;
 
   constructor(from: Buffer, into: Buffer) {
     [this.#from, this.#into] = [from, into];
     [this.#fromWords, this.#intoWords] = [viewOf(from), viewOf(into)];
+    [this.#fromLast, this.#intoLast] = [from.length - wordBytes, into.length - wordBytes];
   }
 
   /** Also changes up to seven bytes behind the copy. */
   copy(start: number, end: number, at: number): void {
     const length = end - start;
-    const isNearEnd = end + wordBytes > this.#from.length || at + length + wordBytes > this.#into.length;
+    const isNearEnd = end > this.#fromLast || at + length > this.#intoLast;
     if (length > mostByWords || isNearEnd) {
       this.#into.set(this.#from.subarray(start, end), at);
       return;

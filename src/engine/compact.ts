@@ -41,7 +41,10 @@ export function newSchemaIds(bytes: Buffer, known: ReadonlyMap<bigint, CompactLa
     if (layout) for (const inner of valuesIn(bytes, at + idBytes, layout)) visit(inner);
     else if (!known.has(id)) unknown.add(id);
   };
-  for (let at = bytes.indexOf(marker); at >= 0; at = bytes.indexOf(marker, at + 1)) visit(at + marker.length);
+  // Backwards the search stops at each 0xc9, forwards at each 0xff, of which every key and value has three.
+  for (let at = bytes.lastIndexOf(marker); at >= 0; at = at > 0 ? bytes.lastIndexOf(marker, at - 1) : -1) {
+    visit(at + marker.length);
+  }
   return unknown;
 }
 

@@ -2,7 +2,7 @@ import { mapInBatches } from "../batches.ts";
 import type { Channel } from "../protocol/channel.ts";
 import { partitionOf } from "../protocol/data.ts";
 import { withLocation } from "../protocol/errors.ts";
-import { type EntryView, type Expiry, entryView, fetchKeys, putExpiring } from "../protocol/expiry-messages.ts";
+import { type EntryView, type Expiry, entryViews, fetchKeys, putExpiring } from "../protocol/expiry-messages.ts";
 import { firstPointers, type Pointers } from "../protocol/map-messages.ts";
 import type { Message } from "../protocol/message.ts";
 import type { RawEntry } from "../protocol/raw-entries.ts";
@@ -49,13 +49,14 @@ export interface MapExpiryTarget extends ExpiryOptions {
 }
 
 const mostKeys = 1_024;
+/** The engine may give more keys than were asked for. */
+const viewsAtOnce = 256;
 
 export function mapExpiry(target: MapExpiryTarget): MapExpiry {
   const { name, partitionCount, channelOf, now, batchBytes, expiresByDefault = false, isRunning = false } = target;
-  const ask = <T>(partition: number, message: Message<T>) =>
-    channelOf(partition)
-      .ask(message)
-      .catch((error: unknown) => Promise.reject(withLocation(`map ${name}`, error)));
+  const located = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
+  const ask = <T>(partition: number, message: Message<T>) => channelOf(partition).ask(message).catch(located);
+  const viewOf = entryViews(name);
   const seen = { entries: 0, bytes: 0, largestBatch: 0 };
   let stoodStillAt: Promise<number> | undefined;
 
@@ -63,7 +64,11 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     if (isRunning || !stoodStillAt) stoodStillAt = now();
     const at = await stoodStillAt;
     const { keys, next } = await ask(partition, fetchKeys(name, partition, from, count));
-    const views = await mapInBatches(keys, (key) => ask(partition, entryView(name, partition, key)));
+    const views: (EntryView | undefined)[] = [];
+    for (let from = 0; from < keys.length; from += viewsAtOnce) {
+      const questions = keys.slice(from, from + viewsAtOnce).map((key) => viewOf(partition, key));
+      views.push(...(await channelOf(partition).askAll(questions).catch(located)));
+    }
     const entries = byExpiry(views, at, expiresByDefault);
     const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);

@@ -25,6 +25,8 @@ export interface Channel {
   readonly peer: Authenticated;
   /** @throws EngineError, MalformedError, NoAnswerError; each names the member */
   ask<T>(message: Message<T>): Promise<T>;
+  /** As `ask` for each, at a fraction of the work. */
+  askAll<T>(messages: readonly Message<T>[]): Promise<T[]>;
   close(): void;
 }
 
@@ -71,7 +73,13 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
     await named(line.connected());
     clearTimeout(connectTimer);
     const peer = await named(line.ask(authenticate(clusterName)));
-    return { address, peer, ask: (message) => named(line.ask(message)), close };
+    return {
+      address,
+      peer,
+      ask: (message) => named(line.ask(message)),
+      askAll: (messages) => named(line.askAll(messages)),
+      close,
+    };
   } catch (error) {
     close();
     throw error;

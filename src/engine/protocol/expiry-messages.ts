@@ -1,4 +1,6 @@
-import { allBytesAt, bytesAt, intField, longField, structListAt } from "./fields.ts";
+import { MalformedError } from "./errors.ts";
+import { allBytesAt, bytesAt, intField, longField } from "./fields.ts";
+import { flag, headerBytes } from "./frames.ts";
 import type { Pointers } from "./map-messages.ts";
 import type { Message } from "./message.ts";
 import type { RawEntry } from "./raw-entries.ts";
@@ -44,34 +46,47 @@ const threadId = longField(1n);
 /** Of the ten numbers in front of a view's key. */
 const at = { endsAt: 16, updatedAt: 48, live: 64, idle: 72 } as const;
 
-/** Undefined where there is none. Does not count as an access. No proxy is made. */
-export function entryView(name: string, partition: number, key: Buffer): Message<EntryView | undefined> {
+/** Questions for single entries of a map. Undefined where there is none. Does not count as an access. No proxy is made. */
+export function entryViews(name: string): (partition: number, key: Buffer) => Message<EntryView | undefined> {
+  const [fixed, map] = [[threadId], Buffer.from(name)];
+  return (partition, key) => ({ type: 0x011d00, partition, fixed, fields: [map, key], readFrames: viewIn });
+}
+
+const numbersBytes = 80;
+const notContent = flag.structBegin | flag.structEnd | flag.null;
+
+/** A null, or a structure that begins with numbers, key and value. Read in place: there is one for each entry. @throws MalformedError */
+function viewIn(frames: Buffer): EntryView | undefined {
+  if (frames.length === 0 || (frames.readUInt16LE(4) & flag.null) !== 0) return undefined;
+  if ((frames.readUInt16LE(4) & flag.structBegin) === 0) throw noView();
+  const numbersAt = frames.readInt32LE(0);
+  const keyAt = endOfContent(frames, numbersAt, numbersBytes);
+  const valueAt = endOfContent(frames, keyAt, 0);
+  const end = endOfContent(frames, valueAt, 0);
+  const numbers = numbersAt + headerBytes;
   return {
-    type: 0x011d00,
-    partition,
-    fixed: [threadId],
-    fields: [Buffer.from(name), key],
-    read(_, fields) {
-      if (!fields[0]) return undefined;
-      const [view = []] = structListAt([fields], 0);
-      const numbers = bytesAt(view, 0, 80);
-      const number = (from: number) => Number(numbers.readBigInt64LE(from));
-      const millis = (from: number) => (isForEver(numbers, from) ? 0 : number(from));
-      return {
-        key: bytesAt(view, 1),
-        value: bytesAt(view, 2),
-        expiry: { ttlMillis: millis(at.live), maxIdleMillis: millis(at.idle) },
-        updatedAt: number(at.updatedAt),
-        endsAt: isForEver(numbers, at.endsAt) ? Number.POSITIVE_INFINITY : number(at.endsAt),
-      };
-    },
+    key: frames.subarray(keyAt + headerBytes, valueAt),
+    value: frames.subarray(valueAt + headerBytes, end),
+    expiry: { ttlMillis: timeAt(frames, numbers + at.live), maxIdleMillis: timeAt(frames, numbers + at.idle) },
+    updatedAt: numberAt(frames, numbers + at.updatedAt),
+    endsAt: timeAt(frames, numbers + at.endsAt) || Number.POSITIVE_INFINITY,
   };
 }
 
-/** The engine writes its largest number for it, and 0 or −1 where no time was set. */
-function isForEver(numbers: Buffer, from: number): boolean {
-  const number = numbers.readBigInt64LE(from);
-  return number <= 0n || number === 0x7fff_ffff_ffff_ffffn;
+function endOfContent(frames: Buffer, from: number, leastBytes: number): number {
+  if (from >= frames.length || (frames.readUInt16LE(from + 4) & notContent) !== 0) throw noView();
+  const length = frames.readInt32LE(from);
+  if (length < headerBytes + leastBytes) throw noView();
+  return from + length;
+}
+
+const noView = () => new MalformedError("an entry with its times, key and value expected");
+const numberAt = (bytes: Buffer, from: number) => bytes.readInt32LE(from + 4) * 2 ** 32 + bytes.readUInt32LE(from);
+
+/** 0: for ever. The engine writes its largest number for that, and 0 or −1 where no time was set. */
+function timeAt(bytes: Buffer, from: number): number {
+  const isLargest = bytes.readInt32LE(from + 4) === 0x7fff_ffff && bytes.readInt32LE(from) === -1;
+  return isLargest ? 0 : Math.max(0, numberAt(bytes, from));
 }
 
 /** Puts an entry that lives so long, whatever the map's configuration says. No proxy is made. */

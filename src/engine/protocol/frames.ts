@@ -117,11 +117,12 @@ export class MessageReader {
    * of them counts. @returns where the first other one begins
    */
   #passWhole(headers: DataView, from: number): number {
+    const end = headers.byteLength;
     let at = from;
-    while (at + headerBytes <= headers.byteLength) {
+    while (at + headerBytes <= end) {
       const length = headers.getInt32(at, true);
       const isLast = (headers.getUint16(at + 4, true) & flag.final) !== 0;
-      if (isLast || length < headerBytes || length > this.#frameBytes || length > headers.byteLength - at) break;
+      if (isLast || length < headerBytes || length > this.#frameBytes || length > end - at) break;
       at += length;
       this.#countFrame();
     }

@@ -2,7 +2,7 @@ import { connect, type Socket } from "node:net";
 import type { MemberAddress } from "../addresses.ts";
 import { MalformedError, NoAnswerError } from "./errors.ts";
 import type { MessageReader } from "./frames.ts";
-import { encodeMessage, type Incoming, type Message, readAnswer, readIncoming } from "./message.ts";
+import { encodeMessage, encodeMessages, type Incoming, type Message, readAnswer, readIncoming } from "./message.ts";
 
 interface Waiting {
   resolve(incoming: Incoming): void;
@@ -63,6 +63,25 @@ export class Line {
       this.#write(encodeMessage(message, correlation)),
     );
     return readAnswer(message, incoming);
+  }
+
+  /** As `ask` for each, by one write and one promise. None may have anything `encoded`. */
+  async askAll<T>(messages: readonly Message<T>[]): Promise<T[]> {
+    if (this.#failure) throw this.#failure;
+    if (messages.length === 0) return [];
+    const first = this.#correlation + 1n;
+    const answers = new Array<Incoming>(messages.length);
+    await new Promise<void>((done, reject) => {
+      let left = messages.length;
+      const resolve = (incoming: Incoming) => {
+        answers[Number(incoming.correlation - first)] = incoming;
+        if (--left === 0) done();
+      };
+      const waiting = { resolve, reject };
+      for (let index = 0; index < messages.length; index++) this.#answers.set(++this.#correlation, waiting);
+      this.#write([encodeMessages(messages, first)]);
+    });
+    return messages.map((message, index) => readAnswer(message, answers[index] as Incoming));
   }
 
   /**

@@ -1,6 +1,6 @@
 import { EngineError, MalformedError } from "./errors.ts";
 import { type Field, fieldsOf, optionalTextAt, structListAt, textAt } from "./fields.ts";
-import { encodeFrames, type Frame, flag, framesIn, headerBytes, offset } from "./frames.ts";
+import { flag, framesIn, headerBytes, offset } from "./frames.ts";
 
 /** A question to a member, and how its answer is read. */
 export type Message<T> = Question & (ReadsFields<T> | ReadsFrames<T>);
@@ -31,21 +31,60 @@ interface ReadsFrames<T> {
 
 /** The parts of a message, to be written one after the other. */
 export function encodeMessage(message: Message<unknown>, correlation: bigint): Buffer[] {
-  const head = Buffer.alloc(offset.requestFixed);
-  head.writeInt32LE(message.type, offset.type);
-  head.writeBigInt64LE(correlation, offset.correlation);
-  head.writeInt32LE(message.partition ?? -1, offset.partition);
-  const first = { flags: flag.unfragmented, content: Buffer.concat([head, ...(message.fixed ?? [])]) };
-  const frames = [first, ...(message.fields ?? []).flatMap(framesOf)];
-  return message.encoded ? [encodeFrames(frames, 0), message.encoded] : [encodeFrames(frames)];
+  const bytes = encodeMessages([message], correlation);
+  return message.encoded ? [bytes, message.encoded] : [bytes];
 }
 
-function framesOf(field: Field): Frame[] {
-  if (field === null) return [{ flags: flag.null, content: Buffer.alloc(0) }];
-  if (Buffer.isBuffer(field)) return [{ flags: 0, content: field }];
-  const begin = { flags: flag.structBegin, content: Buffer.alloc(0) };
-  const end = { flags: flag.structEnd, content: Buffer.alloc(0) };
-  return [begin, ...(field as readonly Field[]).flatMap(framesOf), end];
+/** In one piece, numbered from `first` on, and without what they have `encoded`. No buffer is made for any part: there may be thousands. */
+export function encodeMessages(messages: readonly Message<unknown>[], first: bigint): Buffer {
+  const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + sizeOf(message), 0));
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let [at, last, correlation] = [0, 0, first];
+  const begin = (flags: number, contentBytes: number) => {
+    last = at;
+    view.setInt32(at, headerBytes + contentBytes, true);
+    view.setUint16(at + 4, flags, true);
+    at += headerBytes;
+  };
+  const put = (content: Buffer) => {
+    bytes.set(content, at);
+    at += content.length;
+  };
+  const write = (field: Field): void => {
+    if (field === null) begin(flag.null, 0);
+    else if (Buffer.isBuffer(field)) {
+      begin(0, field.length);
+      put(field);
+    } else {
+      begin(flag.structBegin, 0);
+      field.forEach(write);
+      begin(flag.structEnd, 0);
+    }
+  };
+  for (const { type, partition = -1, fixed = [], fields = [], encoded } of messages) {
+    begin(flag.unfragmented, fixedBytes(fixed));
+    view.setInt32(at + offset.type, type, true);
+    view.setBigInt64(at + offset.correlation, correlation++, true);
+    view.setInt32(at + offset.partition, partition, true);
+    at += offset.requestFixed;
+    fixed.forEach(put);
+    fields.forEach(write);
+    if (!encoded) view.setUint16(last + 4, view.getUint16(last + 4, true) | flag.final, true);
+  }
+  return bytes;
+}
+
+function sizeOf({ fixed = [], fields = [] }: Question): number {
+  return fields.reduce(withField, headerBytes + fixedBytes(fixed));
+}
+
+function fixedBytes(fixed: readonly Buffer[]): number {
+  return fixed.reduce<number>((sum, { length }) => sum + length, offset.requestFixed);
+}
+
+function withField(bytes: number, field: Field): number {
+  if (field === null) return bytes + headerBytes;
+  return Buffer.isBuffer(field) ? bytes + headerBytes + field.length : field.reduce(withField, bytes + 2 * headerBytes);
 }
 
 export interface Incoming {
@@ -62,20 +101,38 @@ export interface Incoming {
 
 /** @param message as `MessageReader` gives it. @throws MalformedError */
 export function readIncoming(message: Buffer): Incoming {
-  const firstEnd = message.readInt32LE(0);
-  const fixed = message.subarray(headerBytes, firstEnd);
-  if (fixed.length < offset.responseFixed) throw new MalformedError(`a first frame of ${fixed.length} bytes`);
-  const frames = message.subarray(firstEnd);
-  return {
-    type: fixed.readInt32LE(offset.type),
-    correlation: fixed.readBigInt64LE(offset.correlation),
-    event: (message.readUInt16LE(4) & flag.event) !== 0,
-    fixed,
-    frames,
-    get fields() {
-      return fieldsOf(framesIn(frames));
-    },
-  };
+  return new Received(message);
+}
+
+/** Makes a view of a part only when that is asked for. */
+class Received implements Incoming {
+  readonly type: number;
+  readonly correlation: bigint;
+  readonly event: boolean;
+  readonly #message: Buffer;
+  readonly #firstEnd: number;
+
+  constructor(message: Buffer) {
+    this.#message = message;
+    this.#firstEnd = message.readInt32LE(0);
+    const length = Math.min(this.#firstEnd, message.length) - headerBytes;
+    if (length < offset.responseFixed) throw new MalformedError(`a first frame of ${length} bytes`);
+    this.type = message.readInt32LE(headerBytes + offset.type);
+    this.correlation = message.readBigInt64LE(headerBytes + offset.correlation);
+    this.event = (message.readUInt16LE(4) & flag.event) !== 0;
+  }
+
+  get fixed(): Buffer {
+    return this.#message.subarray(headerBytes, this.#firstEnd);
+  }
+
+  get frames(): Buffer {
+    return this.#message.subarray(this.#firstEnd);
+  }
+
+  get fields(): readonly Field[] {
+    return fieldsOf(framesIn(this.frames));
+  }
 }
 
 /** @throws EngineError when the engine answered with an exception. @throws MalformedError */

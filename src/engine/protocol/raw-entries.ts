@@ -44,8 +44,9 @@ export class FramedEntries implements OwnedEntries {
     if (list.length === 0 || (list.readUInt16LE(4) & flag.structBegin) === 0) throw notPairs();
     const headers = new DataView(list.buffer, list.byteOffset, list.length);
     const framesOfEach = haveKeys ? 2 : 1;
-    let [at, frames] = [headerBytes, 0];
-    for (; !isEnd(headers, at); frames++) at += headers.getInt32(at, true);
+    let at = headerBytes;
+    let frames = 0;
+    for (const end = list.length; !isEnd(headers, at, end); frames++) at += headers.getInt32(at, true);
     if (frames % framesOfEach !== 0) throw notPairs();
     this.length = frames / framesOfEach;
     this.frames = list.subarray(headerBytes, at);
@@ -102,8 +103,8 @@ class FramePlaces implements EntryPlaces {
 }
 
 /** Whether the list ends at `at`, where else there must be a frame with a content. */
-function isEnd(headers: DataView, at: number): boolean {
-  if (at >= headers.byteLength) throw notPairs();
+function isEnd(headers: DataView, at: number, end: number): boolean {
+  if (at >= end) throw notPairs();
   const flags = headers.getUint16(at + 4, true);
   if ((flags & flag.structEnd) !== 0) return true;
   if ((flags & notContent) !== 0) throw notPairs();

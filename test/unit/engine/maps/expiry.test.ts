@@ -7,18 +7,11 @@ test("in a cluster that runs, what is left of an entry's time counts from when i
   let clock = 1_000_000;
   const key = Buffer.from("k");
   const member = {
-    ask: async ({ type }: { readonly type: number }) => {
-      const keys: KeyBatch = { keys: [key], next: undefined };
-      if (type === 0x013700) return keys;
-      // Put just before, for a minute.
-      return {
-        key,
-        value: key,
-        expiry: { ttlMillis: 60_000, maxIdleMillis: 0 },
-        updatedAt: clock,
-        endsAt: clock + 60_000,
-      };
-    },
+    ask: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
+    // Put just before, for a minute.
+    askAll: async () => [
+      { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis: 0 }, updatedAt: clock, endsAt: clock + 60_000 },
+    ],
   } as unknown as Channel;
   const target = { name: "sessions", partitionCount: 2, channelOf: () => member, batchBytes: 1_000 };
   const expiry = mapExpiry({ ...target, now: async () => clock, isRunning: true });

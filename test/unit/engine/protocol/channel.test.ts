@@ -34,6 +34,24 @@ describe("a channel to a member", () => {
     await member.allClosed();
   });
 
+  test("gives the answers to a list of questions in its order, and fails as a whole with one that is refused", async () => {
+    const size = ({ fields }: Incoming): Reply =>
+      String(fields[0]) === "refused"
+        ? { error: { className: "a.Refusal", message: "no" } }
+        : { fixed: [intField(Number(fields[0]))] };
+    await using member = await fakeMember({ 76288: size });
+    const channel = await channelTo(member.address);
+    const sizes = Array.from({ length: 300 }, (_, index) => index);
+    expect(await channel.askAll(sizes.map((each) => mapSize(String(each))))).toEqual(sizes);
+    expect(await channel.askAll([])).toEqual([]);
+    await expect(channel.askAll(["1", "refused"].map(mapSize))).rejects.toMatchObject({ kind: "Refusal" });
+    expect(await channel.ask(mapSize("7"))).toBe(7);
+    const unanswered = channel.askAll([mapSize("1")]);
+    channel.close();
+    await expect(unanswered).rejects.toBeInstanceOf(NoAnswerError);
+    await member.allClosed();
+  });
+
   test("is over when the member sends an answer larger than allowed, and says which member it was", async () => {
     const entries = { fields: [firstPointers, [Buffer.alloc(16), Buffer.alloc(2 << 20)]] };
     await using member = await fakeMember({ 79872: entries });

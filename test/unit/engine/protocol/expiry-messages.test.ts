@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
+import { entryViews } from "../../../../src/engine/protocol/expiry-messages.ts";
+import { type Field, longField } from "../../../../src/engine/protocol/fields.ts";
+import { encodeMessage, readAnswer, readIncoming } from "../../../../src/engine/protocol/message.ts";
+
+const [key, value] = [Buffer.from("key"), Buffer.from("value")];
+const question = entryViews("sessions")(1, key);
+const answered = (...fields: Field[]) =>
+  readAnswer(
+    question,
+    readIncoming(Buffer.concat(encodeMessage({ ...question, type: question.type + 1, fields }, 1n))),
+  );
+const times = (endsAt: bigint, live: bigint, idle: bigint) =>
+  Buffer.concat([0n, 0n, endsAt, 0n, 0n, 0n, 1_800_000_000_123n, 0n, live, idle].map(longField));
+
+test("an entry comes with its times, also where a later engine sends more", () => {
+  expect(answered([times(1_800_000_060_123n, 60_000n, 5_000_000_000n), key, value, key])).toEqual({
+    ...{ key, value, updatedAt: 1_800_000_000_123, endsAt: 1_800_000_060_123 },
+    expiry: { ttlMillis: 60_000, maxIdleMillis: 5_000_000_000 },
+  });
+});
+
+test.each([0n, -1n, 2n ** 63n - 1n])("a time of %s is for ever", (time) => {
+  expect(answered([times(time, time, time), key, value])).toMatchObject({
+    expiry: { ttlMillis: 0, maxIdleMillis: 0 },
+    endsAt: Number.POSITIVE_INFINITY,
+  });
+});
+
+test("an entry that is gone is none", () => {
+  expect(answered(null)).toBeUndefined();
+});
+
+test.each<[string, Field]>([
+  ["no structure", key],
+  ["too few numbers", [Buffer.alloc(79), key, value]],
+  ["no value", [times(0n, 0n, 0n), key]],
+  ["a value that is null", [times(0n, 0n, 0n), key, null]],
+])("an answer with %s is malformed", (_, view) => {
+  expect(() => answered(view)).toThrow(MalformedError);
+});
