@@ -32,6 +32,8 @@ export class BackupTruth {
   /** Jobs that the operator knew to be suspended although nobody had asked for it. */
   readonly waited = new Set<string>();
   readonly #disturbed = new Set<string>();
+  /** The ledger named it before any operation came: one that begins a moment later takes nothing from it. */
+  #notedUndisturbed: string | undefined;
   readonly #world: World;
 
   constructor(world: World) {
@@ -44,7 +46,14 @@ export class BackupTruth {
     if (ledger?.operation) this.#operatedAt = timeline.now;
     // Also where it was told of a moment before, and nobody had the time to note it.
     const last = this.#told.at(-1);
-    if (last && last.since <= this.#operatedAt && truth.recently(last.toldAt)) this.#disturbed.add(last.nonce);
+    if (
+      last &&
+      last.nonce !== this.#notedUndisturbed &&
+      last.since <= this.#operatedAt &&
+      truth.recently(last.toldAt)
+    ) {
+      this.#disturbed.add(last.nonce);
+    } else if (last && ledger?.archive?.nonce === last.nonce) this.#notedUndisturbed = last.nonce;
     const isFirst = this.#told.length === 0 && !ledger?.stateLost && ledger?.formedSize !== undefined;
     if (isFirst && engine.islands.length === 1) this.keeps();
   }
