@@ -69,11 +69,10 @@ test("the open-source engine refuses to start with the rendered persistence, and
     image: { repository },
   });
   // Its exit code says nothing: the command line of 5.7.0 ends with 0 after any failure, the member started without it with 1.
-  const log = await until("a member to end", () => lastWords("vault-0"), {
-    timeoutMillis: 300_000,
-    everyMillis: 1_000,
-  });
-  expect(log).toMatch(/(Lossless Restart|Hot Restart) requires Hazelcast Enterprise/);
+  // Read until it is so: a pod's status is later than its kubelet, which may give the log of the next container, still empty.
+  await expect
+    .poll(() => lastWords("vault-0"), { timeout: 300_000, interval: 1_000 })
+    .toMatch(/(Lossless Restart|Hot Restart) requires Hazelcast Enterprise/);
   claims = await claimsNow();
   expect(claims.trim().split("\n")).toHaveLength(replicas);
 });
@@ -81,26 +80,20 @@ test("the open-source engine refuses to start with the rendered persistence, and
 interface PodState {
   readonly status: {
     readonly containerStatuses?: readonly {
-      readonly restartCount: number;
       readonly state: object;
       readonly lastState: object;
     }[];
   };
 }
 
-/** The log of the container that ended; undefined before one has. */
-async function lastWords(pod: string): Promise<string | undefined> {
+/** The log of the container that ended; empty before one has. */
+async function lastWords(pod: string): Promise<string> {
   const path = cluster.at("pods", pod);
-  const container = async () => {
-    const { status } = (await cluster.api.request("GET", path)) as PodState;
-    return status.containerStatuses?.[0];
-  };
-  const before = await container();
-  if (!before || !("terminated" in before.lastState || "terminated" in before.state)) return undefined;
-  const query = "terminated" in before.state ? "" : "?previous=true";
-  const log = String(await cluster.api.request("GET", `${path}/log${query}`));
-  // Started again in between, it would be the log of the next container, which has not said anything yet.
-  return (await container())?.restartCount === before.restartCount ? log : undefined;
+  const { status } = (await cluster.api.request("GET", path)) as PodState;
+  const [container] = status.containerStatuses ?? [];
+  if (!container || !("terminated" in container.lastState || "terminated" in container.state)) return "";
+  const query = "terminated" in container.state ? "" : "?previous=true";
+  return String(await cluster.api.request("GET", `${path}/log${query}`));
 }
 
 test("status says what keeps the members from running, and never that the cluster is Ready", async () => {
