@@ -1,18 +1,17 @@
 import type { Clock } from "./clock.ts";
 import type { EventRecord } from "./events.ts";
-import type { KubeObject } from "./objects.ts";
 
 /** What to do with an event: nothing, write a new one, or count up one that is there. */
 export type SeriesDecision =
   | { readonly kind: "drop" }
   | { readonly kind: "create"; readonly message: string; readonly series: Series }
-  | { readonly kind: "count"; readonly message: string; readonly series: Series; readonly event: KubeObject };
+  | { readonly kind: "count"; readonly message: string; readonly series: Series; readonly name: string };
 
 interface Series {
   /** How often it happened, this time included. */
   readonly count: number;
-  /** Remembers the event as written, to be counted up next time. */
-  written(event: KubeObject): void;
+  /** Remembers under which name the event was written, to be counted up next time. */
+  written(name: string): void;
   /** The event is gone from the API server (they live for an hour): the next one is new. */
   forgotten(): void;
 }
@@ -36,7 +35,7 @@ interface Similar {
 
 interface Counted {
   count: number;
-  event: KubeObject | undefined;
+  name: string | undefined;
 }
 
 /**
@@ -64,11 +63,11 @@ export function createEventSeries(clock: Clock): (event: EventRecord) => SeriesD
     const combined = combine(reason, event.message);
     const message = combined ? `(combined from similar events): ${event.message}` : event.message;
     const key = combined ? reason : `${reason} ${event.message}`;
-    const entry = counted.get(key) ?? { count: 0, event: undefined };
+    const entry = counted.get(key) ?? { count: 0, name: undefined };
     entry.count += 1;
     remember(counted, key, entry);
     const series = seriesOf(entry);
-    return entry.event ? { kind: "count", message, series, event: entry.event } : { kind: "create", message, series };
+    return entry.name ? { kind: "count", message, series, name: entry.name } : { kind: "create", message, series };
   };
 }
 
@@ -77,11 +76,11 @@ function seriesOf(entry: Counted): Series {
     get count() {
       return entry.count;
     },
-    written(event) {
-      entry.event = event;
+    written(name) {
+      entry.name = name;
     },
     forgotten() {
-      entry.event = undefined;
+      entry.name = undefined;
       entry.count = 1;
     },
   };

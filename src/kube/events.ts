@@ -86,7 +86,8 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
 async function writeOne(parts: Parts, event: EventRecord, planned: Planned): Promise<void> {
   for (let tried = 1; ; tried += 1) {
     try {
-      planned.series.written(await send(parts, event, planned));
+      const { metadata } = await send(parts, event, planned);
+      planned.series.written(metadata.name);
       return;
     } catch (error) {
       if (!(error instanceof TransportError) || tried >= tries) throw error;
@@ -101,7 +102,7 @@ async function send(parts: Parts, event: EventRecord, planned: Planned): Promise
   const write = { fieldManager: component };
   if (planned.kind === "count") {
     try {
-      const ref = { resource: resources.events, namespace, name: planned.event.metadata.name };
+      const ref = { resource: resources.events, namespace, name: planned.name };
       return await client.jsonPatch<KubeObject>(ref, countUp(parts.clock, planned), write);
     } catch (error) {
       if (!(error instanceof NotFoundError)) throw error;

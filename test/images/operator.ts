@@ -59,7 +59,7 @@ function bundledFiles(): string[] {
 /** How the image starts. */
 export const operatorImageConfig: ImageConfig = {
   Entrypoint: [
-    ...["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=40"],
+    ...["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=25"],
     ...["--no-memory-reducer", "--no-parallel-scavenge", "--no-opt", "--no-maglev-inlining", "--max-lazy"],
     `${home}/${operatorBundle.main}`,
   ],
