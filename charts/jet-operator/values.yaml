@@ -111,8 +111,8 @@ persistentVolumeClaims:
   # does by default: there only who may delete a claim may tie it to its JetCluster.
   allowDelete: false
 
-# The heap is given 60 % of the memory limit. 256Mi are enough for about 1,000 JetClusters of three members. Each namespace of
-# scope.namespaces has watches of its own, which take another 1.2Mi, mostly beside the heap: with 100 of them set 512Mi.
+# The heap is given 60 % of the memory limit. 256Mi are enough for about 1,000 JetClusters of three members, 512Mi for 5,000. Each
+# namespace of scope.namespaces has watches of its own, which take another 1.2Mi, mostly beside the heap: with 100 of them set 512Mi.
 resources:
   requests:
     cpu: 50m
