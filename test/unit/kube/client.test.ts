@@ -164,7 +164,7 @@ describe("limits", () => {
     await expect(client.get(pod, { timeoutMillis: 50 })).rejects.toBeInstanceOf(DeadlineError);
   });
 
-  test.each(["", '{"metadata":{}}'])("nor is an answer whole that has come as far as %j by then", async (part) => {
+  test.each(["", '{"metadata":{}}'])("an answer cut off by the deadline after %j is an error", async (part) => {
     // Without a length it ends with its connection, whoever closes that.
     const client = await setUp(({ socket }) => socket.write(`HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n${part}`));
     await expect(client.get(pod, { timeoutMillis: 200 })).rejects.toThrow(DeadlineError);
