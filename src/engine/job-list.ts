@@ -68,10 +68,14 @@ export async function listJobs(talk: Conversation): Promise<JobList> {
 
 export async function listJobsAndMembers(talk: Conversation): Promise<JobsAndMembers> {
   const { clusterId, serverVersion } = talk.peer;
-  await talk.ask(membersListener);
-  const members = readMembers(await talk.event(membersEvent)).map(({ uuid }) => uuid);
-  const jobs = atLeast(serverVersion, 5, 2) ? await bySummary(talk) : await oneByOne(talk);
+  const jobsOf = atLeast(serverVersion, 5, 2) ? bySummary : oneByOne;
+  const [members, jobs] = await Promise.all([membersOf(talk), jobsOf(talk)]);
   return { clusterId, master: members[0], jobs, members };
+}
+
+async function membersOf(talk: Conversation): Promise<string[]> {
+  await talk.ask(membersListener);
+  return readMembers(await talk.event(membersEvent)).map(({ uuid }) => uuid);
 }
 
 async function bySummary(talk: Conversation): Promise<Job[]> {

@@ -197,7 +197,7 @@ export function asker(addresses: AddressPolicy, limits: ConversationLimits, hold
 }
 
 /** Runs a question and turns the ways it can fail into unknown answers; anything else is a mistake of ours and is thrown. */
-async function settle<T>(question: () => Promise<T>): Promise<Answer<T>> {
+export async function settle<T>(question: () => Promise<T>): Promise<Answer<T>> {
   try {
     return known(await question());
   } catch (error) {

@@ -2,7 +2,7 @@ import { type AddressPolicy, podAddressPolicy } from "./addresses.ts";
 import { type Answer, known, unknown } from "./answer.ts";
 import { type HeldByCluster, heldByCluster } from "./held-by-cluster.ts";
 import { type HeldObject, keyOf, measuredObjects, metricsOfObjects } from "./held-objects.ts";
-import { type Asked, asker } from "./jobs.ts";
+import { type Asked, asker, settle } from "./jobs.ts";
 import { readMetricsBlob } from "./metrics-blob.ts";
 import type { Conversation, ConversationLimits } from "./protocol/connection.ts";
 import { bytesAt, type Field, longField, uuidField } from "./protocol/fields.ts";
@@ -30,7 +30,7 @@ export interface ClusterFigures {
 export interface MapFigureSource {
   /**
    * What the members say they hold; figures are some seconds old. Each member is asked on a short connection of its own, and
-   * one of them on another one for what it knows of all. All must answer.
+   * one of them also for what it knows of all. All must answer.
    * @param members all that hold data
    */
   read(members: readonly Asked[], signal: AbortSignal): Promise<Answer<ClusterFigures>>;
@@ -55,20 +55,40 @@ const listBytes = 32 * 1024 * 1024;
 export function createMapFigures(options: MapFigureOptions = {}): MapFigureSource {
   const limits = { ...defaultLimits, ...options.limits };
   const ask = asker(options.addresses ?? podAddressPolicy(), limits);
+  const forAll = { totalMillis: 2 * limits.totalMillis, receivedBytes: limits.receivedBytes + listBytes };
   return {
     async read(members, signal) {
-      const answers = await Promise.all(members.map((asked) => ask(asked, signal, measurementsOf)));
+      const answers = await Promise.all(
+        members.map((asked, index) =>
+          index === 0 ? ask(asked, signal, saidForAll, forAll) : ask(asked, signal, saidAlone),
+        ),
+      );
       const all: Measurements[] = [];
+      let held: Said["held"];
       for (const answer of answers) {
         if (!answer.known) return answer;
-        if (!answer.value) return unknown("NotEnabled", "a member collects no metrics");
-        all.push(answer.value);
+        if (!answer.value.measurements) return unknown("NotEnabled", "a member collects no metrics");
+        all.push(answer.value.measurements);
+        held ??= answer.value.held;
       }
-      const [first] = members;
-      const held = first && (await ask(first, signal, heldByCluster, { receivedBytes: listBytes }));
       return known({ maps: summed(all.flatMap(mapsIn)), others: othersOf(held, measuredObjects(all)) });
     },
   };
+}
+
+interface Said {
+  readonly measurements: Measurements | undefined;
+  readonly held?: Answer<HeldByCluster> | undefined;
+}
+
+async function saidAlone(talk: Conversation): Promise<Said> {
+  return { measurements: await measurementsOf(talk) };
+}
+
+/** One after the other: the measurements count also where the rest is not had. */
+async function saidForAll(talk: Conversation): Promise<Said> {
+  const measurements = await measurementsOf(talk);
+  return { measurements, held: measurements && (await settle(() => heldByCluster(talk))) };
 }
 
 /** The engine's list has all names but those of the CP subsystem, and the metrics have the amounts. */

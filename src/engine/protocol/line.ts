@@ -4,6 +4,9 @@ import { MalformedError, NoAnswerError } from "./errors.ts";
 import type { MessageReader } from "./frames.ts";
 import { encodeMessage, encodeMessages, type Incoming, type Message, readAnswer, readIncoming } from "./message.ts";
 
+/** Three characters say which protocol follows: the member's port speaks several. */
+const protocol = Buffer.from("CP2");
+
 interface Waiting {
   resolve(incoming: Incoming): void;
   reject(error: Error): void;
@@ -29,6 +32,7 @@ export class Line {
   #correlation = 0n;
   #receiver: Receiver | undefined;
   #dropsEvents = false;
+  #hasWritten = false;
 
   /** Begins to connect. @param memory what is taken from the socket comes into it, and is copied from there before the next read */
   constructor({ host, port }: MemberAddress, reader: MessageReader, memory: Buffer) {
@@ -48,11 +52,7 @@ export class Line {
         return;
       }
       this.#connecting = { resolve, reject };
-      this.socket.once("connect", () => {
-        // Three characters say which protocol follows: the member's port speaks several.
-        this.socket.write("CP2");
-        resolve();
-      });
+      this.socket.once("connect", resolve);
     });
   }
 
@@ -146,6 +146,8 @@ export class Line {
       this.socket.cork();
       process.nextTick(() => this.socket.uncork());
     }
+    if (!this.#hasWritten) this.socket.write(protocol);
+    this.#hasWritten = true;
     for (const part of parts) this.socket.write(part);
   }
 

@@ -157,5 +157,7 @@ describe("what is no map", () => {
     expect(configuredMaps).toEqual(["a&b*", "sessions"]);
     expect(others.value.stores).toEqual({ queue: { q: true }, ringbuffer: {} });
     expect(second.asked).not.toContain(0x000800);
+    const authenticate = 0x000100;
+    expect(first.asked.filter((type) => type === authenticate)).toHaveLength(1);
   });
 });
