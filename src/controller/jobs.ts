@@ -2,7 +2,7 @@ import { maxReplicas } from "../api/limits.ts";
 import { port } from "../api/names.ts";
 import type { Completeness, JobFacts, JobsFacts, KnownMember, SnapshotFacts } from "../core/evidence/observation.ts";
 import { ipOf } from "../core/evidence/views.ts";
-import { unknown } from "../engine/answer.ts";
+import { known, unknown } from "../engine/answer.ts";
 import type { ExecutionRecord } from "../engine/job-data.ts";
 import type { JobId } from "../engine/job-id.ts";
 import type { Asked, EngineJobs, Job, JobDetails, JobList, JobsAtRest } from "../engine/jobs.ts";
@@ -35,7 +35,7 @@ export interface JobSource {
   observe(key: string, question: JobQuestion, signal: AbortSignal): Promise<JobsFacts>;
   /** Between passes: asks again when that is due. @returns false where jobs or members are not as they were; the next pass asks then */
   saySame(key: string, signal: AbortSignal): Promise<boolean>;
-  /** Closes the connection that `saySame` keeps. */
+  /** Closes the connection that is kept at rest. */
   hangUp(key: string): void;
   forget(key: string): void;
 }
@@ -50,6 +50,9 @@ export interface JobQuestion {
   readonly quiet: boolean;
 }
 
+/** The time of a list that a later one has contradicted. */
+const outdated = Number.NEGATIVE_INFINITY;
+
 interface Memory {
   readonly at: number;
   /** UUIDs of the members that there were then: with others the jobs may be others. */
@@ -57,7 +60,7 @@ interface Memory {
   readonly asked: Asked;
   readonly shares: number;
   readonly list: Heard;
-  /** When this cluster's master was first heard, without a failed question since. */
+  /** When this cluster's master was first heard, without a failed question or a lost job since. */
   readonly masterSince: number;
   readonly facts: JobsFacts;
 }
@@ -78,6 +81,8 @@ export function createJobSource(
   const memories = new Map<string, Memory>();
   const active = new Map<string, LastActive>();
   const moving = new Map<string, MovingJobs>();
+  /** Clusters whose last list was not had. */
+  const failing = new Set<string>();
   const hangUp = (key: string) => {
     const address = memories.get(key)?.asked.address;
     if (address) atRest?.hangUp(address);
@@ -90,7 +95,7 @@ export function createJobSource(
       const facts = atRest && (await askAgain({ jobs: atRest, snapshots, key }, before, signal));
       const again = facts && withLastActive(facts, rememberedOf(active, key));
       const isSame = again !== undefined && sameJobs(before.facts, again);
-      memories.set(key, isSame ? { ...before, at: now(), facts: again } : { ...before, at: Number.NEGATIVE_INFINITY });
+      memories.set(key, isSame ? { ...before, at: now(), facts: again } : { ...before, at: outdated });
       return isSame;
     },
     async observe(key, question, signal) {
@@ -101,15 +106,22 @@ export function createJobSource(
       if (before && confirmed && question.quiet && fresh) return withLatest(before.facts, key, snapshots);
       const asked = askedOf(question);
       if (!asked) return { known: false, reason: "no member has joined yet" };
-      const answer = await jobs.list(asked, signal);
-      if (!answer.known || before?.members !== members) hangUp(key);
+      if (before?.members !== members) hangUp(key);
+      const kept =
+        atRest && !failing.has(key) && mayKeep(question, before)
+          ? await keptList(atRest, asked, members, signal)
+          : undefined;
+      const answer = kept ? known(kept) : await jobs.list(asked, signal);
       if (!answer.known) {
+        hangUp(key);
+        failing.add(key);
         memories.delete(key);
         const otherSerialization = answer.exception === "HazelcastSerializationException";
         return { known: false, reason: answer.reason, ...(otherSerialization && { otherSerialization }) };
       }
+      failing.delete(key);
       const list = heardOf(answer.value);
-      const masterSince = before && sameMaster(before.list, list) ? before.masterSince : now();
+      const masterSince = before && goesOn(before.list, list) ? before.masterSince : now();
       const heardMillis = now() - masterSince;
       const counts = heardMillis >= emptyMillis && confirms(before?.list, list, heardMillis >= scannedMillis);
       const facts = counts
@@ -130,6 +142,7 @@ export function createJobSource(
       hangUp(key);
       for (const each of [key, ...sideKeys(key)]) {
         memories.delete(each);
+        failing.delete(each);
         active.delete(each);
         moving.delete(each);
         snapshots.forget(each);
@@ -138,18 +151,35 @@ export function createJobSource(
   };
 }
 
+/** Not where there may be trouble: to ask on a kept connection first would only make the answer later. */
+function mayKeep(question: JobQuestion, before: Memory | undefined): boolean {
+  const { quiet, members } = question;
+  const isWhole = members.every(({ view }) => view.length === members.length);
+  return quiet && isWhole && (!before || (before.members === membersOf(question) && before.at !== outdated));
+}
+
+/** @returns undefined where there is no answer, or one of other members: these may have joined another cluster since it let us in */
+async function keptList(
+  jobs: JobsAtRest,
+  asked: Asked,
+  members: string,
+  signal: AbortSignal,
+): Promise<JobList | undefined> {
+  const answer = await jobs.list(asked, signal);
+  if (answer.known && answer.value.members.toSorted().join(" ") === members) return answer.value;
+  jobs.hangUp(asked.address);
+  return undefined;
+}
+
 /** @returns undefined where there is no answer, or one of other members or other jobs */
 async function askAgain(
   sources: Sources & { readonly jobs: JobsAtRest },
   before: Memory,
   signal: AbortSignal,
 ): Promise<JobsFacts | undefined> {
-  const answer = await sources.jobs.list(before.asked, signal);
-  if (!answer.known) return undefined;
-  const { members } = answer.value;
-  if (members.toSorted().join(" ") !== before.members) return undefined;
-  if (!confirms(before.list, heardOf(answer.value), false)) return undefined;
-  return detailed(sources, before.asked, before.shares, answer.value, signal);
+  const list = await keptList(sources.jobs, before.asked, before.members, signal);
+  if (!list || !confirms(before.list, heardOf(list), false)) return undefined;
+  return detailed(sources, before.asked, before.shares, list, signal);
 }
 
 function membersOf({ members }: JobQuestion): string {
@@ -221,8 +251,13 @@ function unconfirmed({ clusterId, jobs }: JobList): JobsFacts {
   return { known: false, reason, unconfirmed: { clusterId, jobs: active } };
 }
 
-function sameMaster(before: Heard, now: Heard): boolean {
-  return before.clusterId === now.clusterId && before.master === now.master;
+/**
+ * Of the same master, and with every job that had not ended. One that is gone may be on the other side of a split, which members have not
+ * told of yet: their answers may be a second old.
+ */
+function goesOn(before: Heard, now: Heard): boolean {
+  const gone = [...before.jobs].some(([id, was]) => was === "Active" && !now.jobs.has(id));
+  return before.clusterId === now.clusterId && before.master === now.master && !gone;
 }
 
 /**
@@ -230,10 +265,8 @@ function sameMaster(before: Heard, now: Heard): boolean {
  * and go all the time no two lists are ever equal.
  */
 function confirms(before: Heard | undefined, now: Heard, scanned: boolean): boolean {
-  if (!before || !sameMaster(before, now)) return false;
-  const gone = [...before.jobs].some(([id, was]) => was === "Active" && !now.jobs.has(id));
-  const came = [...now.jobs.keys()].some((id) => !before.jobs.has(id));
-  return !gone && (scanned || !came);
+  if (!before || !goesOn(before, now)) return false;
+  return scanned || [...now.jobs.keys()].every((id) => before.jobs.has(id));
 }
 
 function hasEnded({ status }: Job): boolean {

@@ -216,6 +216,14 @@ describe("a list counts", () => {
     expect(await counts(lists, [0, heardFor])).toBe(expected);
   });
 
+  test("without a job that was at work only a second after the first such list: members would tell of a split by then", async () => {
+    const lists = [[listed("a")], [], []];
+    expect([await counts(lists, [0, old, old + 300]), await counts(lists, [0, old, old + young])]).toEqual([
+      false,
+      true,
+    ]);
+  });
+
   test("not after one of another master", async () => {
     expect(await counts([[listed("a")], [listed("a")]], [0, old], ["m", "other"])).toBe(false);
   });
@@ -227,9 +235,9 @@ describe("a list counts", () => {
 });
 
 describe("between passes", () => {
-  async function atRest() {
+  async function atRest(first = question()) {
     const { state, jobs } = engine();
-    const world = Object.assign(state, { now: 0, uuids: members(3).map(({ uuid }) => uuid) });
+    const world = Object.assign(state, { now: 0, kept: 0, hungUp: 0, uuids: members(3).map(({ uuid }) => uuid) });
     const now = () => world.now;
     const source = createJobSource(
       jobs,
@@ -237,16 +245,17 @@ describe("between passes", () => {
       now,
       {
         async list(...asked) {
+          world.kept += 1;
           const list = await jobs.list(...asked);
           return list.known ? { ...list, value: { ...list.value, members: world.uuids } } : list;
         },
         details: jobs.details,
-        hangUp: () => {},
+        hangUp: () => void world.hungUp++,
       },
     );
-    await jobAt(source);
+    await jobAt(source, "a/b", first);
     world.now += 2_000;
-    await jobAt(source);
+    await jobAt(source, "a/b", first);
     world.lists = 0;
     const look = () => {
       world.now += 10_000;
@@ -275,7 +284,33 @@ describe("between passes", () => {
     Object.assign(world, change);
     expect(await threeLooks()).toEqual([true, true, false]);
     await jobAt(source, "a/b", question({ quiet: true }));
-    expect(world.lists).toBe(2);
+    expect([world.lists, world.kept]).toEqual([2, 1]);
+  });
+
+  test.each([
+    { when: "a whole cluster at rest", asked: question({ quiet: true }), kept: 2 },
+    { when: "a cluster with something under way", asked: question(), kept: 0 },
+    {
+      when: "a cluster that lacks a member",
+      asked: question({ quiet: true, members: members(3).slice(0, 2) }),
+      kept: 0,
+    },
+  ])("passes over $when ask $kept times on the kept connection", async ({ asked, kept }) => {
+    expect((await atRest(asked)).world.kept).toBe(kept);
+  });
+
+  test("after a list that was not had the kept connection is not tried first", async () => {
+    const { world, source } = await atRest(question({ quiet: true }));
+    Object.assign(world, { now: 60_000, known: false, kept: 0 });
+    for (const _ of [1, 2, 3]) await jobAt(source, "a/b", question({ quiet: true }));
+    expect(world).toMatchObject({ kept: 1, lists: 4 });
+  });
+
+  test("a pass asks on a new connection where the kept one tells of other members: its cluster's id may be old", async () => {
+    const { world, source } = await atRest(question({ quiet: true }));
+    Object.assign(world, { now: 60_000, uuids: ["others"], kept: 0, hungUp: 0 });
+    await jobAt(source, "a/b", question({ quiet: true }));
+    expect(world).toMatchObject({ kept: 1, hungUp: 1, lists: 2 });
   });
 });
 
