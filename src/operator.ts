@@ -26,6 +26,7 @@ import { createEngineJobs, createJobsAtRest } from "./engine/jobs.ts";
 import { createMapFigures } from "./engine/map-figures.ts";
 import { createEngineRest, createKeptRest } from "./engine/rest.ts";
 import { createKubeClient, type KubeClient } from "./kube/client.ts";
+import { systemClock } from "./kube/clock.ts";
 import { type Controller, createController } from "./kube/controller.ts";
 import { ForbiddenError, NotFoundError } from "./kube/errors.ts";
 import { createEventRecorder } from "./kube/events.ts";
@@ -35,7 +36,7 @@ import { createLeaderElection } from "./kube/leader-election.ts";
 import { parseWithoutManagedFields } from "./kube/managed-fields.ts";
 import { type KubeObject, resources } from "./kube/objects.ts";
 import type { ReflectorObserver } from "./kube/reflector.ts";
-import { type AddOptions, backgroundPriority } from "./kube/workqueue.ts";
+import { backgroundPriority } from "./kube/workqueue.ts";
 import { clusterFacts } from "./observability/cluster-facts.ts";
 import type { Logger } from "./observability/logger.ts";
 import { createMetrics } from "./observability/metrics.ts";
@@ -97,14 +98,10 @@ export function createOperator(options: OperatorOptions): Operator {
     urgencyOf: (change) => urgencyOf(change, ownStatus),
     onChange(key, { initial, urgency }) {
       if (urgency === "Never") return;
-      look(key, initial ? { priority: backgroundPriority } : queuedAs[urgency]);
+      controller.enqueue(key, initial ? { priority: backgroundPriority } : queuedAs[urgency]);
     },
     observer: bothOf(metrics.reflectors, reading),
   });
-  function look(key: string, when?: AddOptions): void {
-    quiet.wake(key);
-    controller.enqueue(key, when);
-  }
   const events = createEventRecorder({ client, component: "jet-operator", instance: identity });
   const desired = desiredOf(config);
   const nameConflicts = createNameConflicts();
@@ -114,8 +111,13 @@ export function createOperator(options: OperatorOptions): Operator {
   );
   const rest = createEngineRest();
   const jobs = createEngineJobs();
-  const snapshots = createSnapshotSource(jobs, Date.now, look);
-  const stateSize = createStateSizeSource(createMapFigures(), () => performance.now(), look);
+  const snapshots = createSnapshotSource(jobs, Date.now, (key) => controller.enqueue(key));
+  // After a start the pass that reads the second list of jobs takes the size along.
+  const stateSize = createStateSizeSource(
+    createMapFigures(),
+    () => performance.now(),
+    (key) => controller.enqueue(key, queuedAs.Soon),
+  );
   const members = createMemberSource(rest, () => performance.now(), createKeptRest());
   const observer = createObserver({
     caches,
@@ -151,12 +153,15 @@ export function createOperator(options: OperatorOptions): Operator {
       else metrics.clusters.forget(namespace, name);
     },
   });
-  const quiet = createQuietLooks(pass, observer, () => performance.now());
+  const onError = (key: string, error: unknown) =>
+    logger.error("a pass failed and will be tried again", { key, error });
+  const onNews = (key: string) => controller.enqueue(key, queuedAs.Next);
+  const quiet = createQuietLooks({ pass, observer, clock: systemClock, onNews, onError });
   const controller: Controller = createController({
     reconcile: quiet.reconcile,
     workers: config.workers,
     deadlineMillis: passDeadlineMillis,
-    onError: (key, error) => logger.error("a pass failed and will be tried again", { key, error }),
+    onError,
     observer: metrics.controller,
   });
 
@@ -183,7 +188,7 @@ export function createOperator(options: OperatorOptions): Operator {
       }
       metrics.leading(true);
       logger.info("leading", { identity });
-      await controller.run(stop);
+      await Promise.all([controller.run(stop), quiet.run(stop)]);
       snapshots.stop();
       stateSize.stop();
       metrics.leading(false);

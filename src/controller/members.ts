@@ -4,6 +4,8 @@ import type { KeptRest, MemberAddress, MemberHealth, MemberQuestions, MemberView
 
 /** How old an answer may be and still count. Below it a second pass in a row asks no member again. */
 const freshMillis = 1_000;
+/** The pass that tells of a silence may have to wait for its turn, and need not wait for the same silence then. */
+const untoldMillis = 10_000;
 /** A member that keeps answering the same health is asked for its whole view only this often. */
 const fullLookMillis = 60_000;
 
@@ -53,6 +55,8 @@ interface Look {
   readonly quiet: boolean;
   readonly health: MemberHealth | undefined;
   readonly facts: MemberFacts;
+  /** A silence that was met between passes. */
+  readonly isUntold?: boolean;
 }
 
 /**
@@ -99,8 +103,7 @@ export function createMemberSource(brief: MemberQuestions, now: () => number, ke
         const health = said[index];
         if (!health) return false;
         if (health.known) return last.health !== undefined && isSameHealth(last.health, health.value);
-        // The pass that follows at once need not wait for the same silence.
-        before.set(last.facts.podUid, { ...last, ...silent(now(), last.facts, health.reason) });
+        before.set(last.facts.podUid, { ...last, ...silent(now(), last.facts, health.reason), isUntold: true });
         return false;
       });
       return !same.includes(false);
@@ -126,6 +129,7 @@ async function look(
   signal: AbortSignal,
 ): Promise<Look> {
   const at = now();
+  if (last?.isUntold && at - last.at < untoldMillis) return { ...last, at, fullAt: at, isUntold: false };
   if (last && at - last.at < freshMillis) return last;
   const address: MemberAddress = { host: pod.address ?? "", port: asking.port };
   const wasSilent = last?.facts.known === false;

@@ -11,7 +11,7 @@ import { createNameConflicts } from "../../src/controller/name-conflicts.ts";
 import { queuedAs, type Urgency, urgencyOf } from "../../src/controller/news.ts";
 import { createObserver, hashKey } from "../../src/controller/observer.ts";
 import { createOwnStatus } from "../../src/controller/own-status.ts";
-import { createQuietLooks, type QuietLooks } from "../../src/controller/quiet-looks.ts";
+import { createQuietLooks, type QuietLooks, restMillis } from "../../src/controller/quiet-looks.ts";
 import { createReconciler } from "../../src/controller/reconciler.ts";
 import { createRefusals } from "../../src/controller/refusals.ts";
 import { createSnapshotSource, type SnapshotSource } from "../../src/controller/snapshots.ts";
@@ -26,6 +26,7 @@ import type { Step } from "../../src/core/plan/step.ts";
 import type { EngineJobs, JobsAtRest } from "../../src/engine/jobs.ts";
 import type { EngineRest } from "../../src/engine/rest.ts";
 import type { KubeClient } from "../../src/kube/client.ts";
+import { systemClock } from "../../src/kube/clock.ts";
 import { ApiError, NotLeaderError, TransportError } from "../../src/kube/errors.ts";
 import type { EventRecord } from "../../src/kube/events.ts";
 import { createExpectations } from "../../src/kube/expectations.ts";
@@ -84,6 +85,7 @@ export class OperatorProcess {
       () => this.#wake(),
     );
     this.#looks = this.#compose();
+    this.#lookLater();
     this.enqueue(100);
   }
 
@@ -105,6 +107,17 @@ export class OperatorProcess {
     this.#timer?.timer.cancel();
     this.#snapshots.stop();
     for (const informer of this.#informers) informer.close();
+  }
+
+  /** As `run` does, which would slow down each event of the timeline for as long as it lasts. */
+  #lookLater(millis = restMillis): void {
+    const { timeline } = this.#parts;
+    const look = async () => {
+      const next = timeline.now + restMillis;
+      await this.#looks.lookAtAll(new AbortController().signal);
+      this.#lookLater(Math.max(0, next - timeline.now));
+    };
+    timeline.after(millis, () => this.alive && timeline.beside(look()));
   }
 
   async #pass(): Promise<void> {
@@ -137,7 +150,6 @@ export class OperatorProcess {
   /** Something has changed. */
   #wake(urgency: Urgency = "Now"): void {
     if (urgency === "Never") return;
-    this.#looks.wake(this.#key);
     this.enqueue(queuedAs[urgency].afterMillis ?? 20);
   }
 
@@ -181,7 +193,11 @@ export class OperatorProcess {
       onActed: () => {},
       plan,
     });
-    return createQuietLooks(pass, observer, now);
+    const clock = { ...systemClock, monotonic: now };
+    const onError = (_: string, error: unknown) => {
+      throw error;
+    };
+    return createQuietLooks({ pass, observer, clock, onNews: () => this.#wake(), onError });
   }
 
   #caches(): Caches {

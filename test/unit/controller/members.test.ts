@@ -90,8 +90,12 @@ test("between two looks a member at rest is asked whether it says the same; one 
   answer = unknown("NoAnswer", "no answer");
   expect(await source.saySame("shop/orders", signal)).toBe(false);
   const before = asked;
+  now += 3_000;
   expect(await look()).toMatchObject([{ known: false, reason: expect.stringContaining("no answer") }]);
   expect(asked).toBe(before);
+  now += 1_500;
+  await look();
+  expect(asked).toBe(before + 1);
 });
 
 test("at rest it is noticed within a minute: a small question each time is enough there", async () => {

@@ -1,79 +1,101 @@
-import { beforeEach, expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { createQuietLooks, type PassResult, restMillis } from "../../../src/controller/quiet-looks.ts";
+import { manualClock, settle } from "../kube/manual-clock.ts";
 
 const key = "shop/orders";
-const { signal } = new AbortController();
 const rests: PassResult = { requeueAfterMillis: restMillis, quietMillis: 3 * restMillis };
 
-let time = 0;
-let passes = 0;
-let result = rests;
-let isSame = true;
-let during = () => {};
-
-const looks = () =>
-  createQuietLooks(
-    async () => {
-      passes += 1;
-      during();
-      return result;
+function running() {
+  const world = {
+    result: rests,
+    answer: async (_: string) => true,
+    passes: 0,
+    asked: [] as string[],
+    news: [] as string[],
+    errors: [] as unknown[],
+  };
+  const clock = manualClock();
+  const quiet = createQuietLooks({
+    async pass() {
+      world.passes += 1;
+      return world.result;
     },
-    { saySame: async () => isSame },
-    () => time,
-  );
-
-beforeEach(() => {
-  [time, passes, result, isSame] = [0, 0, rests, true];
-  during = () => {};
-});
-
-/** As the queue brings the key back. @returns after how many looks there was another pass */
-async function looksUntilPass({ reconcile }: ReturnType<typeof looks>): Promise<number> {
-  const before = passes;
-  for (let look = 1; ; look += 1) {
-    const { requeueAfterMillis = 0 } = await reconcile(key, signal);
-    if (passes > before) return look;
-    time += requeueAfterMillis;
-  }
+    observer: {
+      saySame(of) {
+        world.asked.push(of);
+        return world.answer(of);
+      },
+    },
+    clock,
+    onNews: (of) => world.news.push(of),
+    onError: (_, error) => world.errors.push(error),
+  });
+  const life = new AbortController();
+  const ended = quiet.run(life.signal);
+  onTestFinished(() => {
+    life.abort();
+    return ended;
+  });
+  return { world, clock, pass: (of = key) => quiet.reconcile(of, life.signal) };
 }
 
-test("at rest members are asked every ten seconds, and all is looked at after thirty", async () => {
-  const quiet = looks();
-  time += (await quiet.reconcile(key, signal)).requeueAfterMillis ?? 0;
-  expect({ looks: await looksUntilPass(quiet), time }).toEqual({ looks: 3, time: 3 * restMillis });
+test("at rest members are asked every ten seconds, and the next pass comes when it is due", async () => {
+  const { world, clock, pass } = running();
+  expect(await pass()).toEqual({ requeueAfterMillis: 3 * restMillis });
+  await clock.pass(3 * restMillis);
+  expect(world).toMatchObject({ asked: [key, key, key], news: [], passes: 1 });
 });
 
-test("all is looked at at once when a member says something else, or anything else has changed", async () => {
-  const quiet = looks();
-  await quiet.reconcile(key, signal);
-  isSame = false;
-  expect(await looksUntilPass(quiet)).toBe(1);
-  isSame = true;
-  quiet.wake(key);
-  expect(await looksUntilPass(quiet)).toBe(1);
+test("a cluster that says something else is told of once, and asked again only after its pass", async () => {
+  const { world, clock, pass } = running();
+  await pass();
+  world.answer = async () => false;
+  await clock.pass(3 * restMillis);
+  expect(world).toMatchObject({ asked: [key], news: [key] });
+  await pass();
+  await clock.pass(restMillis);
+  expect(world.asked).toHaveLength(2);
+});
+
+test("a look that fails is news, and ends no other", async () => {
+  const { world, clock, pass } = running();
+  await Promise.all([pass("a/fails"), pass()]);
+  world.answer = async (of) => of === key || Promise.reject("a defect");
+  await clock.pass(2 * restMillis);
+  expect(world).toMatchObject({ asked: ["a/fails", key, key], news: ["a/fails"], errors: ["a defect"] });
 });
 
 test("a pass for a change does not put off the one that was due, which asks for the jobs", async () => {
-  const quiet = looks();
-  await quiet.reconcile(key, signal);
-  time = 2.5 * restMillis;
-  quiet.wake(key);
-  time += (await quiet.reconcile(key, signal)).requeueAfterMillis ?? 0;
-  await looksUntilPass(quiet);
-  expect(time).toBeLessThanOrEqual(4 * restMillis);
+  const { clock, pass } = running();
+  await pass();
+  await clock.pass(2.5 * restMillis);
+  expect(await pass()).toEqual({ requeueAfterMillis: 0.5 * restMillis });
 });
 
-test("a change during a pass is not lost", async () => {
-  const quiet = looks();
-  during = () => quiet.wake(key);
-  await quiet.reconcile(key, signal);
-  during = () => {};
-  expect(await looksUntilPass(quiet)).toBe(1);
+test("a pass waits for the look at its cluster, and a silent cluster holds up no other", async () => {
+  const { world, clock, pass } = running();
+  const others = Array.from({ length: 200 }, (_, index) => `shop/${index}`);
+  await Promise.all([key, ...others].map((of) => pass(of)));
+  let answer = (_: boolean) => {};
+  const silent = new Promise<boolean>((resolve) => {
+    answer = resolve;
+  });
+  world.answer = async (of) => of !== key || silent;
+  await clock.pass(restMillis);
+  world.passes = 0;
+  const passed = pass();
+  await settle();
+  expect(world).toMatchObject({ asked: [key, ...others], passes: 0 });
+  answer(false);
+  await passed;
+  expect(world).toMatchObject({ passes: 1, news: [] });
 });
 
-test("while something is to be done every look is a pass", async () => {
-  result = { requeueAfterMillis: 1_500 };
-  const quiet = looks();
-  await quiet.reconcile(key, signal);
-  expect(await looksUntilPass(quiet)).toBe(1);
+test("while something is to be done there are passes alone", async () => {
+  const { world, clock, pass } = running();
+  await pass();
+  world.result = { requeueAfterMillis: 1_500 };
+  expect(await pass()).toEqual({ requeueAfterMillis: 1_500 });
+  await clock.pass(restMillis);
+  expect(world.asked).toEqual([]);
 });
