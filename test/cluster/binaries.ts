@@ -17,14 +17,14 @@ import { run } from "./run.ts";
 
 export type Progress = (line: string) => void;
 
-/** A program that we build from its Go sources, and the names under which it is called. */
+/** How to build a program from its Go sources, which is the fallback on machines without micromamba. */
 interface Program {
   readonly directory: string;
   readonly target: string;
   readonly version: string;
   readonly links: readonly string[];
   readonly linkerFlags?: string;
-  /** On two cores with nothing cached, from idle to busy with other things; for the person who waits. */
+  /** The expected build time on two cores with empty caches, shown in the progress output. */
   readonly minutes: string;
 }
 
@@ -60,7 +60,10 @@ const programs = {
 
 export type ProgramName = keyof typeof programs;
 
-/** Installs or builds what is missing, once; later runs find it in the cache. */
+/** The small programs share one conda environment, because each call of micromamba spends seconds on the package index. */
+const toolPackages = ["etcd=3.4.16", "coredns=1.8.4", "kubernetes-helm=3.19.0"];
+
+/** Installs the programs from conda-forge, or builds them if micromamba is missing. Later runs find them in the cache. */
 export async function ensureBinaries(
   names: readonly ProgramName[],
   progress: Progress,
@@ -69,7 +72,7 @@ export async function ensureBinaries(
   const links = binaryDirectoryOf(kubernetes);
   mkdirSync(links, { recursive: true });
   for (const name of names) {
-    const fileOf = name === "kubernetes" ? await kubernetesFiles(kubernetes, progress) : await built(name, progress);
+    const fileOf = name === "kubernetes" ? await kubernetesFiles(kubernetes, progress) : await toolFiles(name, progress);
     for (const link of programs[name].links) linkTo(fileOf(link), join(links, link));
   }
 }
@@ -87,7 +90,13 @@ async function kubernetesFiles(version: string, progress: Progress): Promise<Fil
   throw new Error(`Kubernetes ${version} comes from conda-forge by micromamba, which this machine does not have`);
 }
 
-/** One file, whatever it is called by. */
+async function toolFiles(name: ProgramName, progress: Progress): Promise<FileOf> {
+  if (!(await canInstallPackages())) return built(name, progress);
+  const directory = await installedPackages(toolPackages.join("_").replaceAll("=", "-"), toolPackages, progress);
+  return (link) => join(directory, link);
+}
+
+/** The build produces a single file, which selects its function by the name of the link. */
 async function built(name: ProgramName, progress: Progress): Promise<FileOf> {
   const program = programs[name];
   const file = join(cacheDirectory, "binaries", `${program.directory}-${program.version}-${sourceHash(program)}`);
@@ -133,7 +142,7 @@ function sourceDirectory(program: Program): string {
   return join(import.meta.dirname, "go", program.directory);
 }
 
-/** In one step: somebody may be calling the program by this link right now. */
+/** Replaces the link atomically, because another process may be starting the program through it. */
 function linkTo(file: string, link: string): void {
   if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink() && readlinkSync(link) === file) return;
   const fresh = `${link}.${process.pid}`;

@@ -24,13 +24,19 @@ rules:
 - {level: Metadata}
 `;
 
-const coreDnsConfig = `.:53 {
+/**
+ * Every name outside the cluster gets NXDOMAIN. That needs a server block of its own: released builds of CoreDNS run
+ * the template plugin before the kubernetes plugin, so within one block it would answer for cluster names too.
+ */
+const coreDnsConfig = `cluster.local:53 in-addr.arpa:53 {
   errors
   kubernetes cluster.local in-addr.arpa {
     kubeconfig ${join(stateDirectory, "coredns.kubeconfig")}
     pods verified
     ttl 5
   }
+}
+.:53 {
   template ANY ANY {
     rcode NXDOMAIN
   }

@@ -4,8 +4,13 @@ import { withLock } from "./lock.ts";
 import { cacheDirectory } from "./paths.ts";
 import { run, succeeds } from "./run.ts";
 
-/** conda-forge has Kubernetes of every line, and more that tests need; its client is not on every machine. */
-export const canInstallPackages = (): Promise<boolean> => succeeds(["micromamba", "--version"]);
+let hasMicromamba: Promise<boolean> | undefined;
+
+/** Whether programs can be installed from conda-forge. Not every machine has its client. */
+export function canInstallPackages(): Promise<boolean> {
+  hasMicromamba ??= succeeds(["micromamba", "--version"]);
+  return hasMicromamba;
+}
 
 /**
  * Once; later runs find it in the cache.
@@ -22,7 +27,7 @@ export async function installedPackages(
   if (!existsSync(directory)) {
     await withLock("install-packages", async () => {
       if (existsSync(directory)) return;
-      progress(`installing ${name} from conda-forge`);
+      progress(`installing ${packages.join(", ")} from conda-forge`);
       await install(packages, directory);
     });
   }

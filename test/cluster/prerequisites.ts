@@ -74,6 +74,7 @@ const packages: Record<string, string> = {
   iproute2: "/usr/sbin/ip",
   openssl: "/usr/bin/openssl",
   busybox: "/bin/busybox",
+  catatonit: "/usr/bin/catatonit",
 };
 
 /** Installs Debian packages whose program is not there yet, without starting any service. One at a time: apt waits for nobody. */

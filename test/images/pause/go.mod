@@ -1,3 +1,0 @@
-module jet-operator.io/pause
-
-go 1.24
