@@ -20,7 +20,7 @@ spec:
   containers:
     - name: archive
       # kubectl get deployment -n jet-operator jet-operator -o jsonpath='{.spec.template.spec.containers[0].image}'
-      image: registry.example.com/jet-operator:0.1.0
+      image: registry.example.com/jet-operator:0.2.0
       command: [node, --max-semi-space-size=2, --max-old-space-size=64, /app/archive.mjs]
       args: [verify, /archive]
       resources:
