@@ -16,85 +16,101 @@ import type { Planner } from "./operator.ts";
 export const archiveMutants: readonly Mutant[] = [
   {
     name: "jobs go on before the restore has ended",
+    caughtBy: "A5",
     plan: releaseEarly,
     workloads: ["archive: stop and start"],
   },
   {
     name: "records are restored before execution records",
+    caughtBy: "A4",
     program: { recordsFirst: true, trustsWrites: true },
     workloads: ["archive: stop and start", "archive: start with five"],
   },
   {
     name: "snapshots are restored by proxy before their records",
+    caughtBy: "A5",
     program: { snapshotsFirst: true },
     workloads: ["archive: stop and start", "archive: start with five"],
   },
   {
     name: "records are restored without their proxies",
+    caughtBy: "A5",
     program: { recordsUnseen: true, trustsWrites: true },
     plan: seeing(missingAsListed),
     workloads: ["archive: stop and start"],
   },
   {
     name: "the cluster becomes PASSIVE before its jobs are suspended",
+    caughtBy: "L3",
     program: { takesAnyJob: true },
     plan: seeing(suspendedAsStopped),
     workloads: ["archive: stop and start"],
   },
   {
     name: "a job is asked to go on while it is still being suspended",
+    caughtBy: "L3",
     plan: resumeWhileMoving,
     workloads: ["while a job is being suspended"],
   },
   {
     name: "a list of jobs that nothing bears out is believed",
+    caughtBy: "I17",
     plan: seeing(unknownAsNone),
     workloads: ["archive:"],
   },
   {
     name: "an archive counts as good before it was read back",
+    caughtBy: "A8",
     program: { markFirst: true },
     workloads: ["archive: a file is damaged"],
   },
   {
     name: "all members stop before the archive is written",
+    caughtBy: "A1",
     plan: stopEarly,
     workloads: ["archive: stop and start"],
   },
   {
     name: "the cluster is not looked at again after it was copied",
+    caughtBy: "A1",
     program: { looksOnce: true },
     plan: seeing(stillPassive),
     workloads: ["archive: a person makes it ACTIVE"],
   },
   {
     name: "an archive is restored into a cluster with other jobs",
+    caughtBy: "A6",
     program: { intoAnyCluster: true, trustsWrites: true },
     plan: seeing(withoutForeignJobs),
     workloads: ["archive: a job is submitted past"],
   },
   {
     name: "the newest archive on the volume is restored, whatever the ledger names",
+    caughtBy: "A6",
     program: { takesNewest: true },
     workloads: ["archive: another archive is laid"],
   },
   {
     name: "jobs are released before all members are one view",
+    caughtBy: "I5",
     plan: releaseApart,
     workloads: ["archive: a member is lost when jobs are"],
   },
   {
     name: "clients are let in while the archive is loaded",
+    caughtBy: "A5",
     client: gateOpen,
     workloads: ["archive: stop and start", "archive: start with five"],
   },
   {
     name: "a job that does not come to rest is archived as one that runs",
+    caughtBy: "A1",
     program: { leavesBusy: true },
     workloads: ["beside a job that never rests, and start"],
   },
   {
     name: "a job that a stop did not wait for stays suspended after the start",
+    caughtBy: "L3",
     plan: ledgerChanged(({ operation, ...ledger }) => ({
       ...ledger,
       ...(operation && { operation: restingOnly(operation) }),
@@ -103,16 +119,19 @@ export const archiveMutants: readonly Mutant[] = [
   },
   {
     name: "room is made on the volume before the new archive is good",
+    caughtBy: "A2",
     program: { pruneFirst: true },
     workloads: ["archive: a full volume", "archive: a file is damaged"],
   },
   {
     name: "the archive that the ledger names goes when there are enough newer ones",
+    caughtBy: "A2",
     program: { ignoresNoted: true },
     workloads: ["archive: all is lost right after"],
   },
   {
     name: "a job that its user had suspended goes on after a restore",
+    caughtBy: "I5",
     plan: doing((effect) =>
       effect.kind === "Scale" && effect.from === 0 && effect.ledger.operation && effect.ledger.archive
         ? {
@@ -131,21 +150,25 @@ export const archiveMutants: readonly Mutant[] = [
   },
   {
     name: "nobody waits until the one before has left the volume",
+    caughtBy: "A3",
     client: deleteAtOnce,
     workloads: ["archive: a volume that does not"],
   },
   {
     name: "what is left after a loss is saved over the archive that has all",
+    caughtBy: "A7",
     plan: seeing(nothingLost),
     workloads: ["archive: a job is lost"],
   },
   {
     name: "what is left after a loss is given up without anybody's word",
+    caughtBy: "I8",
     plan: seeing(accepted),
     workloads: ["archive: a part is lost at work"],
   },
   {
     name: "what is left after a loss is given up for an archive that nobody has read",
+    caughtBy: "L1",
     plan: seeing(takenForWhole),
     workloads: ["archive: a part is lost, and the archive"],
   },

@@ -6,21 +6,25 @@ import { before, ledgerChanged, type Mutant, seeing } from "./mutants.ts";
 export const backupMutants: readonly Mutant[] = [
   {
     name: "a backup of the empty cluster that came after a loss is noted",
+    caughtBy: "B2",
     plan: seeing(ofLostCluster),
     workloads: ["backup: what came after a loss"],
   },
   {
     name: "the backup that the ledger names goes when there are enough newer ones",
+    caughtBy: "A2",
     program: { ignoresNoted: true },
     workloads: ["backup: what came after a loss"],
   },
   {
     name: "a backup is not ended for a stop",
+    caughtBy: "A3",
     plan: seeing((observation) => withBackups(observation, (all) => all.filter(({ phase }) => phase === "Succeeded"))),
     workloads: ["backup: stop during one"],
   },
   {
     name: "all jobs of a backup go on, also those that their users had suspended",
+    caughtBy: "L3",
     plan: ledgerChanged(({ operation, ...ledger }) => {
       const isLoaded = operation?.kind === "Start" && operation.step === "Loaded";
       const jobs = ledger.archive?.jobs.map(({ id }) => ({ id, refresh: false })) ?? [];

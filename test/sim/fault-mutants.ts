@@ -9,25 +9,39 @@ import type { Planner } from "./operator.ts";
 
 /** Mistakes about what comes in between: another's command, a split, a hand edit, a refusal. */
 export const faultMutants: readonly Mutant[] = [
-  { name: "a stop does not look again before its end", plan: doing(unprovided), workloads: ["ACTIVE right before"] },
+  {
+    name: "a stop does not look again before its end",
+    caughtBy: "I8",
+    plan: doing(unprovided),
+    workloads: ["ACTIVE right before"],
+  },
   {
     name: "a start ends while a PASSIVE may still come",
+    caughtBy: "I6c",
     plan: seeing(nothingCompletes),
     workloads: ["ledger taken away while it stops"],
   },
   {
     name: "a refused PASSIVE is taken for one that left nothing behind",
+    caughtBy: "L3",
     plan: seeing(asIfChanged),
     workloads: ["on the way to PASSIVE", "as PASSIVE is asked for"],
   },
-  { name: "a PASSIVE side of a split is waited for", plan: waitedFor, workloads: ["side stays PASSIVE"] },
+  {
+    name: "a PASSIVE side of a split is waited for",
+    caughtBy: "L1",
+    plan: waitedFor,
+    workloads: ["side stays PASSIVE"],
+  },
   {
     name: "hand edits of the pod template are left",
+    caughtBy: "L3",
     client: unmended,
     workloads: ["pod template edited by hand"],
   },
   {
     name: "a refusal is taken for an outage",
+    caughtBy: "I22",
     client: asOutage,
     faults: ["writes fail"],
     workloads: ["grow", "stop and"],

@@ -8,38 +8,50 @@ import type { Planner } from "./operator.ts";
 export const jobMutants: readonly Mutant[] = [
   {
     name: "a waiting job goes on as soon as the view is whole",
+    caughtBy: "I5",
     plan: seeing((seen) => withSpec(seen, { splitBrain: { ...seen.cluster.spec.splitBrain, settleSeconds: 0 } })),
     workloads: ["job without auto-scaling", "shrink below"],
   },
   {
     name: "a job suspended before a loss is taken for the engine's",
+    caughtBy: "I5",
     plan: seeing((seen) => jobs(seen, (job) => ({ ...job, lastActive: { snapshot: job.snapshot } }))),
     workloads: ["right after its user"],
   },
   {
     name: "what the cluster was when a job was suspended is forgotten",
+    caughtBy: "I5",
     plan: ledgerChanged((ledger) => waiting(ledger, (job) => ({ ...job, size: 1 }))),
     workloads: ["shrink below"],
   },
   {
     name: "waiting jobs are resumed although their user wants to do that",
+    caughtBy: "I5",
     plan: seeing((seen) => withSpec(seen, { jobs: { ...seen.cluster.spec.jobs, resume: "Automatic" } })),
     workloads: ["resumed by hand"],
   },
   {
     name: "it is not remembered on whom a job without auto-scaling ran",
+    caughtBy: "L3",
     plan: seeing(ranOnThese),
     workloads: ["job without auto-scaling"],
   },
-  { name: "a smaller side's jobs are not noted", plan: suspendUnnoted, workloads: ["all of them smaller"] },
+  {
+    name: "a smaller side's jobs are not noted",
+    caughtBy: "L3",
+    plan: suspendUnnoted,
+    workloads: ["all of them smaller"],
+  },
   {
     name: "the next member leaves before the jobs run again",
+    caughtBy: "L1",
     plan: seeing((seen) => jobs(seen, (job) => (job.status === "NOT_RUNNING" ? { ...job, status: "RUNNING" } : job))),
     faults: ["responses get lost"],
     workloads: ["shrink under jobs", "shrink by four under jobs"],
   },
   {
     name: "a vanished job is taken for one that has ended",
+    caughtBy: "L3",
     plan: seeing(withoutMemoryOfJobs),
     workloads: ["record vanishes"],
   },

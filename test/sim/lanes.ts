@@ -94,24 +94,27 @@ export async function stormLane(firstSeed: number, seeds: number): Promise<Lane>
 }
 
 /**
- * The invariant that catches the mutant, or undefined when it survives every story that is meant for it. A story that ends
- * badly without the mistake as well has caught nothing.
+ * Runs the mutant's workloads until the invariant that it names detects it. The other invariants are turned off, because a
+ * schedule ends at its first violation. A schedule that also fails without the mutation proves nothing.
+ * @returns the invariants that reported a violation; the liveness checks always run and may be among them.
  */
-export async function caughtBy(mutant: Mutant, rounds: number): Promise<string | undefined> {
+export async function detectMutant(mutant: Mutant, rounds: number): Promise<string[]> {
   const stories = [...workloads, ...backupWorkloads, ...moveWorkloads].filter((workload) =>
     mutant.workloads.some((word) => workload.name.includes(word)),
   );
   if (stories.length === 0) throw new RangeError(`mutant "${mutant.name}": no workload is named like that`);
+  const named = invariants.filter(({ id }) => id === mutant.caughtBy);
+  const violated = new Set<string>();
   for (let seed = 1; seed <= rounds; seed += 1) {
     for (const workload of stories) {
-      const faults = faultsOf(mutant, seed);
-      const world = await runSchedule(workload, { seed, faults, invariants, ...pick(mutant) });
-      const control = world.violation && (await runSchedule(workload, { seed, faults, invariants }));
-      if (world.violation && !control?.violation)
-        return `${world.violation.invariant} (${workload.name}, seed ${seed})`;
+      const options = { seed, faults: faultsOf(mutant, seed), invariants: named };
+      const { violation } = await runSchedule(workload, { ...options, ...pick(mutant) });
+      if (!violation || (await runSchedule(workload, options)).violation) continue;
+      violated.add(violation.invariant);
+      if (violation.invariant === mutant.caughtBy) return [...violated];
     }
   }
-  return undefined;
+  return [...violated];
 }
 
 function faultsOf({ faults }: Mutant, seed: number): Faults {

@@ -12,6 +12,8 @@ import type { Planner } from "./operator.ts";
 /** A seeded mistake: the product with one rule left out or bent. Some workload must show that an invariant sees it. */
 export interface Mutant {
   readonly name: string;
+  /** The id of the invariant that must detect it: one from invariants/, or L1, L3 or I19 from liveness.ts. */
+  readonly caughtBy: string;
   readonly plan?: Bend;
   readonly client?: (client: KubeClient) => KubeClient;
   readonly program?: ProgramBend;
@@ -62,98 +64,163 @@ export const before = (observation: Observation): WrittenLedger | undefined => {
 export const mutants: readonly Mutant[] = [
   {
     name: "the safe gate is dropped",
+    caughtBy: "I2",
     plan: members(() => ({ safe: true, migrations: 0 })),
     workloads: ["shrink by", "roll"],
   },
-  { name: "a split is taken for one view", plan: seeing(asOneView), workloads: ["grow under", "sizes", "grow twice"] },
+  {
+    name: "a split is taken for one view",
+    caughtBy: "I7",
+    plan: seeing(asOneView),
+    workloads: ["grow under", "sizes", "grow twice"],
+  },
   {
     name: "a member that does not answer is taken for a good one",
+    caughtBy: "I2",
     plan: seeing(unknownAsGood),
     workloads: ["ledger taken away while shrinking"],
   },
-  { name: "leaving members count as staying", plan: seeing(nobodyLeaves), workloads: ["shrink by", "roll"] },
-  { name: "Q is not raised by a growth", plan: ledgerChanged(keepQuorum), workloads: ["grow"] },
-  { name: "Q is raised only after a growth", plan: ledgerChanged(raiseLate), workloads: ["grow"] },
-  { name: "Q falls as soon as a shrink begins", plan: ledgerChanged(lowerEarly), workloads: ["shrink"] },
-  { name: "Q never falls again", plan: ledgerChanged(neverLower), workloads: ["shrink", "take it back"] },
+  {
+    name: "leaving members count as staying",
+    caughtBy: "I1",
+    plan: seeing(nobodyLeaves),
+    workloads: ["shrink by", "roll"],
+  },
+  { name: "Q is not raised by a growth", caughtBy: "I6", plan: ledgerChanged(keepQuorum), workloads: ["grow"] },
+  { name: "Q is raised only after a growth", caughtBy: "I6", plan: ledgerChanged(raiseLate), workloads: ["grow"] },
+  {
+    name: "Q falls as soon as a shrink begins",
+    caughtBy: "I6",
+    plan: ledgerChanged(lowerEarly),
+    workloads: ["shrink"],
+  },
+  {
+    name: "Q never falls again",
+    caughtBy: "L3",
+    plan: ledgerChanged(neverLower),
+    workloads: ["shrink", "take it back"],
+  },
   {
     name: "Q is one too small",
+    caughtBy: "I6",
     plan: ledgerChanged((ledger) => ({ ...ledger, quorumBase: Math.max(1, ledger.quorumBase - 1) })),
     workloads: ["form three", "grow"],
   },
-  { name: "a growth is finished without its view", plan: finishEarly, workloads: ["grow"] },
-  { name: "pods that joined are taken back", plan: takeBackAll, workloads: ["take it back", "sizes"] },
-  { name: "a shrink takes two at once", plan: doing(twoAtOnce), workloads: ["shrink by", "shrink, and"] },
+  { name: "a growth is finished without its view", caughtBy: "I6c", plan: finishEarly, workloads: ["grow"] },
+  { name: "pods that joined are taken back", caughtBy: "L1", plan: takeBackAll, workloads: ["take it back", "sizes"] },
+  {
+    name: "a shrink takes two at once",
+    caughtBy: "I1",
+    plan: doing(twoAtOnce),
+    workloads: ["shrink by", "shrink, and"],
+  },
   {
     name: "a shrink does not wait between members",
+    caughtBy: "I1",
     plan: seeing(surplusIgnored),
     workloads: ["shrink by", "shrink, and"],
   },
-  { name: "a new StatefulSet forgets what there was", plan: forgetful, workloads: ["StatefulSet orphaned"] },
+  {
+    name: "a new StatefulSet forgets what there was",
+    caughtBy: "I6b",
+    plan: forgetful,
+    workloads: ["StatefulSet orphaned"],
+  },
   {
     name: "a ledger written again counts only what is asked for",
+    caughtBy: "I6b",
     plan: ledgerChanged(countAsked),
     workloads: ["ledger taken away, other"],
   },
   {
     name: "the epoch stands still",
+    caughtBy: "I14",
     plan: ledgerChanged((ledger, seen) => ({ ...ledger, epoch: before(seen)?.epoch ?? ledger.epoch })),
     workloads: ["form three", "grow"],
   },
-  { name: "patches have no preconditions", client: untested, workloads: ["grow", "shrink by"] },
-  { name: "deletes have no preconditions", client: deleteByName, workloads: ["roll"] },
+  { name: "patches have no preconditions", caughtBy: "I12", client: untested, workloads: ["grow", "shrink by"] },
+  { name: "deletes have no preconditions", caughtBy: "I12", client: deleteByName, workloads: ["roll"] },
   {
     name: "maintenance windows are not looked at",
+    caughtBy: "windows",
     plan: seeing(({ cluster: { spec, ...cluster }, ...seen }) => {
       return { ...seen, cluster: { ...cluster, spec: { ...spec, maintenanceWindows: [] } } };
     }),
     workloads: ["in a maintenance window"],
   },
-  { name: "a roll replaces all pods at once", plan: rollAll, workloads: ["roll"] },
+  { name: "a roll replaces all pods at once", caughtBy: "I1", plan: rollAll, workloads: ["roll"] },
   {
     name: "a stop does not wait for PASSIVE",
-    plan: members((m) => (m.clusterState === "ACTIVE" ? { clusterState: "PASSIVE" } : {})),
+    caughtBy: "I8",
+    plan: seeing(passiveDuringStop),
     workloads: ["stop and start", "deleted gracefully"],
   },
-  { name: "a stop needs nobody's word", plan: stopAtOnce, workloads: ["stop refused"] },
-  { name: "PASSIVE is left behind when a stop is given up", plan: leavePassive, workloads: ["stop and think"] },
+  { name: "a stop needs nobody's word", caughtBy: "I8", plan: stopAtOnce, workloads: ["stop refused"] },
+  {
+    name: "PASSIVE is left behind when a stop is given up",
+    caughtBy: "L1",
+    plan: leavePassive,
+    workloads: ["stop and think"],
+  },
   {
     name: "a stopped cluster starts at the size asked for",
+    caughtBy: "I9",
     plan: doing(startAsAsked),
     workloads: ["replicas 0 and start larger"],
   },
-  { name: "a start does not look at the volumes", plan: seeing(claimsThere), workloads: ["a volume deleted"] },
-  { name: "every suspended job is resumed", plan: seeing(jobsOfAnybody), workloads: ["shrink with jobs suspended"] },
+  {
+    name: "a start does not look at the volumes",
+    caughtBy: "I9",
+    plan: seeing(claimsThere),
+    workloads: ["a volume deleted"],
+  },
+  {
+    name: "every suspended job is resumed",
+    caughtBy: "I5",
+    plan: seeing(jobsOfAnybody),
+    workloads: ["shrink with jobs suspended"],
+  },
   {
     name: "jobs stay suspended after an operation",
+    caughtBy: "L3",
     plan: seeing(noSuspendedJobs),
     workloads: ["shrink with jobs suspended", "shrink that refreshes"],
   },
-  { name: "a shrink does not ask what jobs need", plan: seeing(jobsWithoutQuorum), workloads: ["strand"] },
+  {
+    name: "a shrink does not ask what jobs need",
+    caughtBy: "L3",
+    plan: seeing(jobsWithoutQuorum),
+    workloads: ["strand"],
+  },
   {
     name: "a job's snapshots are not asked for",
+    caughtBy: "I21",
     plan: seeing((seen) => jobs(seen, (job) => ({ ...job, completeness: { kind: "Small", chunks: 0 } }))),
     faults: ["caches lag"],
     workloads: ["roll refused for snapshots"],
   },
   {
     name: "a large snapshot is taken for whole as long as it was not compared",
+    caughtBy: "I21",
     plan: seeing((seen) => jobs(seen, uncheckedAsSmall)),
     faults: ["caches lag"],
     workloads: ["roll refused for snapshots"],
   },
   {
     name: "a shrink does not ask whether snapshots will fit",
+    caughtBy: "I21",
     plan: seeing((seen) => jobs(seen, (job) => ({ ...job, completeness: { ...job.completeness, chunks: 0 } }))),
     workloads: ["would lack entries"],
   },
   {
     name: "claims are deleted with their members",
+    caughtBy: "I10",
     plan: seeing(deleteClaims),
     workloads: ["surplus", "stop and start"],
   },
   {
     name: "status is believed although it is not settled",
+    caughtBy: "I17",
     plan: seeing(nothingToDo),
     workloads: ["grow under", "shrink by"],
   },
@@ -410,4 +477,12 @@ function deleteByName(client: KubeClient): KubeClient {
 
 export function effectOf(observation: Observation, effect: Effect): Step {
   return { kind: "effect", effect, because: evidenceOf(observation), says: "a mutant acts" };
+}
+
+/** Only during a stop: a planner that always saw PASSIVE members would never get as far as stopping them. */
+function passiveDuringStop(observation: Observation): Observation {
+  if (before(observation)?.operation?.kind !== "Stop") return observation;
+  const passive = (member: MemberFacts): MemberFacts =>
+    member.known ? { ...member, clusterState: "PASSIVE" } : member;
+  return { ...observation, members: observation.members.map(passive) };
 }
