@@ -36,9 +36,9 @@ export function bundleAll(directory: string): Promise<Bundle> {
   return bundlePrograms(directory, Object.keys(programs) as Program[]);
 }
 
-/** An older one would show a line of the bundle, a million characters long, instead of the reason. */
+/** Without this check, an older Node fails with a stack trace that quotes a line of a million characters. */
 const nodeCheck =
-  'if (parseInt(process.versions.node) < 22) { console.error("Node.js 22.19 or newer is needed, this is " + process.version); process.exit(2); }';
+  'if (parseInt(process.versions.node) < 20) { console.error("Node.js 20.20 or newer is needed, this is " + process.version); process.exit(2); }';
 
 /** Some of the packages are CommonJS, and ask for Node's own modules by require. */
 const requireForPackages =
@@ -57,7 +57,7 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node22",
+    target: "node20",
     charset: "ascii",
     minifySyntax: true,
     minifyWhitespace: true,

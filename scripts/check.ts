@@ -4,6 +4,10 @@ const stages = [
   { name: "format and lint", run: () => command(["biome", "ci", "."]) },
   { name: "types", run: () => command(["tsc", "--noEmit", "-p", "."]) },
   {
+    name: "the installed programs use only what Node 20 has",
+    run: () => command(["tsc", "--noEmit", "-p", "scripts/node/tsconfig.json"]),
+  },
+  {
     name: "import directions",
     run: () => command(["vitest", "run", "--project", "unit", "test/unit/imports.test.ts"]),
   },

@@ -92,7 +92,12 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
 
 async function measure(program: string | undefined, rounds: number, signal: AbortSignal) {
   await restrictedNamespace(namespace);
-  const operator = await startOperatorProcess("bench-status", namespace, { "archive-image": "none/none:1" }, program);
+  const operator = await startOperatorProcess(
+    "bench-status",
+    namespace,
+    { "archive-image": "none/none:1" },
+    program === undefined ? undefined : { argv: [process.execPath, program] },
+  );
   const cluster = testedCluster(namespace, "orders");
   const seconds = new Map<string, number[]>(mishaps.map(({ name }) => [name, []]));
   try {

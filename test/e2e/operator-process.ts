@@ -18,6 +18,11 @@ export interface OperatorProcess {
   log(): string;
 }
 
+interface OperatorCommand {
+  readonly argv: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+}
+
 /** More often than a lease that a starved machine let run out, over a long test. */
 const mostRestarts = 20;
 
@@ -26,14 +31,14 @@ const mostRestarts = 20;
  * so that its successor need not wait long for that of one that was killed. One that ends by itself, as it does when it could not
  * keep its lease, is started again, as a kubelet would.
  * @param more further flags, without their dashes.
- * @param program what Node runs instead of the sources.
+ * @param command what to run instead of the sources.
  * @throws Error with its log when it does not lead in four minutes, which a busy machine may take.
  */
 export async function startOperatorProcess(
   user: string,
   namespace: string,
   more: Readonly<Record<string, string>> = {},
-  program = sources,
+  command: OperatorCommand = { argv: [process.execPath, sources] },
 ): Promise<OperatorProcess> {
   const kubeconfig = await userKubeconfig(user, ["system:masters"]);
   const options = {
@@ -43,7 +48,8 @@ export async function startOperatorProcess(
     ...{ "metrics-bind-address": "127.0.0.1:0", "health-bind-address": "127.0.0.1:0" },
     ...more,
   };
-  const supervised = supervise([program, ...Object.entries(options).map(([name, value]) => `--${name}=${value}`)]);
+  const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
+  const supervised = supervise({ ...command, argv: [...command.argv, ...flags] });
   const isLeading = () => {
     if (supervised.givenUp) throw new Hopeless("it ends again and again");
     return Promise.resolve(supervised.log().includes(" identity=") ? true : undefined);
@@ -57,7 +63,10 @@ export async function startOperatorProcess(
   return supervised;
 }
 
-function supervise(argv: readonly string[]): OperatorProcess & { readonly givenUp: boolean } {
+function supervise({
+  argv: [program = "", ...args],
+  env,
+}: OperatorCommand): OperatorProcess & { readonly givenUp: boolean } {
   let said = "";
   let wanted = true;
   let restarts = 0;
@@ -66,7 +75,11 @@ function supervise(argv: readonly string[]): OperatorProcess & { readonly givenU
   };
   const start = () => {
     // In a session of its own the kernel gives it a part of the processors of its own, not of what all tests have together.
-    const child = spawn(process.execPath, argv, { stdio: ["ignore", "ignore", "pipe"], detached: true });
+    const child = spawn(program, args, {
+      env: { ...process.env, ...env },
+      stdio: ["ignore", "ignore", "pipe"],
+      detached: true,
+    });
     child.stderr.setEncoding("utf8").on("data", hear);
     child.once("exit", (code, signal) => {
       if (!wanted || restarts === mostRestarts) return;

@@ -1,92 +1,102 @@
+/**
+ * Installs the programs as users do, outside the checkout, and runs them on the machine's own Node rather than on the one that the
+ * project brings for its scripts. That is Node 20 on the machines that the README describes.
+ */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { binary } from "../cluster/control-plane.ts";
-import { run, until } from "../cluster/run.ts";
+import { run } from "../cluster/run.ts";
+import { jetClustersServed } from "../integration/api/served.ts";
+import { engineImages, newestEngine } from "./engines.ts";
 import { testedCluster, throwAway } from "./jet-clusters.ts";
 import { startOperatorProcess } from "./operator-process.ts";
 
 const repository = join(import.meta.dirname, "../..");
-const namespace = "jet-e2e-packages";
-const minutes = 60_000;
+const machinePath = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => !folder.includes("node_modules"));
 
 let work: string;
-beforeAll(() => {
+beforeAll(async () => {
   work = mkdtempSync(join(tmpdir(), "packages-"));
+  await up({}, console.log);
+  await engineImages(newestEngine);
 });
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-/** In a folder that knows nothing of this repository, with the Node that runs the tests: the machine's may be too old. */
-function outside(folder: string, path: readonly string[] = []) {
-  const PATH = [...path, dirname(process.execPath), process.env["PATH"]].join(delimiter);
-  return { cwd: folder, env: { PATH }, timeoutMillis: 10 * minutes };
+/** A user's shell in this folder, with the programs that npm has installed there. */
+function shellIn(folder: string) {
+  const installed = folder === repository ? [] : [join(folder, "node_modules", ".bin")];
+  const PATH = [...installed, dirname(binary("kubectl")), ...machinePath].join(delimiter);
+  return { cwd: folder, env: { PATH, KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: 600_000 };
 }
 
-const commandsIn = (folder: string) => join(folder, "node_modules", ".bin");
+/** @returns the arguments of `npm install`. The package must install without any registry. */
+async function packedArchive(): Promise<string[]> {
+  await run(["npm", "pack", `--pack-destination=${work}`], shellIn(repository));
+  return ["--offline", join(work, readdirSync(work).find((file) => file.endsWith(".tgz"))!)];
+}
 
-test("the npm package, installed in an empty folder without any registry, looks after clusters and tells of them", async () => {
-  const [, bundled] = await Promise.all([
-    up({}, console.log),
-    run(["npm", "pack", "--json", `--pack-destination=${work}`], outside(repository)),
-  ]);
-  expect(bundled).toContain("jet-operator");
-  const archive = readdirSync(work).find((file) => file.endsWith(".tgz"))!;
-  const folder = mkdtempSync(join(work, "package-"));
-  await run(["npm", "install", "--offline", "--no-audit", "--no-fund", join(work, archive)], outside(folder));
-  const here = outside(folder, [commandsIn(folder), dirname(binary("kubectl"))]);
-  expect(await run(["jet-operator", "--version"], here)).toMatch(/^\d+\.\d+\.\d+\n$/);
+async function gitUrl(): Promise<string[]> {
+  return [`git+file://${repository}#${(await run(["git", "rev-parse", "HEAD"], { cwd: repository })).trim()}`];
+}
 
-  await clusterHost.kubectl([
-    "apply",
-    "--server-side",
-    "--force-conflicts",
-    "-f",
-    join(folder, "node_modules/jet-operator/crds"),
-  ]);
-  await clusterHost.kubectl(["create", "namespace", namespace]);
-  const program = join(folder, "node_modules/jet-operator/dist/main.mjs");
-  const operator = await startOperatorProcess("packaged", namespace, { "archive-image": "none/none:1" }, program);
-  const cluster = testedCluster(namespace, "orders");
-  try {
-    const spec: JetClusterSpecInput = { ...throwAway, replicas: 1, losslessRestart: { mode: "Disabled" } };
-    await cluster.apply(spec);
-    await until("the StatefulSet", () => cluster.kubectl("get", "statefulset", "orders"), {
-      timeoutMillis: 2 * minutes,
-    });
-    await cluster.waitFor("status", ({ status }) => status?.conditions !== undefined);
-    const status = await run(
-      [
-        "kubectl",
-        "jet",
-        "status",
-        "orders",
-        "-n",
-        namespace,
-        "-o",
-        "json",
-        `--kubeconfig=${clusterHost.kubeconfigPath}`,
-      ],
-      here,
+describe.each([
+  { from: "package", source: packedArchive },
+  { from: "git", source: gitUrl },
+])("the programs, installed from $from", ({ from, source }) => {
+  const namespace = `jet-e2e-from-${from}`;
+  let shell: ReturnType<typeof shellIn>;
+
+  beforeAll(async () => {
+    shell = shellIn(mkdtempSync(join(work, `${from}-`)));
+    await run(["npm", "install", "--no-audit", "--no-fund", ...(await source())], shell);
+  });
+
+  test("start on the machine's Node", async () => {
+    const [path, version] = JSON.parse(
+      await run(["node", "-p", "JSON.stringify([process.execPath, process.version])"], shell),
     );
-    expect(JSON.parse(status)).toBeTypeOf("object");
-    expect(status).toContain("orders");
-    await cluster.remove();
-  } finally {
-    await operator.kill();
-    await clusterHost.kubectl(["delete", "namespace", namespace, "--wait=false"]);
-  }
-});
+    console.log(`the machine's Node is ${version}`);
+    expect(path).not.toContain("node_modules");
+    expect(await run(["jet-operator", "--version"], shell)).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(await run(["jet-operator", "--help"], shell)).toContain("--leader-election-name");
+    expect(await run(["kubectl-jet", "--help"], shell)).toContain("Usage: kubectl jet");
+    expect(await run(["kubectl_complete-jet", "sta"], shell)).toMatch(/^sta(rt|tus)/m);
+  });
 
-test("so does an install from a git URL, which builds it", async () => {
-  const folder = mkdtempSync(join(work, "git-"));
-  const url = `git+file://${repository}#${(await run(["git", "rev-parse", "HEAD"], { cwd: repository })).trim()}`;
-  await run(["npm", "install", "--no-audit", "--no-fund", url], outside(folder));
-  const here = outside(folder, [commandsIn(folder)]);
-  expect(await run(["jet-operator", "--help"], here)).toContain("--leader-election-name");
-  expect(await run(["kubectl-jet", "--help"], here)).toContain("Usage: kubectl jet");
-  expect(await run(["kubectl_complete-jet", "sta"], here)).toMatch(/^sta(rt|tus)/m);
+  test("bring a cluster to Ready and report on it", async () => {
+    await run(
+      ["kubectl", "apply", "--server-side", "--force-conflicts", "-f", "node_modules/jet-operator/crds"],
+      shell,
+    );
+    await jetClustersServed(clusterHost.kubectl);
+    await clusterHost.kubectl(["create", "namespace", namespace]);
+    const command = { argv: ["jet-operator"], env: shell.env };
+    const operator = await startOperatorProcess(`from-${from}`, namespace, { "archive-image": "none/none:1" }, command);
+    const cluster = testedCluster(namespace, "orders");
+    const plugin = (...words: string[]) => run(["kubectl", "jet", ...words, "-n", namespace], shell);
+    try {
+      // The operator runs outside the pod network here, so a NetworkPolicy would keep it out.
+      await cluster.apply({
+        ...throwAway,
+        replicas: 1,
+        losslessRestart: { mode: "Disabled" },
+        network: { policy: "None" },
+      });
+      await cluster.ready(1);
+      const status = await plugin("status", "orders", "-o", "json");
+      expect(JSON.parse(status)).toBeTypeOf("object");
+      expect(status).toContain("orders");
+      expect(await plugin("status", "orders")).toMatch(/\bReady\b/);
+      expect(await plugin("logs", "orders")).toContain("orders-0");
+      expect(operator.log()).not.toMatch(/TypeError|is started again/);
+      await cluster.remove();
+    } finally {
+      await operator.kill();
+      await clusterHost.kubectl(["delete", "namespace", namespace, "--wait=false"]);
+    }
+  });
 });

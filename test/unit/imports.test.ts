@@ -4,8 +4,9 @@ import { describe, expect, test } from "vitest";
 
 const source = resolve(import.meta.dirname, "../../src");
 
-/** Which part may import which. What is not named here may not be imported. */
+/** Which part may import which. Every part may import `lib`; anything else must be listed here. */
 const allowed: Record<string, readonly string[]> = {
+  lib: [],
   "kubectl-jet": ["cli"],
   "kubectl-complete-jet": ["cli"],
   main: ["operator", "config", "http", "observability"],
@@ -49,15 +50,18 @@ describe("imports", () => {
     const wrong = importsOf(file)
       .filter(({ specifier }) => specifier.startsWith(".") && !specifier.endsWith(".json"))
       .map(({ specifier }) => partOf(relative(source, resolve(dirname(join(source, file)), specifier))))
-      .filter((target) => target !== part && !allowed[part]?.includes(target));
+      .filter((target) => target !== part && target !== "lib" && !allowed[part]?.includes(target));
     expect(wrong).toEqual([]);
   });
 
-  test.each(files.filter((file) => partOf(file) === "core"))("%s is pure: no I/O, no clock, no randomness", (file) => {
-    const text = readFileSync(join(source, file), "utf8");
-    const runtime = importsOf(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
-    const pure = ["zod", "yaml", "node:crypto"];
-    expect(runtime.map((i) => i.specifier).filter((s) => !pure.includes(s))).toEqual([]);
-    expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\./);
-  });
+  test.each(files.filter((file) => ["core", "lib"].includes(partOf(file))))(
+    "%s is pure: no I/O, no clock, no randomness",
+    (file) => {
+      const text = readFileSync(join(source, file), "utf8");
+      const runtime = importsOf(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
+      const pure = ["zod", "yaml", "node:crypto"];
+      expect(runtime.map((i) => i.specifier).filter((s) => !pure.includes(s))).toEqual([]);
+      expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\./);
+    },
+  );
 });

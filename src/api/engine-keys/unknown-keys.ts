@@ -1,3 +1,4 @@
+import { groupBy } from "../../lib/group-by.ts";
 import type { Rule } from "../fields.ts";
 import type { Keys } from "./decision.ts";
 import { fieldPath, hasKey, identifier, isThere, member, valueOfKey } from "./rule-language.ts";
@@ -31,7 +32,7 @@ export function unknownKeyRules(where: readonly string[], keys: Keys): Rule[] {
 /** Names a key that is there in another spelling; an empty text where there is none. */
 function whatWasMeant(path: readonly string[], misspellings: readonly Misspelling[]): string {
   const section = `dyn(${member("self", path)})`;
-  const meant = Map.groupBy(misspellings, ({ says }) => says);
+  const meant = groupBy(misspellings, ({ says }) => says);
   const texts = [...meant].map(([says, spellings]) => {
     const found = spellings.map(({ name }) => `has(${section}.${identifier(name)})`).join(" || ");
     return `${found} ? '${path.join(".")}: ${says.replaceAll("'", "\\'")}' : `;

@@ -1,3 +1,4 @@
+import { groupBy } from "../../lib/group-by.ts";
 import type { Observation, PodFacts } from "./observation.ts";
 import { inUse } from "./placement.ts";
 
@@ -16,7 +17,7 @@ export function zoneGroupsOf({ pods }: Observation, hosts: readonly string[]): n
 /** Members that run, by the zone that the engine knows them in, in the order of the zones' names. */
 export function membersByZone({ pods }: Pick<Observation, "pods">): [zone: string, pods: PodFacts[]][] {
   const placed = pods.filter((pod) => pod.address !== undefined && !pod.terminating && inUse(pod, "zone"));
-  return [...Map.groupBy(placed, (pod) => inUse(pod, "zone") ?? "")].sort(([a], [b]) => (a < b ? -1 : 1));
+  return [...groupBy(placed, (pod) => inUse(pod, "zone") ?? "")].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /**

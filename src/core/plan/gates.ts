@@ -1,3 +1,4 @@
+import { groupBy } from "../../lib/group-by.ts";
 import { countText } from "../evidence/amounts.ts";
 import { outOfServiceCommand } from "../evidence/commands.ts";
 import { nameAndId, startingJobs, withoutKnownQuorum } from "../evidence/jobs.ts";
@@ -49,7 +50,7 @@ export const podsReady: Gate = (observation) => {
 
 /** Pods of one template mostly lack the same. */
 function grouped(unready: readonly UnreadyPod[]): string {
-  const byText = Map.groupBy(unready, ({ observed }) => observed);
+  const byText = groupBy(unready, ({ observed }) => observed);
   return [...byText].map(([observed, those]) => `${those.map(({ pod }) => pod).join(", ")}: ${observed}`).join("; ");
 }
 

@@ -2,6 +2,7 @@ import type { JetClusterStatus } from "../../api/jet-cluster.ts";
 import { statusLimit } from "../../api/limits.ts";
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../api/lossless-restart.ts";
 import { matchesAny } from "../../api/map-name.ts";
+import { groupBy } from "../../lib/group-by.ts";
 import { jobsNotKept, jobsPerhapsNotKept, journalsNotKept, type NotKept } from "../evidence/not-kept.ts";
 import type { Assessment, Verdict } from "./assessment.ts";
 import { cut } from "./text.ts";
@@ -118,7 +119,7 @@ const outcomes: Readonly<Record<string, string>> = {
 const namedAtMost = 10;
 
 function messageOf(lost: readonly NotKept[]): string {
-  const parts = [...Map.groupBy(lost, ({ kind }) => kind)].map(([kind, those]) => {
+  const parts = [...groupBy(lost, ({ kind }) => kind)].map(([kind, those]) => {
     const names = those.slice(0, namedAtMost).map(({ name, amount }) => {
       return amount === undefined ? name : `${name} (about ${amount})`;
     });

@@ -1,3 +1,4 @@
+import { groupBy } from "../../lib/group-by.ts";
 import type { PodFacts } from "../evidence/observation.ts";
 import { type Assessment, ofStopped, type Verdict } from "./assessment.ts";
 
@@ -46,7 +47,7 @@ export function memorySafe(a: Assessment): Verdict {
 
 function membersByNode(pods: readonly PodFacts[]): PodFacts[][] {
   const placed = pods.filter(({ node, terminating }) => node !== undefined && !terminating);
-  return [...Map.groupBy(placed, ({ node }) => node).values()];
+  return [...groupBy(placed, ({ node }) => node).values()];
 }
 
 function namesOf(pods: readonly PodFacts[]): string {

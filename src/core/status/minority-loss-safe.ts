@@ -1,6 +1,7 @@
 import { maxBackupCount } from "../../api/limits.ts";
 import { keepsStateWhenStopped } from "../../api/lossless-restart.ts";
 import { annotation } from "../../api/names.ts";
+import { groupBy } from "../../lib/group-by.ts";
 import { backupsNow, fewBackupsText } from "../evidence/backups.ts";
 import type { PodFacts } from "../evidence/observation.ts";
 import { backupsForMinorityLoss } from "../evidence/quorum.ts";
@@ -54,7 +55,7 @@ export function minorityLossSafe(a: Assessment): Verdict {
 /** The members of a node that has more of them than there are backups. */
 function crowdedNode(pods: readonly PodFacts[], backupCount: number): readonly string[] | undefined {
   const placed = pods.filter(({ node, terminating }) => node !== undefined && !terminating);
-  const byNode = Map.groupBy(placed, ({ node }) => node);
+  const byNode = groupBy(placed, ({ node }) => node);
   return [...byNode.values()].find((members) => members.length > backupCount)?.map(({ name }) => name);
 }
 
