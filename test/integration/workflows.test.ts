@@ -1,0 +1,20 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { run } from "../cluster/run.ts";
+import { actionlint } from "./actionlint.ts";
+
+const top = join(import.meta.dirname, "../..");
+const workflows = readdirSync(join(top, ".github/workflows")).map((name) => `.github/workflows/${name}`);
+const read = (file: string) => readFileSync(join(top, file), "utf8");
+
+test.each(workflows)("actionlint accepts %s", async (file) => {
+  expect(await run([await actionlint(console.log), file], { cwd: top })).toBe("");
+});
+
+test.each([...workflows, ".ci/run"])("%s calls only npm scripts that exist", (file) => {
+  const { scripts } = JSON.parse(read("package.json")) as { scripts: object };
+  const called = [...read(file).matchAll(/\bnpm run ([\w:]+)/g)].map(([, name]) => name);
+  expect(called.length).toBeGreaterThan(0);
+  expect(Object.keys(scripts)).toEqual(expect.arrayContaining(called));
+});
