@@ -28,15 +28,14 @@ export async function countOn(
   jobs: readonly DemoJob[],
   say: (line: string) => void,
 ): Promise<Counted> {
-  const counted = new Map<DemoJob, JobProgress>();
-  for (const job of jobs) {
+  const count = async (job: DemoJob) => {
     const wanted = { map: demoJobs[job].map, keys, timeoutMillis: patienceMillis };
     const first = await waitForCount(client, { ...wanted, count: 1 });
-    const { count, bad, ...more } = await waitForCount(client, { ...wanted, count: first.count + 300 });
-    say(`job ${job} has counted ${count} numbers over ${more.keys} keys; lost or repeated updates: ${bad}`);
-    counted.set(job, { count, bad, ...more });
-  }
-  return counted;
+    const now = await waitForCount(client, { ...wanted, count: first.count + 300 });
+    say(`job "${job}" has counted ${now.count} numbers over ${now.keys} keys; lost or repeated updates: ${now.bad}`);
+    return [job, now] as const;
+  };
+  return new Map(await Promise.all(jobs.map(count)));
 }
 
 /** What each job did since. @throws Error when one has not gone on from where it was, with every update applied once */
@@ -45,7 +44,7 @@ export function wentOn(before: Counted, after: Counted): string {
     .map(([job, was]) => {
       const is = after.get(job);
       if (is?.origin !== was.origin || is.bad !== 0 || is.count <= was.count) {
-        throw new Error(`job ${job} began anew or lost an update: this is a defect, please report it`);
+        throw new Error(`job ${job} restarted from nothing or lost an update: this is a bug, please report it`);
       }
       return `${job} ${was.count} → ${is.count}`;
     })

@@ -1,14 +1,33 @@
-/** Tells a person what goes on: chapters, and lines with the seconds since the beginning. */
-export function narrator(): { chapter(title: string): void; line(text: string): void } {
+/** Prints the demo's story. Everything goes through it, so that it knows when the demo has been silent. */
+export interface Narrator {
+  chapter(title: string): void;
+  /** Prints a line with the seconds since the start. */
+  line(text: string): void;
+  /** Prints an indented line without a time, such as a row of a table. */
+  quote(text: string): void;
+  close(): void;
+}
+
+/** Well below the 20 seconds after which people start to wonder whether the demo hangs. */
+const silenceMillis = 12_000;
+
+export function narrator(print: (text: string) => void = console.log): Narrator {
   const began = Date.now();
   let chapters = 0;
+  let reminder: NodeJS.Timeout | undefined;
+  const write = (text: string) => {
+    print(text);
+    clearTimeout(reminder);
+    reminder = setTimeout(() => line("still working …"), silenceMillis).unref();
+  };
+  const line = (text: string) => write(`${((Date.now() - began) / 1_000).toFixed(0).padStart(5)} s  ${text}`);
   return {
+    line,
     chapter(title) {
       chapters += 1;
-      console.log(`\n${chapters}. ${title}`);
+      write(`\n${chapters}. ${title}`);
     },
-    line(text) {
-      console.log(`${((Date.now() - began) / 1_000).toFixed(0).padStart(5)} s  ${text}`);
-    },
+    quote: (text) => write(`         ${text}`),
+    close: () => clearTimeout(reminder),
   };
 }

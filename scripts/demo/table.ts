@@ -11,20 +11,24 @@ export interface Seen {
 }
 
 const patience = { timeoutMillis: 900_000, everyMillis: 1_000 };
-const header = row("MEMBERS", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WHAT IT WAITS FOR");
+const header = row("MEMBERS", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITING FOR");
 
 /** Prints a line for each change of what the operator reports, until it reports what is wanted. @throws after 15 minutes. */
-export async function showUntil(namespace: string, name: string, wanted: (seen: Seen) => boolean): Promise<void> {
+export async function showUntil(
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  wanted: (seen: Seen) => boolean,
+  print: (row: string) => void,
+): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/apis/jet-operator.io/v1beta1/namespaces/${namespace}/jetclusters/${name}`;
-  console.log(header);
+  print(header);
   let shown = "";
   await until(
     `the JetCluster ${name}`,
     async () => {
       const cluster = (await api.request("GET", path)) as JetCluster;
       const line = lineOf(cluster);
-      if (line !== shown) console.log(line);
+      if (line !== shown) print(line);
       shown = line;
       return wanted(seenOf(cluster)) ? true : undefined;
     },
@@ -55,5 +59,8 @@ function lineOf({ status }: JetCluster): string {
 
 function row(...cells: readonly string[]): string {
   const widths = [8, 6, 8, 8, 5, 12, 0];
-  return `        ${cells.map((cell, index) => cell.padEnd(widths[index] ?? 0)).join(" ")}`.trimEnd();
+  return cells
+    .map((cell, index) => cell.padEnd(widths[index] ?? 0))
+    .join(" ")
+    .trimEnd();
 }

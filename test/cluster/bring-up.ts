@@ -28,8 +28,7 @@ export async function bringUp(
   progress: Progress,
 ): Promise<void> {
   await requirePrerequisites();
-  await ensurePackages(progress);
-  await ensureBinaries(["kubernetes", "etcd", "coredns"], progress);
+  await Promise.all([ensurePackages(progress), ensureBinaries(["kubernetes", "etcd", "coredns"], progress)]);
   const pause = await ensureImage("pause", progress);
   await claimNames();
   await clearRemains(progress);

@@ -58,7 +58,7 @@ const frugalOptions = ["-XX:TieredStopAtLevel=1", "-Djava.util.concurrent.ForkJo
  * Two thirds of what the members of a cluster with a small job compute on two processors (8.4 s in 10 s for three, 3.2 s with this) is
  * compiling what runs for a few minutes, looking for work 2,000 times a second, and a thread for each answer (docs/decisions/0031).
  */
-function frugal(spec: JetClusterSpecInput): JetClusterSpecInput {
+export function frugal(spec: JetClusterSpecInput): JetClusterSpecInput {
   const { jvm, config } = spec;
   const idle = {
     "jet.idle.cooperative.max.microseconds": "20000",

@@ -28,10 +28,13 @@ export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe
     reference: `docker.io/hazelcast/hazelcast:${version}`,
     key: contentKey([version, await javaRootKey()], [import.meta.filename]),
     async build(root, work, progress) {
-      await unpackDistribution(join(root, home), work, progress);
-      if (version !== distribution) await replaceEngine(join(root, home), version, progress);
-      await addCurl(root, progress);
-      return { base: await javaRoot(progress), config: imageConfig };
+      const addEngine = async () => {
+        await unpackDistribution(join(root, home), work, progress);
+        if (version !== distribution) await replaceEngine(join(root, home), version, progress);
+        await addCurl(root, progress);
+      };
+      const [base] = await Promise.all([javaRoot(progress), addEngine()]);
+      return { base, config: imageConfig };
     },
   };
 }
