@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { apiDocsOutputs } from "./generate/api-docs.ts";
 import { crdOutputs } from "./generate/crd.ts";
 import { dashboardOutputs } from "./generate/dashboard.ts";
+import { matchesDigest, recordDigest } from "./generate/digests.ts";
 import { engineKeysOutputs } from "./generate/engine-keys-docs.ts";
 import { staleFiles, write } from "./generate/files.ts";
 import { manifestOutputs } from "./generate/manifests.ts";
@@ -27,15 +28,18 @@ if (unknown.length > 0) {
   console.error(`generate: "${unknown.join(" ")}" is not known; accepted is --check, or nothing`);
   process.exit(2);
 }
+// One at a time, because later outputs are made from the files that earlier ones write.
 for (const output of outputs) {
-  // One by one: what comes later is made from what has been written.
-  for (const stale of await staleFiles([output], top)) {
-    if (check) {
-      console.error(`${stale.file} ${stale.why}: run npm run generate`);
-      process.exitCode = 1;
-    } else {
-      write(stale, top);
-      console.log(`${stale.file}: written`);
-    }
+  const stale = output.inputs ? !matchesDigest(output, top) : (await staleFiles([output], top)).length > 0;
+  if (!stale) continue;
+  if (check) {
+    console.error(`${output.file} is not current: run npm run generate`);
+    process.exitCode = 1;
+    continue;
   }
+  for (const file of await staleFiles([output], top)) {
+    write(file, top);
+    console.log(`${file.file}: written`);
+  }
+  if (output.inputs) recordDigest(output, top);
 }

@@ -1,12 +1,14 @@
-// First step of every npm script that must work in a fresh clone: plain JavaScript without dependencies, for whatever
-// Node the machine has. Installs the npm packages (among them the Node that the project runs on) and hands over.
+// The first step of every npm script. It must work in a fresh clone with whatever Node the machine has, so it is plain
+// JavaScript without dependencies. It installs the npm packages, which include the project's own Node, and starts the task.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
+import { fileURLToPath } from "node:url";
 
-const root = join(import.meta.dirname ?? new URL(".", import.meta.url).pathname, "..");
+const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const tasks = {
   demo: "scripts/demo.ts",
   cluster: "test/cluster/main.ts",
@@ -15,9 +17,11 @@ const tasks = {
   format: "scripts/format.ts",
   bench: "scripts/bench.ts",
   build: "scripts/build.ts",
+  prepare: "scripts/build.ts",
   generate: "scripts/generate.ts",
   release: "scripts/release.ts",
   test: "scripts/test.ts",
+  "test:cluster": "scripts/test.ts",
   "test:full": "scripts/test.ts",
   "test:unit": "scripts/test.ts",
   "test:sim": "scripts/test.ts",
@@ -30,60 +34,67 @@ function fail(message) {
   process.exit(2);
 }
 
-/**
- * A minute of packages is of no use to a machine that cannot run the cluster, and says so itself. Versions are asked for later,
- * by test/cluster/prerequisites.ts. Who asks for a part of the tests may not need a cluster.
- */
-function requireMachine(name, [part]) {
-  const startsCluster = name === "cluster" ? part === "up" : ["demo", "test", "test:full", "test:e2e"].includes(name);
-  if (!startsCluster || (name !== "cluster" && part !== undefined)) return;
-  const { root: needsRoot, programs } = JSON.parse(
-    readFileSync(join(root, "test", "cluster", "needed-programs.json"), "utf8"),
-  );
+const readJson = (path) => JSON.parse(readFileSync(join(root, path), "utf8"));
+
+/** A selected part of the tests may not need the cluster, so only a whole task counts. */
+function startsCluster(name, [part]) {
+  if (name === "cluster") return part === "up";
+  return ["demo", "test:cluster", "test:full", "test:e2e"].includes(name) && part === undefined;
+}
+
+/** Fails before the npm packages are installed. test/cluster/prerequisites.ts checks the programs' versions later. */
+function requireClusterPrerequisites() {
+  const needed = readJson("test/cluster/needed-programs.json");
+  if (process.platform !== "linux" || process.arch !== "x64") fail(`This machine lacks:\n  - ${needed.platform}`);
   const directories = (process.env.PATH ?? "").split(delimiter);
-  const isThere = (program) => directories.some((directory) => existsSync(join(directory, program)));
-  const missing = programs
-    .filter(({ program }) => !isThere(program))
+  const isOnPath = (program) => directories.some((directory) => existsSync(join(directory, program)));
+  const missing = needed.programs
+    .filter(({ program, unless }) => !isOnPath(program) && !(unless && isOnPath(unless)))
     .map(({ program, what, how }) => `${what} (${program} not found in PATH), ${how}`);
-  if (process.getuid?.() !== 0) missing.unshift(needsRoot);
+  if (process.getuid() !== 0) missing.unshift(needed.root);
   if (missing.length > 0) fail(`This machine lacks:\n${missing.map((one) => `  - ${one}`).join("\n")}`);
 }
 
-function installPackages() {
+async function installPackages() {
   const lock = createHash("sha256")
     .update(readFileSync(join(root, "package-lock.json")))
     .digest("hex");
   const mark = join(root, "node_modules", ".installed-from");
   if (existsSync(mark) && readFileSync(mark, "utf8") === lock) return;
-  console.log("Installing npm packages (about a minute) …");
-  const result = spawnSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], {
-    cwd: root,
-    stdio: "inherit",
-  });
-  if (result.error) fail(`npm is needed and could not be started: ${result.error.message}`);
-  if (result.status !== 0) fail("npm ci failed: see above");
+  console.log("Installing npm packages …");
+  const ticker = setInterval(() => console.log("Still installing npm packages …"), 15_000);
+  const options = ["--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
+  const npm = spawn("npm", ["ci", ...options], { cwd: root, stdio: "inherit" });
+  const [code] = await once(npm, "exit").catch((error) => fail(`npm could not be started: ${error.message}`));
+  clearInterval(ticker);
+  if (code !== 0) fail("npm ci failed: see above");
   writeFileSync(mark, lock);
 }
 
+/** The scripts are TypeScript, which Node runs directly from 22.19 on. npm installs the package that fits the platform. */
 function nodeProgram() {
-  const own = join(root, "node_modules", ".bin", "node");
-  if (existsSync(own) && spawnSync(own, ["--version"]).status === 0) return own;
+  const own = Object.keys(readJson("scripts/node/package.json").optionalDependencies)
+    .map((name) => join(root, "node_modules", name, "bin", "node"))
+    .find((program) => existsSync(program) && spawnSync(program, ["--version"]).status === 0);
+  if (own) return own;
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
   if (major > 22 || (major === 22 && minor >= 19)) return process.execPath;
-  return fail(`Node 22.19 or newer is needed, this is ${process.version}; on Linux x64 npm installs one by itself`);
+  return fail(`No Node package fits this platform, so Node 22.19 or newer is needed; this is ${process.version}`);
 }
 
 const [name = "", ...rest] = process.argv.slice(2);
 const task = tasks[name];
-if (!task) fail(`unknown task "${name}"; there are ${Object.keys(tasks).join(", ")}`);
-if (process.platform !== "linux") fail(`Linux is needed, this is ${process.platform}`);
-requireMachine(name, rest);
-installPackages();
+if (!task) fail(`unknown task "${name}"; valid tasks: ${Object.keys(tasks).join(", ")}`);
+if (process.platform === "win32") fail("Linux or macOS is needed; on Windows, use WSL");
+if (startsCluster(name, rest)) requireClusterPrerequisites();
+// npm runs `prepare` at the end of its own installation.
+if (name !== "prepare") await installPackages();
+const node = nodeProgram();
 const argv = task === "scripts/test.ts" ? [name, ...rest] : rest;
-const child = spawn(nodeProgram(), [join(root, task), ...argv], {
+const child = spawn(node, [join(root, task), ...argv], {
   cwd: root,
   stdio: "inherit",
-  env: { ...process.env, PATH: `${join(root, "node_modules", ".bin")}${delimiter}${process.env.PATH}` },
+  env: { ...process.env, PATH: [dirname(node), join(root, "node_modules", ".bin"), process.env.PATH].join(delimiter) },
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
 child.on("exit", (code, signal) => process.exit(signal ? 130 : (code ?? 1)));

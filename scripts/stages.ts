@@ -33,6 +33,8 @@ export function endedBySignal(): AbortController {
 }
 
 export interface CommandOptions {
+  /** What error messages call the command. The default is its command line. */
+  readonly name?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly timeoutMillis?: number;
   /** Ends the program. */
@@ -47,7 +49,7 @@ const endMillis = 30_000;
  * stopped: it is asked to end first, and killed if it does not.
  */
 export function command(argv: readonly string[], options: CommandOptions = {}): Promise<void> {
-  const { env, timeoutMillis = 1_800_000, signal } = options;
+  const { name = argv.join(" "), env, timeoutMillis = 1_800_000, signal } = options;
   const [program = "", ...args] = argv;
   if (signal?.aborted) return Promise.reject(new StageFailed(String(signal.reason)));
   return new Promise((resolve, reject) => {
@@ -74,7 +76,7 @@ export function command(argv: readonly string[], options: CommandOptions = {}): 
     child.once("exit", (code, by) => {
       done();
       if (code === 0) resolve();
-      else reject(new StageFailed(`${argv.join(" ")} ended with ${by ?? code}${why}`));
+      else reject(new StageFailed(`${name} ended with ${by ?? code}${why}`));
     });
   });
 }

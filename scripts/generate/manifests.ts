@@ -5,10 +5,12 @@ import type { Output } from "./output.ts";
 /** Where the plain manifests install to; a namespace that enforces Pod Security `restricted`. */
 export const namespace = "jet-operator";
 
+const inputs = ["charts/jet-operator", "scripts/generate/manifests.ts"];
+
 /** What people without Helm apply: the chart, rendered by the real Helm with the values of its `ci/` folder. */
 export const manifestOutputs: readonly Output[] = [
-  { file: "manifests/install.yaml", content: () => rendered("cluster-wide") },
-  { file: "manifests/install-namespaced.yaml", content: () => rendered("namespaced") },
+  { file: "manifests/install.yaml", content: () => rendered("cluster-wide"), inputs },
+  { file: "manifests/install-namespaced.yaml", content: () => rendered("namespaced"), inputs },
 ];
 
 async function rendered(values: string): Promise<string> {

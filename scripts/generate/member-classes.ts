@@ -6,20 +6,24 @@ import { mavenArtifact } from "../../test/images/maven.ts";
 import type { Output } from "./output.ts";
 
 /** One exact compiler gives the same bytes on every machine, which the machine's own javac does not. */
-const compiler = "org.eclipse.jdt:ecj:3.38.0";
+export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.38.0", console.log);
 /** The oldest engine: what links with it links with all. */
 const engine = "com.hazelcast.jet:hazelcast-jet:4.5.4";
 const sources = join(import.meta.dirname, "../../src/member");
 
 /** The classes of src/member, which reach members in their ConfigMap. Kept in the repository, so that the operator is built without Java. */
 export const memberClassesOutputs: readonly Output[] = [
-  { file: "src/core/desired/member-classes.json", content: compiled },
+  {
+    file: "src/core/desired/member-classes.json",
+    content: compiled,
+    inputs: ["src/member", "scripts/generate/member-classes.ts"],
+  },
 ];
 
 async function compiled(): Promise<string> {
   const classes = mkdtempSync(join(tmpdir(), "jet-member-classes-"));
   try {
-    const [ecj, api] = [await mavenArtifact(compiler, console.log), await mavenArtifact(engine, console.log)];
+    const [ecj, api] = [await memberCompiler(), await mavenArtifact(engine, console.log)];
     const options = ["--release", "8", "-g:none", "-proc:none", "-failOnWarning", "-cp", api, "-d", classes];
     await run(["java", "-jar", ecj, ...options, sources], { timeoutMillis: 300_000 });
     const files = readdirSync(classes, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".class"));

@@ -1,18 +1,19 @@
 import { writeFileSync } from "node:fs";
 import type { Reporter, TestCase, TestModule } from "vitest/node";
-import type { CountedTest, RunReport } from "./counts.ts";
+import type { FileResult, RunReport } from "./results.ts";
 
 /** The part of a test file's result that is used here. */
 export interface EndedFile {
   readonly relativeModuleId: string;
   readonly children: { allTests(): Iterable<Pick<TestCase, "fullName" | "result" | "diagnostic">> };
+  diagnostic(): { readonly duration: number };
   errors(): readonly { readonly message: string }[];
 }
 
 /** Writes what each file showed as soon as it has ended, for `readReport`: a run that is stopped leaves what it had. */
 export class FileReporter implements Reporter {
   readonly #path: string;
-  readonly #tests: CountedTest[] = [];
+  readonly #files: FileResult[] = [];
 
   constructor(path: string) {
     this.#path = path;
@@ -30,7 +31,7 @@ export class FileReporter implements Reporter {
     for (const { message, stack = message } of file.errors()) {
       console.error(`failed: ${file.relativeModuleId}\n${stack}`);
     }
-    this.#tests.push(...testsOf(file));
+    this.#files.push(fileResult(file));
     this.#write(false);
   }
 
@@ -39,21 +40,20 @@ export class FileReporter implements Reporter {
   }
 
   #write(ended: boolean): void {
-    writeFileSync(this.#path, JSON.stringify({ ended, tests: this.#tests } satisfies RunReport));
+    writeFileSync(this.#path, JSON.stringify({ ended, files: this.#files } satisfies RunReport));
   }
 }
 
 /**
  * A file that failed as a whole counts as one failed test, and so does a test that did not run: no test here may be skipped.
  */
-export function testsOf(ended: EndedFile): CountedTest[] {
-  const file = ended.relativeModuleId;
+export function fileResult(ended: EndedFile): FileResult {
   const tests = [...ended.children.allTests()].map((test) => ({
-    file,
     name: test.fullName.replaceAll(" > ", " "),
     passed: test.result().state === "passed",
     seconds: (test.diagnostic()?.duration ?? 0) / 1_000,
   }));
-  const broken = ended.errors().map(({ message }) => ({ file, name: message, passed: false, seconds: 0 }));
-  return [...tests, ...broken.slice(0, 1)];
+  const broken = ended.errors().map(({ message }) => ({ name: message, passed: false, seconds: 0 }));
+  const seconds = ended.diagnostic().duration / 1_000;
+  return { file: ended.relativeModuleId, seconds, tests: [...tests, ...broken.slice(0, 1)] };
 }

@@ -1,26 +1,49 @@
-/** What of a task is to be run: its stages, and the files that each is limited to, of its own (none = all). */
-export interface Selection<Name extends string> {
-  readonly stages: readonly Name[];
+import { type Suite, type Tier, testFiles, tierOf } from "./tiers.ts";
+
+export type Part = "check" | Suite;
+
+/** The parts of each npm script in the order in which they run, and the tiers that it takes its files from. */
+export const tasks = {
+  test: { parts: ["check", "unit", "sim", "e2e"], tiers: ["quick"] },
+  "test:cluster": { parts: ["sim", "integration", "e2e"], tiers: ["cluster"] },
+  "test:full": { parts: ["check", "unit", "sim", "integration", "e2e"], tiers: ["quick", "cluster", "full"] },
+  "test:unit": { parts: ["unit"], tiers: ["quick"] },
+  "test:sim": { parts: ["sim"], tiers: ["quick", "cluster"] },
+  "test:integration": { parts: ["integration"], tiers: ["cluster"] },
+  "test:e2e": { parts: ["e2e"], tiers: ["quick", "cluster"] },
+} as const satisfies Record<string, { parts: readonly Part[]; tiers: readonly Tier[] }>;
+
+export type Task = keyof typeof tasks;
+
+export interface SelectedPart {
+  readonly part: Part;
+  /** Empty for `check`. */
   readonly files: readonly string[];
 }
 
 /**
- * Chooses from a task's stages by what was named after it: stages by their names, test files by their paths, whose
- * folder says the stage. Nothing named is the whole task. `build` comes along where real parts are run.
- * @throws Error when something named is neither a stage of the task nor a file of one.
+ * Selects what to run from the arguments of a task. An argument is the name of a part, or the path of a test file or folder.
+ * Files that are selected by path run whatever their tier. Without arguments, the whole task runs.
+ * @throws Error for an argument that selects nothing.
  */
-export function choose<Name extends string>(all: readonly Name[], named: readonly string[]): Selection<Name> {
-  if (named.length === 0) return { stages: all, files: [] };
-  const wanted = new Set<string>();
-  const files: string[] = [];
-  for (const argument of named) {
-    const stage = all.find((name) => name === argument || argument.startsWith(`test/${name}/`));
-    if (!stage) {
-      throw new Error(`"${argument}" is neither one of the parts ${all.join(", ")} nor a file below test/<part>/`);
-    }
-    wanted.add(stage);
-    if (stage !== argument) files.push(argument);
+export function select(task: Task, argv: readonly string[]): SelectedPart[] {
+  const { parts, tiers }: { parts: readonly Part[]; tiers: readonly Tier[] } = tasks[task];
+  const all = parts.map((part) => ({ part, files: part === "check" ? [] : testFiles(part) }));
+  const selectsSomething = (argument: string) =>
+    all.some(({ part, files }) => part === argument || files.some((file) => isBelow(file, argument)));
+  const unknown = argv.find((argument) => !selectsSomething(argument));
+  if (unknown !== undefined) {
+    throw new Error(`"${unknown}" is neither a part of ${task} (${parts.join(", ")}) nor one of its files or folders`);
   }
-  if (wanted.has("integration") || wanted.has("e2e")) wanted.add("build");
-  return { stages: all.filter((name) => wanted.has(name)), files };
+  return all.flatMap(({ part, files }) => {
+    const whole = argv.length === 0 || argv.includes(part);
+    const chosen = files.filter(
+      (file) => (whole && tiers.includes(tierOf(file))) || argv.some((path) => isBelow(file, path)),
+    );
+    return whole || chosen.length > 0 ? [{ part, files: chosen }] : [];
+  });
+}
+
+function isBelow(file: string, path: string): boolean {
+  return `${file}/`.startsWith(`${path.replace(/^\.\/|\/$/g, "")}/`);
 }

@@ -3,57 +3,61 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isolated } from "../isolated.ts";
 import { command, StageFailed } from "../stages.ts";
-import { type CountedTest, readReport } from "./counts.ts";
+import { countTests, type FileResult, readReport } from "./results.ts";
+import type { Suite } from "./tiers.ts";
 
 export interface SuiteOptions {
+  readonly files: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   readonly timeoutMillis: number;
-  /** In a network namespace of its own, from which nothing reaches outside. */
+  /** Runs Vitest in its own network namespace, from which nothing reaches outside. */
   readonly isolated?: boolean;
-  /** So many runs at a time, each with its part of the files. Default: one. Named files are not divided. */
-  readonly parts?: number;
-  /** File names or parts of them; empty = all of the project. */
-  readonly files?: readonly string[];
-}
-
-/**
- * Runs one of the projects of `vitest.config.ts`. @returns its tests, also when some failed; with `trouble` where there would have
- * been more: it was stopped, ran out of time, or broke.
- */
-export async function runSuite(project: string, options: SuiteOptions): Promise<SuiteRun> {
-  const { parts = 1, files = [] } = options;
-  if (parts === 1 || files.length > 0) return runFiles(project, files, options);
-  const shards = Array.from({ length: parts }, (_, index) => `--shard=${index + 1}/${parts}`);
-  const runs = await Promise.all(shards.map((shard) => runFiles(project, [shard], options)));
-  return { tests: runs.flatMap(({ tests }) => tests), trouble: runs.find(({ trouble }) => trouble)?.trouble };
+  /** How many Vitest processes share the files. The default is one. */
+  readonly processes?: number;
 }
 
 export interface SuiteRun {
-  readonly tests: readonly CountedTest[];
-  readonly trouble: StageFailed | undefined;
+  readonly files: readonly FileResult[];
+  /** Set if a test failed, or if Vitest was stopped, timed out or crashed. */
+  readonly failure: StageFailed | undefined;
 }
 
-async function runFiles(project: string, chosen: readonly string[], options: SuiteOptions): Promise<SuiteRun> {
+/** Runs files of one project of `vitest.config.ts`. @returns the results so far even if the run failed. */
+export async function runSuite(suite: Suite, options: SuiteOptions): Promise<SuiteRun> {
+  const count = Math.min(options.processes ?? 1, options.files.length);
+  const shares = Array.from({ length: count }, (_, share) => options.files.filter((_, at) => at % count === share));
+  const runs = await Promise.all(shares.map((files) => runVitest(suite, { ...options, files })));
+  const files = runs.flatMap((run) => run.files);
+  return { files, failure: runs.find((run) => run.failure)?.failure ?? failedTests(suite, files) };
+}
+
+function failedTests(suite: Suite, files: readonly FileResult[]): StageFailed | undefined {
+  const { passed, failed } = countTests(files);
+  if (failed > 0) return new StageFailed(`${suite}: ${failed} of ${passed + failed} tests failed, see above`);
+  return passed === 0 ? new StageFailed(`${suite}: no test ran`) : undefined;
+}
+
+async function runVitest(suite: Suite, options: SuiteOptions): Promise<SuiteRun> {
   const directory = mkdtempSync(join(tmpdir(), "jet-test-"));
   const report = join(directory, "report.json");
-  const argv = ["vitest", "run", "--project", project, ...chosen];
+  const argv = ["vitest", "run", "--project", suite, ...options.files];
   const env = { ...options.env, JET_TEST_REPORT: report };
   try {
-    const failure = await command(options.isolated ? isolated(argv) : argv, { ...options, env }).then(
+    const failure = await command(options.isolated ? isolated(argv) : argv, { ...options, env, name: suite }).then(
       () => undefined,
-      failureOf,
+      asStageFailure,
     );
-    const { ended, tests } = readReport(report);
-    if (!ended) return { tests, trouble: failure ?? new StageFailed(`${project}: the tests did not run to their end`) };
-    // Failed tests are counted by the caller; what else Vitest fails for (an error in a hook, or that nobody caught) is told by none of them.
-    return { tests, trouble: tests.every(({ passed }) => passed) ? failure : undefined };
+    const { ended, files } = readReport(report);
+    if (!ended) return { files, failure: failure ?? new StageFailed(`${suite}: the tests did not run to their end`) };
+    // The caller reports failed tests. Vitest also fails for errors that belong to no test, such as an unhandled rejection.
+    return { files, failure: countTests(files).failed === 0 ? failure : undefined };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function failureOf(error: unknown): StageFailed {
+function asStageFailure(error: unknown): StageFailed {
   if (error instanceof StageFailed) return error;
   throw error;
 }

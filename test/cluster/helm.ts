@@ -9,19 +9,26 @@ import { run } from "./run.ts";
 export const chart = join(import.meta.dirname, "../../charts/jet-operator");
 
 /**
- * Runs the real Helm, built once, without anything of this machine's own Helm configuration.
+ * Runs the real Helm without anything of this machine's own Helm configuration.
  * @param kubeconfig without one it cannot reach any cluster.
  * @returns its standard output. @throws CommandFailed with what it said.
  */
 export async function helm(args: readonly string[], kubeconfig = "/dev/null"): Promise<string> {
-  await ensureBinaries(["helm"], (line) => console.log(line));
+  const program = await helmProgram();
   const home = mkdtempSync(join(tmpdir(), "helm-"));
   try {
-    return await run([join(binaryDirectory, "helm"), ...args], {
+    return await run([program, ...args], {
       env: { HELM_CACHE_HOME: home, HELM_CONFIG_HOME: home, HELM_DATA_HOME: home, KUBECONFIG: kubeconfig },
       timeoutMillis: 300_000,
     });
   } finally {
     rmSync(home, { recursive: true, force: true });
   }
+}
+
+/** Only Linux gets a pinned Helm from the cache. Elsewhere `npm run generate` uses the one on the PATH. */
+async function helmProgram(): Promise<string> {
+  if (process.platform !== "linux") return "helm";
+  await ensureBinaries(["helm"], (line) => console.log(line));
+  return join(binaryDirectory, "helm");
 }

@@ -10,6 +10,8 @@ type Version = readonly number[];
 
 /** What a machine must bring itself: Debian packages we install, these we do not. */
 export interface Machine {
+  /** The operating system and architecture, such as `linux-x64`. */
+  readonly platform: string;
   readonly root: boolean;
   has(program: string): Promise<boolean>;
   /** What it prints; nothing where it fails. */
@@ -17,6 +19,7 @@ export interface Machine {
 }
 
 const thisMachine: Machine = {
+  platform: `${process.platform}-${process.arch}`,
   root: process.getuid?.() === 0,
   has: (program) => succeeds(["sh", "-c", `command -v ${program}`]),
   // There Go tells the version that it builds with: an older one may fetch what a module needs by itself.
@@ -27,15 +30,19 @@ interface Program {
   readonly program: string;
   readonly what: string;
   readonly how: string;
+  /** Another program that makes this one unnecessary. */
+  readonly unless?: string;
   /** The oldest version that will do, and how to ask for it. */
   readonly least?: { readonly version: Version; readonly ask: readonly string[] };
 }
 
 /** Read by `scripts/run.mjs`, too, which asks before it installs anything whether they are there at all. */
-const needed: { readonly root: string; readonly programs: readonly Program[] } = neededPrograms;
+const needed: { readonly platform: string; readonly root: string; readonly programs: readonly Program[] } =
+  neededPrograms;
 
 /** All that is missing, each with what it is for; empty when the cluster can be started. */
-export async function missingPrerequisites(machine: Machine): Promise<string[]> {
+export async function missingPrerequisites(machine = thisMachine): Promise<string[]> {
+  if (machine.platform !== "linux-x64") return [needed.platform];
   const missing = machine.root ? [] : [needed.root];
   for (const program of needed.programs) {
     const wrong = await wrongWith(program, machine);
@@ -44,7 +51,8 @@ export async function missingPrerequisites(machine: Machine): Promise<string[]> 
   return missing;
 }
 
-async function wrongWith({ program, least }: Program, machine: Machine): Promise<string | undefined> {
+async function wrongWith({ program, unless, least }: Program, machine: Machine): Promise<string | undefined> {
+  if (unless !== undefined && (await machine.has(unless))) return undefined;
   if (!(await machine.has(program))) return `${program} not found in PATH`;
   if (!least) return undefined;
   const said = await machine.says(least.ask);
@@ -59,7 +67,7 @@ function isOlder(found: Version, least: Version): boolean {
 }
 
 export async function requirePrerequisites(): Promise<void> {
-  const missing = await missingPrerequisites(thisMachine);
+  const missing = await missingPrerequisites();
   if (missing.length > 0) throw new Error(`This machine lacks:\n${missing.map((m) => `  - ${m}`).join("\n")}`);
 }
 

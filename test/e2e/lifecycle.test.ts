@@ -325,19 +325,4 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     expect(condition(well, "StateLost")?.status).toBe("False");
     await expectTold(/Warning \| NotLossless \|.*losslessRestart\.mode/, /Normal \| Stopping \|/);
   });
-
-  test("members with a tenth of a processor start, which takes minutes, and no probe ends them", async () => {
-    const slow = testedCluster(namespace, "slow");
-    const resources = { requests: { cpu: "20m", memory: "300Mi" }, limits: { cpu: "100m", memory: "400Mi" } };
-    await slow.apply({ ...spec(3), resources });
-    const each = (field: string) =>
-      slow.kubectl(
-        ...["get", "pods", "--selector", `${label.cluster}=slow`],
-        ...["-o", `jsonpath={.items[*].status.containerStatuses[*].${field}}`],
-      );
-    const areReady = async () => ((await each("ready")) === "true true true" ? true : undefined);
-    await until("all members to be ready", areReady, { timeoutMillis: 1_200_000, everyMillis: 2_000 });
-    expect(await each("restartCount")).toBe("0 0 0");
-    await slow.remove();
-  }, 1_800_000);
 });

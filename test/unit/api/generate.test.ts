@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { apiDocsOutputs } from "../../../scripts/generate/api-docs.ts";
 import { crdOutputs, jetClusterSchema } from "../../../scripts/generate/crd.ts";
+import { digestsFile, matchesDigest, recordDigest } from "../../../scripts/generate/digests.ts";
 import { engineKeysOutputs } from "../../../scripts/generate/engine-keys-docs.ts";
 import { staleFiles, write } from "../../../scripts/generate/files.ts";
 import { metricsDocsOutputs } from "../../../scripts/generate/metrics-docs.ts";
@@ -45,6 +46,39 @@ describe("a made file", () => {
     for (const file of await staleFiles(outputs, directory)) write(file, directory);
     writeFileSync(join(directory, "two.md"), "two\nby hand\n");
     expect(await staleFiles(outputs, directory)).toEqual([{ file: "two.md", wanted: "two\n", why: "is not current" }]);
+  });
+});
+
+describe("a file that needs Java or Helm to be generated", () => {
+  const output = { file: "made.yaml", content: () => "made\n", inputs: ["chart"] };
+  let directory: string;
+  const put = (file: string, wanted: string) => write({ file, wanted, why: "is missing" }, directory);
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), "jet-generate-"));
+    put("chart/templates/one.yaml", "one\n");
+    put("made.yaml", "made\n");
+    put(digestsFile, "{}");
+    recordDigest(output, directory);
+  });
+  afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+  test("matches its digest while nothing changes, whatever Finder leaves in the folder", () => {
+    put("chart/.DS_Store", "anything");
+    expect(matchesDigest(output, directory)).toBe(true);
+  });
+
+  test.each([
+    ["an input changes", "chart/templates/one.yaml"],
+    ["an input is added", "chart/templates/two.yaml"],
+    ["it is edited by hand", "made.yaml"],
+  ])("is stale when %s", (_, file) => {
+    put(file, "changed\n");
+    expect(matchesDigest(output, directory)).toBe(false);
+  });
+
+  test("is stale when it is missing", () => {
+    rmSync(join(directory, "made.yaml"));
+    expect(matchesDigest(output, directory)).toBe(false);
   });
 });
 

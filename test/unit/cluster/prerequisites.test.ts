@@ -4,6 +4,8 @@ import { type Machine, missingPrerequisites } from "../../cluster/prerequisites.
 const complete = ["go", "jlink", "mvn", "apt-get"];
 
 interface Traits {
+  readonly platform?: string;
+  readonly extra?: readonly string[];
   readonly root?: boolean;
   readonly without?: readonly string[];
   /** What these programs say of their version. */
@@ -11,11 +13,12 @@ interface Traits {
   readonly jlink?: string;
 }
 
-function machine({ root = true, without = [], ...versions }: Traits = {}): Machine {
+function machine({ platform = "linux-x64", extra = [], root = true, without = [], ...versions }: Traits = {}): Machine {
   const said: Record<string, string> = { go: "go version go1.25.0 linux/amd64", jlink: "17.0.15", ...versions };
   return {
+    platform,
     root,
-    has: async (program) => complete.includes(program) && !without.includes(program),
+    has: async (program) => [...complete, ...extra].includes(program) && !without.includes(program),
     says: async ([program = ""]) => said[program] ?? "",
   };
 }
@@ -45,6 +48,15 @@ describe("what a machine lacks for the throw-away cluster", () => {
 
   test.each(["go version go1.26 linux/amd64", "go version go2.0.1 linux/amd64"])("newer will do: %s", async (go) => {
     expect(await missingPrerequisites(machine({ go, jlink: "25" }))).toEqual([]);
+  });
+
+  test("Go is not needed where micromamba can install Kubernetes", async () => {
+    expect(await missingPrerequisites(machine({ without: ["go"], extra: ["micromamba"] }))).toEqual([]);
+  });
+
+  test("on macOS only the platform is named, because installing programs would not help", async () => {
+    const missing = await missingPrerequisites(machine({ platform: "darwin-arm64", root: false, without: complete }));
+    expect(missing).toEqual([expect.stringMatching(/^Linux on x86-64/)]);
   });
 
   test("everything that is missing is named at once", async () => {

@@ -1,24 +1,29 @@
-import { expect, test } from "vitest";
-import { type FileReport, merged, pageOf } from "../../../scripts/test/report.ts";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { slowestFiles, writeReport } from "../../../scripts/test/report.ts";
+import type { FileResult } from "../../../scripts/test/results.ts";
 
-const report = (file: string, engines: readonly string[], commit: string, passed = true): FileReport => ({
-  ...{ suite: "e2e", file, engines, commit, date: "2026-01-01" },
-  tests: [{ name: "a cluster forms", passed, seconds: 30 }],
+const files: FileResult[] = [
+  { file: "b.test.ts", seconds: 30, engines: "4.5.4", tests: [{ name: "forms", passed: false, seconds: 20 }] },
+  { file: "c.test.ts", seconds: 1, tests: [{ name: "parses", passed: true, seconds: 1 }] },
+  { file: "a.test.ts", seconds: 90, tests: [{ name: "scales", passed: true, seconds: 80 }] },
+];
+
+test("a report names the commit, the failed tests and each file's result", () => {
+  const directory = mkdtempSync(join(tmpdir(), "jet-report-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const run = { task: "test:full", commit: "abc1234", startedAt: new Date(0), files };
+  const path = writeReport(run, join(directory, "reports"));
+  const page = readFileSync(path, "utf8");
+  expect(page).toContain("# test:full at abc1234");
+  expect(page).toContain("2 passed, 1 failed");
+  expect(page).toContain("- `b.test.ts`: forms");
+  expect(page).toContain("| b.test.ts | 4.5.4 | 0 passed, 1 failed | 30 |");
+  expect(JSON.parse(readFileSync(path.replace(/md$/, "json"), "utf8"))).toMatchObject({ commit: "abc1234", files });
 });
 
-test("a newer run of a file takes the place of the older one for the same engines or fewer, and of no other", () => {
-  const before = [report("a", ["5.7.0"], "1"), report("a", ["4.5.4"], "1"), report("b", ["5.7.0"], "1")];
-  const after = merged(before, [report("a", ["5.7.0", "5.5.0"], "2")]);
-  expect(after.map(({ file, engines, commit }) => [file, engines.join(), commit])).toEqual([
-    ["a", "4.5.4", "1"],
-    ["a", "5.7.0,5.5.0", "2"],
-    ["b", "5.7.0", "1"],
-  ]);
-});
-
-test("the page counts failures and says at which commit each file was run", () => {
-  const page = pageOf([report("a", ["5.7.0"], "aaaaaaa"), report("b", ["5.7.0"], "bbbbbbb", false)]);
-  expect(page).toContain("| e2e | 2 | 2 | 1 | 1.0 | aaaaaaa, bbbbbbb |");
-  expect(page).toContain("- `b`: 0 passed, 1 failed on 2026-01-01 at bbbbbbb, engines 5.7.0");
-  expect(page).toContain("  - **failed** in 30 s: a cluster forms");
+test("the slowest files come first", () => {
+  expect(slowestFiles(files, 2)).toEqual(["    90.0 s  a.test.ts", "    30.0 s  b.test.ts (4.5.4)"]);
 });

@@ -13,7 +13,12 @@ let bin: string;
 beforeAll(() => {
   clone = mkdtempSync(join(tmpdir(), "jet-fresh-clone-"));
   bin = join(clone, "bin");
-  for (const file of ["scripts/run.mjs", "test/cluster/needed-programs.json", "package-lock.json"]) {
+  for (const file of [
+    "scripts/run.mjs",
+    "test/cluster/needed-programs.json",
+    "package-lock.json",
+    "scripts/node/package.json",
+  ]) {
     cpSync(join(root, file), join(clone, file));
   }
   mkdirSync(bin);
@@ -36,27 +41,33 @@ function runs(...task: string[]): Promise<{ readonly code: unknown; readonly sai
   });
 }
 
-test.each([["demo"], ["test"], ["cluster", "up"]])(
-  "without Go %s %s names it before anything is installed",
+/** On other platforms the platform is all that is named. */
+const lacking =
+  process.platform === "linux" && process.arch === "x64"
+    ? "Go 1.25 or newer (go not found in PATH), to build Kubernetes from source"
+    : "Linux on x86-64";
+
+test.each([["demo"], ["test:cluster"], ["cluster", "up"]])(
+  "%s %s names what the machine lacks before anything is installed",
   async (...task) => {
     const { code, said } = await runs(...task.filter((word) => word !== undefined));
     expect(code).toBe(2);
     expect(said).toContain("This machine lacks:");
-    expect(said).toContain("Go 1.25 or newer (go not found in PATH), to build Kubernetes from source");
+    expect(said).toContain(lacking);
     expect(said).not.toContain("jlink");
     expect(said).not.toContain("packages are installed");
   },
 );
 
-test("a part of the tests that starts no cluster needs none of it", async () => {
-  const { said } = await runs("test:unit");
+test.each(["test", "test:unit", "format", "check", "build"])("%s starts without any of it", async (task) => {
+  const { said } = await runs(task);
   expect(said).not.toContain("This machine lacks:");
   expect(said).toContain("packages are installed");
 });
 
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: Record<string, string> };
 
-test.each(Object.entries(scripts).filter(([name]) => name !== "prepare"))(
+test.each(Object.entries(scripts))(
   "npm run %s begins in a fresh clone, with whatever Node there is",
   async (name, line) => {
     expect(line).toBe(`node scripts/run.mjs ${name}`);

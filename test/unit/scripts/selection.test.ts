@@ -1,23 +1,49 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { choose } from "../../../scripts/test/selection.ts";
+import { select, type Task } from "../../../scripts/test/selection.ts";
+import { fullOnlyFiles, quickFiles, slowFiles } from "../../../scripts/test/tiers.ts";
 
-const all = ["check", "unit", "sim", "build", "integration", "e2e"] as const;
+const filesOf = (task: Task, ...argv: string[]) => select(task, argv).flatMap(({ files }) => files);
 
-test("nothing named is everything", () => {
-  expect(choose(all, [])).toEqual({ stages: all, files: [] });
+test("npm test runs the checks, the unit tests, a short simulation and one story", () => {
+  expect(select("test", []).map(({ part }) => part)).toEqual(["check", "unit", "sim", "e2e"]);
+  expect(filesOf("test", "e2e")).toEqual(["test/e2e/main-story.test.ts"]);
 });
 
-test("parts and files choose their stages in the task's order, with what those need built", () => {
-  expect(choose(all, ["test/e2e/archive.test.ts", "sim"])).toEqual({
-    stages: ["sim", "build", "e2e"],
-    files: ["test/e2e/archive.test.ts"],
-  });
-  expect(choose(["unit"], ["test/unit/core/ledger.test.ts"])).toEqual({
-    stages: ["unit"],
-    files: ["test/unit/core/ledger.test.ts"],
-  });
+test.each(["lifecycle", "jet-cluster", "split-brain", "lossless-restart", "archive"])(
+  "%s guards each landing",
+  (name) => {
+    expect(filesOf("test:cluster")).toContain(`test/e2e/${name}.test.ts`);
+  },
+);
+
+test("each file runs exactly once: in npm test, in test:cluster, or only in test:full", () => {
+  expect([...filesOf("test"), ...filesOf("test:cluster"), ...fullOnlyFiles].sort()).toEqual(
+    filesOf("test:full").sort(),
+  );
 });
 
-test("what is neither a part nor a file of one is refused with what is accepted", () => {
-  expect(() => choose(all, ["e2f"])).toThrow(/"e2f" is neither one of the parts check, unit, .* nor a file/);
+test("every listed file exists", () => {
+  const top = join(import.meta.dirname, "../../..");
+  expect([...quickFiles, ...fullOnlyFiles, ...slowFiles].filter((file) => !existsSync(join(top, file)))).toEqual([]);
 });
+
+test("parts and files run in the task's order, and a named file runs whatever its tier", () => {
+  expect(select("test", ["test/e2e/zones.test.ts", "check"])).toEqual([
+    { part: "check", files: [] },
+    { part: "e2e", files: ["test/e2e/zones.test.ts"] },
+  ]);
+});
+
+test.each(["test/unit/terminal", "test/unit/terminal/", "./test/unit/terminal"])("%s selects a folder", (folder) => {
+  expect(filesOf("test:unit", folder)).toContain("test/unit/terminal/table.test.ts");
+  expect(filesOf("test:unit", folder).filter((file) => !file.startsWith("test/unit/terminal/"))).toEqual([]);
+});
+
+test.each(["e2f", "test/unit/no-such.test.ts", "test/unit/term", ""])(
+  '"%s" is refused with the valid parts',
+  (word) => {
+    expect(() => select("test", [word])).toThrow(`"${word}" is neither a part of test (check, unit, sim, e2e)`);
+  },
+);

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { countLine, readReport } from "../../../scripts/test/counts.ts";
-import { type EndedFile, testsOf } from "../../../scripts/test/file-reporter.ts";
+import { type EndedFile, fileResult } from "../../../scripts/test/file-reporter.ts";
+import { countLine, readReport } from "../../../scripts/test/results.ts";
 
 function file(states: readonly string[], ...errors: string[]): EndedFile {
   const tests = states.map((state, order) => ({
@@ -14,23 +14,25 @@ function file(states: readonly string[], ...errors: string[]): EndedFile {
   return {
     relativeModuleId: "test/some.test.ts",
     children: { allTests: () => tests },
+    diagnostic: () => ({ duration: 9_000 }),
     errors: () => errors.map((message) => ({ message })),
   } as unknown as EndedFile;
 }
 
 test("passed and failed tests are counted", () => {
-  const tests = testsOf(file(["passed", "failed", "passed"]));
-  expect(countLine(tests)).toBe("2 passed, 1 failed");
-  expect(tests[0]).toEqual({ file: "test/some.test.ts", name: "group test 0", passed: true, seconds: 1.5 });
+  const result = fileResult(file(["passed", "failed", "passed"]));
+  expect(countLine([result])).toBe("2 passed, 1 failed");
+  expect(result).toMatchObject({ file: "test/some.test.ts", seconds: 9 });
+  expect(result.tests[0]).toEqual({ name: "group test 0", passed: true, seconds: 1.5 });
 });
 
 test.each(["skipped", "pending"])("a %s test is a failed one: none may be left out", (state) => {
-  expect(countLine(testsOf(file(["passed", state])))).toBe("1 passed, 1 failed");
+  expect(countLine([fileResult(file(["passed", state]))])).toBe("1 passed, 1 failed");
 });
 
 test("a file that failed outside its tests counts as a failed test, with its message", () => {
-  const failed = { file: "test/some.test.ts", name: "no such module", passed: false, seconds: 0 };
-  expect(testsOf(file([], "no such module"))).toEqual([failed]);
+  const failed = { name: "no such module", passed: false, seconds: 0 };
+  expect(fileResult(file([], "no such module")).tests).toEqual([failed]);
 });
 
 const directory = mkdtempSync(join(tmpdir(), "counts-"));
@@ -38,8 +40,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test("a run that left nothing has not ended; one that was stopped has the files that had", () => {
   const path = join(directory, "report.json");
-  expect(readReport(path)).toEqual({ ended: false, tests: [] });
-  const report = { ended: false, tests: testsOf(file(["passed"])) };
+  expect(readReport(path)).toEqual({ ended: false, files: [] });
+  const report = { ended: false, files: [fileResult(file(["passed"]))] };
   writeFileSync(path, JSON.stringify(report));
   expect(readReport(path)).toEqual(report);
 });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { kubernetesVersion } from "../cluster/paths.ts";
-import { startTestApiServer, type TestApiServer } from "./api-server.ts";
+import { kubernetesVersion } from "../../cluster/paths.ts";
+import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;
 

@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { run } from "../../cluster/run.ts";
 import { operatorImageConfig } from "../../images/operator.ts";
 import { naming } from "../../naming.ts";
+import { temporaryDirectory } from "../../unit/archive/map-files.ts";
 import { onFileSystem } from "./file-system.ts";
-import { temporaryDirectory } from "./map-files.ts";
 
 const parent = temporaryDirectory();
 const program = join(import.meta.dirname, "volume-program.ts");

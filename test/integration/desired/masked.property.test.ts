@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { defineMasked } from "../../../../src/core/desired/config-secrets.ts";
-import { partsDirectory } from "../../../../src/core/desired/pod-part.ts";
+import { defineMasked } from "../../../src/core/desired/config-secrets.ts";
+import { partsDirectory } from "../../../src/core/desired/pod-part.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-masked-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { startTimeOf } from "../cluster/processes.ts";
-import { until } from "../cluster/run.ts";
-import { managedProcess } from "./managed-process.ts";
+import { startTimeOf } from "../../cluster/processes.ts";
+import { until } from "../../cluster/run.ts";
+import { managedProcess } from "../managed-process.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-managed-process-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

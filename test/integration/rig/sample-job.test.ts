@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run } from "../cluster/run.ts";
+import { run } from "../../cluster/run.ts";
 
-const sources = join(import.meta.dirname, "../sample-job");
+const sources = join(import.meta.dirname, "../../sample-job");
 let classes: string;
 
 beforeAll(async () => {

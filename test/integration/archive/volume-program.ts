@@ -15,8 +15,8 @@ import {
 } from "../../../src/archive/generations.ts";
 import { requireVerified } from "../../../src/archive/verify.ts";
 import { claimVolume } from "../../../src/archive/volume.ts";
-import { manifestOf } from "./manifest-fixture.ts";
-import { attemptRestore, attemptSave } from "./work/attempt.ts";
+import { manifestOf } from "../../unit/archive/manifest-fixture.ts";
+import { attemptRestore, attemptSave } from "../../unit/archive/work/attempt.ts";
 
 /** Run by tests in a process, and where it needs one a file system, of its own. Prints what happened as JSON. */
 const owner = { namespace: "demo", name: "orders" };

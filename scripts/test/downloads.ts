@@ -1,0 +1,54 @@
+/** Downloads and builds what the cluster tests run. Everything is cached, so only the first run takes long. */
+import { ensureBinaries, type Progress } from "../../test/cluster/binaries.ts";
+import { canInstallPackages } from "../../test/cluster/packages.ts";
+import { oldestKubernetes } from "../../test/cluster/paths.ts";
+import { ensurePackages } from "../../test/cluster/prerequisites.ts";
+import { prometheusImage } from "../../test/cluster/prometheus-package.ts";
+import { knownEngines } from "../../test/e2e/engines.ts";
+import { ensureImage, type ImageName } from "../../test/images/images.ts";
+import { sampleJobJar } from "../../test/images/sample-job.ts";
+import { actionlint } from "../../test/integration/actionlint.ts";
+import { cacheApi } from "../../test/integration/archive/holdings.ts";
+import { installedObjectStore } from "../../test/integration/archive/object-store.ts";
+import { engineClassPath } from "../../test/integration/engine/members.ts";
+import { memberCompiler } from "../generate/member-classes.ts";
+
+/** What the demo and the main story need: Kubernetes, the newest engine, the operator, a client and the sample job. */
+export async function prepareMainStory(progress: Progress): Promise<void> {
+  const images: readonly ImageName[] = ["hazelcast-5.7.0", "operator", "node-client"];
+  await Promise.all([
+    ensurePackages(progress),
+    ensureBinaries(["kubernetes", "etcd", "coredns", "helm"], progress),
+    ...images.map((name) => ensureImage(name, progress)),
+    sampleJobJar("platform", progress),
+  ]);
+}
+
+/** Includes every download of the integration tests, because they run without a network. */
+export async function prepareAllTests(progress: Progress): Promise<void> {
+  await prepareMainStory(progress);
+  const images: readonly ImageName[] = [
+    "busybox",
+    "fake-enterprise",
+    "operator-next",
+    "hazelcast-5.5.0",
+    "hazelcast-jet-4.5.4",
+  ];
+  await Promise.all([
+    prepareCondaPackages(progress),
+    ...images.map((name) => ensureImage(name, progress)),
+    sampleJobJar("jet", progress),
+    // The configuration schemas of all engines are read from their jars, whichever engines run.
+    ...knownEngines.map((version) => engineClassPath(version)),
+    cacheApi(),
+    memberCompiler(),
+    prometheusImage(),
+  ]);
+}
+
+async function prepareCondaPackages(progress: Progress): Promise<void> {
+  if (!(await canInstallPackages())) return;
+  await ensureBinaries(["kubernetes", "etcd", "helm"], progress, oldestKubernetes);
+  await installedObjectStore(progress);
+  await actionlint(progress);
+}

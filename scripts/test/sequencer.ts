@@ -1,0 +1,14 @@
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { slowFiles } from "./tiers.ts";
+
+/** In a fresh clone Vitest orders files by size, which says little about how long a cluster test takes. */
+export class SlowFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
+
+function rank({ moduleId }: TestSpecification): number {
+  const index = slowFiles.findIndex((file) => moduleId.endsWith(`/${file}`));
+  return index < 0 ? slowFiles.length : index;
+}

@@ -1,0 +1,73 @@
+/**
+ * Decides which command runs which test file.
+ *
+ * - `quick`: `npm test`, which everybody runs before a commit.
+ * - `cluster`: `npm run test:cluster`, which guards each landing together with `npm test`. The two share 70 minutes.
+ * - `full`: only `npm run test:full`, which runs the other tiers too.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+export type Tier = "quick" | "cluster" | "full";
+export type Suite = "unit" | "sim" | "integration" | "e2e";
+
+const top = join(import.meta.dirname, "../..");
+
+const paths = (suite: Suite, names: readonly string[]) => names.map((name) => `test/${suite}/${name}.test.ts`);
+
+/** All unit tests are in this tier too. */
+export const quickFiles = [...paths("sim", ["simulation"]), ...paths("e2e", ["main-story"])];
+
+export const fullOnlyFiles = [
+  // These test the test rig. Any other cluster test fails too when the rig is broken.
+  ...testFiles("integration").filter((file) => file.startsWith("test/integration/rig/")),
+  ...paths("e2e", ["cluster", "cluster-lifecycle", "cluster-network", "images"]),
+  // These record how the engine behaves, which no change to the operator affects.
+  ...paths("integration", [
+    "engine/blocked-step",
+    "engine/consensus",
+    "engine/partition-groups",
+    "archive/own-serializer",
+  ]),
+  // These take too long for each landing.
+  ...paths("e2e", [
+    ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
+    ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
+    ...[
+      "outside-clients",
+      "own-pod-mistakes",
+      "releases",
+      "slow-start",
+      "snapshot-completeness",
+      "stuck-job",
+      "two-nodes",
+      "zones",
+    ],
+  ]),
+];
+
+/** These start first, in this order, so that no worker is left alone with a slow file at the end of a run. */
+export const slowFiles = [
+  ...paths("e2e", ["archive-kills", "archive-losses", "releases", "operator-killed"]),
+  ...paths("e2e", ["jet-cluster", "split-brain", "archive", "small-cluster", "lifecycle", "lossless-restart"]),
+  ...paths("sim", ["simulation", "kills", "conditions"]),
+];
+
+/** A file that is not listed guards each landing, so a new test cannot be forgotten. */
+export function tierOf(file: string): Tier {
+  if (file.startsWith("test/unit/") || quickFiles.includes(file)) return "quick";
+  return fullOnlyFiles.includes(file) ? "full" : "cluster";
+}
+
+/** All test files of a suite, as paths from the top of the repository. */
+export function testFiles(suite: Suite): string[] {
+  return readdirSync(join(top, "test", suite), { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".test.ts"))
+    .map((name) => `test/${suite}/${name}`)
+    .sort();
+}
+
+/** Whether an end-to-end file uses the engine that `JET_TEST_ENGINES` names. The others need to run only once. */
+export function dependsOnEngine(file: string): boolean {
+  return readFileSync(join(top, file), "utf8").includes("testedEngines");
+}

@@ -1,0 +1,72 @@
+/**
+ * The one test of `npm test` that runs on a real Kubernetes. It follows one cluster through its life, so each test depends on
+ * the one before.
+ */
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import { clusterHost } from "../cluster/cluster.ts";
+import { nextReader } from "./archived-clusters.ts";
+import type { EngineClient } from "./clients.ts";
+import { countsOn } from "./counting-job.ts";
+import { condition, testedCluster } from "./jet-clusters.ts";
+import { smallSpec, targetOf } from "./job-cluster.ts";
+import { operatorFor, printState } from "./operator-for.ts";
+import type { Release } from "./operator-release.ts";
+import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
+
+const version = "5.7.0";
+const cluster = testedCluster("jet-e2e-story", "orders");
+const target = targetOf(cluster, version);
+const stock = { entries: 1_000, length: 1_000 };
+const keys = 10;
+
+let operator: Release | undefined;
+let reader: EngineClient;
+let progress: JobProgress;
+
+const apply = (spec: JetClusterSpecInput) => cluster.apply({ ...smallSpec(version), ...spec });
+
+beforeAll(async () => {
+  operator = await operatorFor(cluster.namespace, { name: "story", version });
+});
+afterEach(async ({ task }) => {
+  if (task.result?.state === "fail" && operator) await printState(cluster, operator);
+});
+afterAll(() => operator?.end());
+
+test("the operator that Helm installed forms a cluster of three members", async () => {
+  await apply({ replicas: 3 });
+  expect(condition(await cluster.ready(3), "QuorumMet")?.status).toBe("True");
+});
+
+test("a streaming job runs, and a client writes to a map", async () => {
+  await submitSampleJob(clusterHost, target, { name: "count", keys });
+  reader = await nextReader(undefined, target);
+  progress = await waitForCount(reader, { count: 100, keys, timeoutMillis: 120_000 });
+  expect(progress.bad).toBe(0);
+  await reader.fill("stock", stock);
+});
+
+test("an even number of members is rejected", async () => {
+  await expect(apply({ replicas: 4 })).rejects.toThrow(/odd/);
+});
+
+test.each([5, 3])("scaling to %i members keeps the job's state", async (replicas) => {
+  await apply({ replicas });
+  await cluster.ready(replicas);
+  progress = await countsOn(reader, progress);
+});
+
+test("a stop leaves no member running", async () => {
+  await apply({ suspend: true });
+  await cluster.waitFor("Suspended", (now) => condition(now, "Suspended")?.status === "True");
+  expect((await cluster.pods()).filter(({ metadata }) => /^orders-\d+$/.test(metadata.name))).toEqual([]);
+});
+
+test("a start restores the map and resumes the job with no update lost or repeated", async () => {
+  await apply({ suspend: false });
+  await cluster.ready(3);
+  reader = await nextReader(reader, target);
+  await countsOn(reader, progress);
+  expect(await reader.differing("stock", stock)).toBe(0);
+});
