@@ -1,14 +1,19 @@
-# Three to nine members by their CPU use. Each change of size restarts the jobs from their last snapshot, so it is made seldom.
+# Scales between three and nine members based on CPU usage. Every change of size restarts the jobs from their last
+# snapshot, so the stabilization windows are long.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
   name: clicks
 spec:
-  # No replicas: the autoscaler owns the number, and this file can be applied again at any time.
-  evenReplicas: RoundUp # an autoscaler also asks for 4, 6 and 8
-  backupCount: 4 # enough for nine members
+  # replicas is omitted, so that applying this file again does not override the autoscaler.
+  evenReplicas: RoundUp # The autoscaler also requests 4, 6 and 8 members.
+  backupCount: 4 # Enough partition backups of job state for nine members.
+  config:
+    hazelcast:
+      map:
+        default: {backup-count: 4} # backupCount does not apply to maps.
   jobs:
-    quorumRefresh: Automatic
+    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     requests: {cpu: "1", memory: 4Gi}
     limits: {cpu: "2", memory: 4Gi}

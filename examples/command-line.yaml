@@ -1,5 +1,6 @@
-# A pod with the engine's command line, for the cluster orders:
-# kubectl exec command-line -- hz-cli list-jobs --targets=orders@orders:5701
+# A pod for running Hazelcast's command-line tool against the cluster "orders":
+#
+#   kubectl exec command-line -- hz-cli list-jobs --targets=orders@orders:5701
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,4 +1,4 @@
-# One member for a developer's own namespace. It has no backups, needs no volume, and forgets everything when it stops.
+# A single member for development. It needs no volume, and it loses all jobs and data when it stops.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -13,4 +13,4 @@ spec:
     limits: {cpu: "1", memory: 768Mi}
   network:
     clients:
-      - podSelector: {} # every pod of the namespace
+      - podSelector: {} # Admits every pod in the namespace.

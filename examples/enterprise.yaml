@@ -1,5 +1,7 @@
-# Hazelcast Enterprise, where every member keeps its data on a volume of its own (HotRestart).
-# kubectl create secret generic hazelcast-licence --from-literal=key=YOUR-KEY
+# Hazelcast Enterprise in HotRestart mode, where every member persists its data on its own volume.
+# Create the license Secret first:
+#
+#   kubectl create secret generic hazelcast-licence --from-literal=key=YOUR-KEY
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -8,7 +10,7 @@ spec:
   replicas: 3
   licenseKeySecretRef: {name: hazelcast-licence, key: key}
   losslessRestart:
-    mode: HotRestart # fixed when the cluster is created
+    mode: HotRestart # Cannot be changed after the cluster is created.
     hotRestart:
       storage: {size: 50Gi}
   resources:

@@ -1,5 +1,5 @@
-# A cluster that Argo CD or Flux applies from a Git repository. Neither deletes it when the file disappears.
-# How to set up both: docs/platforms.md.
+# A cluster managed by Argo CD or Flux. The annotations keep both tools from deleting it when this file is removed
+# from Git. See docs/platforms.md for the settings that each tool needs.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -10,6 +10,8 @@ metadata:
 spec:
   replicas: 3
   version: "5.7.0"
+  jobs:
+    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     requests: {cpu: 500m, memory: 2Gi}
     limits: {cpu: "2", memory: 2Gi}

@@ -1,24 +1,32 @@
-# Reads the archives of the JetCluster "orders" and changes nothing. Start it while no other pod has the volume.
-# `kubectl logs look-at-archive` then says "Generation 4: good", or names each damaged file.
+# Verifies the archives of the JetCluster "orders" without changing them. Run it while no other pod uses the volume.
+# `kubectl logs look-at-archive` then prints "Generation 4: good" for each archive, or names the damaged files.
 #
-# Other args: [list, /archive/backups], [show, /archive], [--help]; for buckets [upload, --help].
+# Other values for args:
 #
-#   /archive/volume.json                      whose volume it is
-#   /archive/backups/                         the same once more, for backups of the running cluster
-#   /archive/generation-4-9f3c5a7be1d20468/   one save; it can be copied anywhere, and `verify` proves the copy
-#     manifest.json                           jobs, maps, counts, digests, what was left out and why
-#     0000-0.entries …                        entries, compressed (zstd), with checksums
-#     verified                                every file was read back
+#   [list, /archive/backups]   lists the scheduled backups
+#   [show, /archive]           shows the jobs and maps in the newest archive
+#   [--help]                   lists all commands
+#   [upload, --help]           lists the commands for buckets
+#
+# The layout of the volume:
+#
+#   /archive/volume.json                      the JetCluster that owns the volume
+#   /archive/backups/                         scheduled backups, in the same layout
+#   /archive/generation-4-9f3c5a7be1d20468/   one archive; you can copy it elsewhere and check the copy with `verify`
+#     manifest.json                           its jobs, maps, counts and digests, and what was left out
+#     0000-0.entries …                        the entries, compressed with zstd and protected by checksums
+#     verified                                written after every file has been read back
 apiVersion: v1
 kind: Pod
 metadata: {name: look-at-archive}
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
-  # The same ids as in the JetCluster's podSecurityContext, if it has one.
+  # If the JetCluster sets podSecurityContext, use the same IDs here.
   securityContext: {runAsNonRoot: true, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
   containers:
     - name: archive
+      # Use the operator's image. To look it up, run:
       # kubectl get deployment -n jet-operator jet-operator -o jsonpath='{.spec.template.spec.containers[0].image}'
       image: registry.example.com/jet-operator:0.2.0
       command: [node, --max-semi-space-size=2, --max-old-space-size=64, /app/archive.mjs]

@@ -1,5 +1,5 @@
-# Hazelcast Management Center beside a cluster; without a licence it shows three members.
-# kubectl port-forward service/management-center 8080, then http://localhost:8080
+# Hazelcast Management Center next to a cluster. Without a license, it supports clusters of up to three members.
+# Run `kubectl port-forward service/management-center 8080`, then open http://localhost:8080.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -53,7 +53,7 @@ spec:
             - {name: data, mountPath: /data}
       volumes:
         - name: data
-          emptyDir: {} # users and settings; a claim keeps them
+          emptyDir: {} # Holds users and settings. Use a PVC to keep them.
 ---
 apiVersion: v1
 kind: Service

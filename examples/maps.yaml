@@ -1,4 +1,4 @@
-# Maps beside the jobs: each with its own backups and eviction, and one that a stop does not save.
+# Per-map settings: expiry and eviction, extra partition backups, an event journal, and a map that is not archived.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -6,7 +6,7 @@ metadata:
 spec:
   replicas: 3
   config:
-    hazelcast: # as in hazelcast.yaml, below its root key
+    hazelcast: # The content of a hazelcast.yaml below its root key.
       map:
         sessions:
           time-to-live-seconds: 3600
@@ -14,11 +14,11 @@ spec:
         rates:
           backup-count: 2
         orders:
-          event-journal: {enabled: true, capacity: 100000} # for jobs that read the map's changes
+          event-journal: {enabled: true, capacity: 100000} # For jobs that read the map's changes.
   losslessRestart:
     archive:
       maps:
-        exclude: ["sessions"]
+        exclude: ["sessions"] # This map is empty after a stop and a start.
   resources:
     requests: {cpu: 500m, memory: 4Gi}
     limits: {cpu: "2", memory: 4Gi}

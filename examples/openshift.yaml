@@ -1,4 +1,5 @@
-# OpenShift gives each namespace its own user ids: take the first one of the namespace's annotation openshift.io/sa.scc.uid-range.
+# OpenShift assigns user IDs per namespace. Replace the IDs below with the first one in the namespace's annotation
+# openshift.io/sa.scc.uid-range.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:

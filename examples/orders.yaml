@@ -1,13 +1,15 @@
-# The quick start's cluster: three small members. Pods with the label client-of: orders may connect.
+# The cluster of the quick start, with three small members. Pods with the label "client-of: orders" may connect.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
   name: orders
 spec:
   replicas: 3
+  jobs:
+    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     requests: {cpu: 100m, memory: 768Mi}
-    limits: {cpu: "2", memory: 1Gi} # the heap is 60 % of the memory limit
+    limits: {cpu: "2", memory: 1Gi} # The JVM heap is 60% of the memory limit.
   network:
     clients:
       - podSelector:

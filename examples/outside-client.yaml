@@ -1,5 +1,6 @@
-# A cluster for clients outside Kubernetes. They need the load balancer's address and a client that talks to one address only:
-# SINGLE_MEMBER routing in Java, smartRouting: false in Node.js. The engine has no login and no TLS: admit private addresses only.
+# A cluster for clients outside Kubernetes. Clients connect to the load balancer's address and must use a single
+# connection: SINGLE_MEMBER routing in Java, or smartRouting: false in Node.js.
+# There is no authentication and no TLS, so admit private addresses only.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -8,14 +9,14 @@ spec:
   replicas: 3
   network:
     clients:
-      - ipBlock: {cidr: 10.20.0.0/16} # the clients; or the nodes, where the load balancer hides who calls
+      - ipBlock: {cidr: 10.20.0.0/16} # The clients, or the nodes if the load balancer hides client addresses.
   service:
     type: LoadBalancer
-    externalTrafficPolicy: Local # else members may see a node's address instead of the client's
+    externalTrafficPolicy: Local # Preserves the client's address for the NetworkPolicy.
     annotations:
-      # Your provider's, for a private address; this one is for AWS.
+      # Requests an internal load balancer on AWS. Use your provider's annotation.
       service.beta.kubernetes.io/aws-load-balancer-scheme: internal
-  # For a connection to each member instead; see docs/jobs-and-clients.md.
+  # To let clients connect to every member, uncomment this. See docs/jobs-and-clients.md.
   # externalAccess:
   #   type: LoadBalancer
   #   annotations: {service.beta.kubernetes.io/aws-load-balancer-scheme: internal}

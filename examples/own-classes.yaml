@@ -1,4 +1,5 @@
-# Classes that members need themselves: a MapStore, serializers and a JDBC driver, with a password that stays in its Secret.
+# Puts a MapStore, serializers and a JDBC driver on the members' classpath, and reads a password from a Secret.
+# Create the ConfigMap and the Secret first:
 #
 #   kubectl create configmap store-v1 --from-file=build/libs/store.jar
 #   kubectl create secret generic warehouse --from-literal=password=…
@@ -10,12 +11,12 @@ spec:
   replicas: 3
   classPath:
     - name: store
-      configMap: {name: store-v1} # a new jar gets a new name: that restarts members one by one
-    - name: serializers
-      image: {reference: "registry.example.com/shop/model:1.4", path: /jars} # FROM busybox, COPY *.jar /jars/
+      configMap: {name: store-v1} # Use a new name for each new JAR, to trigger a rolling update.
+    - name: serializers # Build this image with "FROM busybox" and "COPY *.jar /jars/".
+      image: {reference: "registry.example.com/shop/model:1.4", path: /jars}
     - name: driver
       url: https://artifacts.example.com/postgresql-42.7.4.jar
-      sha256: "0000000000000000000000000000000000000000000000000000000000000000" # sha256sum postgresql-42.7.4.jar
+      sha256: "0000000000000000000000000000000000000000000000000000000000000000" # The output of sha256sum.
   config:
     secrets:
       - name: password

@@ -1,19 +1,19 @@
-# Members with your own classes (connectors, serializers, a MapStore) on their class path, from an image in your registry:
+# Runs the members from a custom image that contains your connectors, serializers or MapStores. Build it like this:
 #
 #   FROM docker.io/hazelcast/hazelcast:5.7.0
 #   COPY build/libs/*.jar /opt/hazelcast/bin/user-lib/
 #
-# The classes of a job itself need no image: they are uploaded with the job.
+# A job's own classes are uploaded with the job and do not need to be in the image.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
   name: enriched
 spec:
   replicas: 3
-  version: "5.7.0" # of the engine in the image
+  version: "5.7.0" # The Hazelcast version in the image.
   image:
     repository: registry.example.com/hazelcast-with-jars
-    tag: "5.7.0-1" # another tag restarts members one by one
+    tag: "5.7.0-1" # Changing the tag triggers a rolling update.
   imagePullSecrets:
     - name: registry-login
   env:

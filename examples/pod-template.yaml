@@ -1,4 +1,4 @@
-# Whatever else a member's pod needs: a truststore, a proxy beside the engine, a cloud identity.
+# Customizes the member pods with a truststore volume, a database proxy sidecar and a cloud identity.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -13,14 +13,14 @@ spec:
   podTemplate:
     spec:
       containers:
-        - name: engine # the member's own container; its image, env and resources have fields of their own
+        - name: engine # The Hazelcast container. Set its image, env and resources in the JetCluster's own fields.
           volumeMounts: [{name: truststore, mountPath: /etc/kafka, readOnly: true}]
           envFrom: [{configMapRef: {name: endpoints}}]
           livenessProbe: {failureThreshold: 20}
       initContainers:
         - name: database-proxy
           image: registry.example.com/database-proxy:2.1
-          restartPolicy: Always # a sidecar that starts before the engine, and ends after it has handed over its data
+          restartPolicy: Always # A native sidecar starts before the member and stops after it.
           resources:
             limits: {cpu: 200m, memory: 128Mi}
       volumes:

@@ -1,22 +1,41 @@
-# Five members over three zones, each on a node of its own. Survives the loss of any two members, and any split of the network.
+# Five members across three zones, each on its own node, with nightly backups to a bucket. Jobs and maps survive the
+# loss of any two members or of one zone. Protected jobs continue on the larger side when the network splits in two.
+#
+# Create the Secret for the bucket first. Before Kubernetes 1.35, also install the chart with rbac.nodes=true.
+#
+#   kubectl create secret generic backup-keys --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
   name: payments
 spec:
   replicas: 5
-  version: "5.7.0" # named, so that a copy of this file makes the same cluster next year
-  backupCount: 2 # (replicas - 1) / 2; a later change restarts all members together
+  version: "5.7.0" # Pinned, so that this file always creates the same cluster.
+  backupCount: 2 # Partition backups of job state: (replicas - 1) / 2. Changing it causes a full restart.
+  zoneAware: true # Each zone holds a full copy, so the member that is alone in its zone needs memory for all data.
+  config:
+    hazelcast:
+      map:
+        # backupCount does not apply to maps. Repeat this setting for each map that has its own configuration, and for
+        # any queues or other data structures that you use.
+        default: {backup-count: 2}
+  jobs:
+    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
-    # Requests and limits are equal: the pods are evicted last.
+    # Equal requests and limits give the pods the Guaranteed QoS class.
     requests: {cpu: "4", memory: 16Gi}
     limits: {cpu: "4", memory: 16Gi}
   losslessRestart:
     mode: Archive
     archive:
-      # keep + 1.5 times the state of all jobs and maps: here up to 50 GB.
-      storage: {size: 200Gi}
+      # Holds the archives and the scheduled backups of up to 4 GB of state. See docs/sizing.md.
+      storage: {size: 50Gi}
       keep: 2
+  backup:
+    schedule: "0 2 * * *"
+    keep: 7
+    to:
+      s3: {bucket: backups, region: eu-central-1, credentialsSecretRef: {name: backup-keys}}
   scheduling:
     affinity:
       podAntiAffinity:

@@ -1,4 +1,4 @@
-# For jobs with split-brain protection, whose results must be neither lost nor written twice.
+# For exactly-once jobs with split-brain protection, whose results must be neither lost nor written twice.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -6,12 +6,16 @@ metadata:
 spec:
   replicas: 5
   backupCount: 2
+  config:
+    hazelcast:
+      map:
+        default: {backup-count: 2} # backupCount does not apply to maps.
   jobs:
-    duringDisruption: Suspend # a job takes a whole snapshot before a member leaves, and repeats nothing afterwards
-    quorumRefresh: Automatic # lets the cluster scale down below the quorum that a job has kept from a larger size
+    duringDisruption: Suspend # Jobs take a final snapshot before a member leaves, so they repeat no work.
+    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
     resume: Automatic
   splitBrain:
-    minority: SuspendJobs # jobs without protection do not run on both sides of a split
+    minority: SuspendJobs # Suspends unprotected jobs on the smaller side of a split.
     settleSeconds: 60
   resources:
     requests: {cpu: "1", memory: 4Gi}

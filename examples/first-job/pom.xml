@@ -10,7 +10,7 @@
   </properties>
 
   <dependencies>
-    <!-- The members have the engine: it is not part of the jar. -->
+    <!-- The members provide Hazelcast, so it is not packaged in the JAR. -->
     <dependency>
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>

@@ -1,4 +1,4 @@
-# Submits the jar in the ConfigMap first-job to the cluster orders, with the engine's own command line.
+# Submits the JAR in the ConfigMap "first-job" to the cluster "orders" with hz-cli.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -7,7 +7,7 @@ spec:
   backoffLimit: 3
   template:
     metadata:
-      labels: {client-of: orders} # spec.network.clients of the JetCluster admits it
+      labels: {client-of: orders} # Matches spec.network.clients of the JetCluster.
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false

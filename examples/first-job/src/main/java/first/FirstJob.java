@@ -12,8 +12,8 @@ import com.hazelcast.jet.pipeline.test.TestSources;
 import static com.hazelcast.jet.Util.entry;
 
 /**
- * Counts events, ten a second. The count is the job's state: it is in snapshots, and goes on where it was when a member is lost,
- * the cluster changes its size, or is stopped and started.
+ * Counts a stream of ten events per second. The count is the job's state. Because it is stored in snapshots, it survives
+ * member failures, scaling, and a stop and start of the cluster.
  */
 public final class FirstJob {
 
@@ -27,20 +27,20 @@ public final class FirstJob {
                 .withoutTimestamps()
                 .rollingAggregate(AggregateOperations.counting())
                 .filter(number -> number % 10 == 0);
-        // For people, in the log of one of the members.
+        // Log the count on one of the members.
         count.map(number -> "counted " + number + " events").writeTo(Sinks.logger());
-        // For clients, in a map.
+        // Publish the count in a map, where clients can read it.
         count.map(number -> entry("events", number)).writeTo(Sinks.map("counts"));
 
         JobConfig config = new JobConfig()
                 .setName("first-job")
                 .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
                 .setSnapshotIntervalMillis(1_000)
-                // Runs only where more than half of the members are.
+                // Run only where a majority of the members is connected.
                 .setSplitBrainProtection(true)
-                // After an error the job waits with its state, instead of ending without it.
+                // After an exception, suspend the job and keep its state.
                 .setSuspendOnFailure(true);
-        // The instance that the engine's command line is connected to. Harmless when the job is there.
+        // Submit to the cluster that hz-cli is connected to, unless the job is already running.
         Hazelcast.bootstrappedInstance().getJet().newJobIfAbsent(pipeline, config);
     }
 }

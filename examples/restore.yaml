@@ -1,0 +1,37 @@
+# Creates a new cluster from the newest backup that production.yaml uploaded from the namespace "shop".
+# Stop the old cluster first, or both will run the same jobs. See docs/backup-and-recovery.md.
+#
+# Only the data and the jobs are restored. Copy the rest of your spec, such as config and classPath, from the old cluster.
+apiVersion: jet-operator.io/v1beta1
+kind: JetCluster
+metadata:
+  name: payments-restored
+spec:
+  replicas: 5
+  clusterName: payments # Clients keep using the old Hazelcast cluster name.
+  restoreFrom:
+    # name: "12" # Selects an older backup by its number.
+    s3:
+      bucket: backups
+      prefix: shop/payments # The namespace and name of the old JetCluster.
+      region: eu-central-1
+      credentialsSecretRef: {name: backup-keys}
+  backupCount: 2
+  config:
+    hazelcast:
+      map:
+        default: {backup-count: 2}
+  jobs:
+    quorumRefresh: Automatic
+  losslessRestart:
+    archive:
+      storage: {size: 50Gi}
+  resources:
+    requests: {cpu: "4", memory: 16Gi}
+    limits: {cpu: "4", memory: 16Gi}
+  network:
+    clients:
+      - namespaceSelector:
+          matchLabels: {kubernetes.io/metadata.name: checkout}
+        podSelector:
+          matchLabels: {app: checkout}

@@ -1,0 +1,27 @@
+import { describe, expect, test } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
+import { fewestBackups } from "../../../src/api/map-backups.ts";
+import { kind } from "../../../src/api/names.ts";
+import { exampleManifests, read } from "./pages.ts";
+
+const clusters = exampleManifests().flatMap((file) =>
+  parseAllDocuments(read(file))
+    .map((document) => document.toJS())
+    .filter((object) => object.kind === kind)
+    .map((object) => ({ file, spec: jetClusterSpec.parse(object.spec) })),
+);
+
+describe("the examples", () => {
+  test.each(clusters)("$file gives maps as many partition backups as job state", ({ spec }) => {
+    expect(fewestBackups(spec)).toBeGreaterThanOrEqual(spec.backupCount);
+  });
+
+  test.each(["orders", "production", "autoscaler", "protected-jobs"])(
+    "%s.yaml lowers the quorum of protected jobs when it scales down",
+    (name) => {
+      const cluster = clusters.find(({ file }) => file === `examples/${name}.yaml`);
+      expect(cluster?.spec.jobs.quorumRefresh).toBe("Automatic");
+    },
+  );
+});
