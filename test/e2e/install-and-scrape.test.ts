@@ -245,7 +245,7 @@ describe("uninstalling the operator", () => {
   test("and installing it again takes the cluster over as it is", async () => {
     const before = await memberIds();
     await release.install();
-    const [scale] = commandsOf("docs/quick-start.md", "Scale under the job");
+    const [scale] = commandsOf("docs/quick-start.md", "Scale up");
     expectCounting(await shell?.run(scale!));
     expect((await cluster()).status?.readyMembers).toBe(5);
     expect((await memberIds()).slice(0, 3)).toEqual(before);
@@ -256,7 +256,7 @@ describe("uninstalling the operator", () => {
 describe("docs/quick-start.md", () => {
   let said: string | undefined;
 
-  test.each(commandsOf("docs/quick-start.md", "Stop everything, and start it"))("$page:$line", async (block) => {
+  test.each(commandsOf("docs/quick-start.md", "Stop and start the cluster"))("$page:$line", async (block) => {
     said = await shell?.run(block);
   });
 
@@ -265,7 +265,7 @@ describe("docs/quick-start.md", () => {
     await countsOn();
   });
 
-  test.each(["Look", "Clean up"].flatMap((heading) => commandsOf("docs/quick-start.md", heading)))(
+  test.each(["Inspect the cluster", "Clean up"].flatMap((heading) => commandsOf("docs/quick-start.md", heading)))(
     "$page:$line",
     async (block) => {
       await shell?.run(block);
