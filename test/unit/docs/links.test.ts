@@ -56,3 +56,8 @@ test("examples/README.md has a line for each example", () => {
   const missing = exampleManifests().filter((file) => !named.includes(file) && !named.includes(dirname(file)));
   expect(missing).toEqual([]);
 });
+
+test("the README links to every page", () => {
+  const linked = linksOf("README.md").map(({ file }) => file);
+  expect(userPages.filter((page) => page !== "README.md" && !linked.includes(page))).toEqual([]);
+});

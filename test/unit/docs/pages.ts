@@ -43,3 +43,18 @@ export function exampleManifests(): string[] {
     .map((name) => relative(top, join(directory, name)))
     .sort();
 }
+
+/** The cells of each table row between a heading and the next heading, without the header rows. */
+export function tableRows(page: string, heading: string): string[][] {
+  const sections = read(page).split(/^#+ /m);
+  const section = sections.find((text) => text.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${page} has no heading "${heading}"`);
+  const bodies = [...section.matchAll(/^\|[-| ]+\|\n((?:\|.*\n)+)/gm)].map(([, body = ""]) => body.trim());
+  return bodies.flatMap((body) => body.split("\n")).map((row) => row.slice(2, -2).split(" | "));
+}
+
+/** The content of each inline code span of a page. */
+export function inlineCode(page: string): string[] {
+  const prose = read(page).replaceAll(/```[\s\S]*?```/g, "");
+  return [...prose.matchAll(/`([^`]+)`/g)].map(([, code = ""]) => code.replaceAll("\n", " "));
+}

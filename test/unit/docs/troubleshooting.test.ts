@@ -1,95 +1,99 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { eventReasons } from "../../../src/core/event-reason.ts";
 import { endings } from "../../../src/core/plan/endings.ts";
+import { read, tableRows, top } from "./pages.ts";
 
-const top = resolve(import.meta.dirname, "../../..");
 const core = join(top, "src/core");
-const page = readFileSync(join(top, "docs/troubleshooting.md"), "utf8");
+const page = "docs/troubleshooting.md";
 
 function textsBelow(directory: string): string[] {
   const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
   return files.map((file) => readFileSync(join(directory, file), "utf8"));
 }
 
-const firstWords = (texts: readonly string[], pattern: RegExp) =>
+const captures = (texts: readonly string[], pattern: RegExp) =>
   texts.flatMap((text) => [...text.matchAll(pattern)].map((match) => match[1] ?? ""));
 
-/** Every word with which the Job that saves or restores refuses its work, as it stands in the source. */
-function refusals(): string[] {
-  const thrown = firstWords(textsBelow(join(top, "src/archive")), /new ArchiveRefusedError\(\s*"([A-Za-z]+)"/g);
+/** Every reason with which the archive Job can fail, read from the source. */
+function archiveErrors(): string[] {
+  const thrown = captures(textsBelow(join(top, "src/archive")), /new ArchiveRefusedError\(\s*"([A-Za-z]+)"/g);
   return [...new Set(thrown)].sort();
 }
 
-/** Every word that the planner or a condition may show to a user, as it stands in the source. */
-function wordsOfTheSource(): string[] {
-  const literals = firstWords(textsBelow(core), /\b(?:check|reason): "([A-Za-z]+)"/g);
+/** Every reason that the planner or a condition can report, read from the source. */
+function statusReasons(): string[] {
+  const literals = captures(textsBelow(core), /\b(?:check|reason): "([A-Za-z]+)"/g);
   const ready = readFileSync(join(core, "status/ready.ts"), "utf8");
-  const operations = firstWords([ready], /^ {2}[A-Z][a-z]+: "([A-Z][a-z]+)",$/gm);
+  const operations = captures([ready], /^ {2}[A-Z][a-z]+: "([A-Z][a-z]+)",$/gm);
   return [...new Set([...literals, ...operations])].sort();
 }
 
-/** Every reason that events have and no condition: what was done, and what the driver tells by itself. */
-function reasonsOfEvents(): string[] {
+/** The reasons of events that report an action rather than a changed condition. */
+function eventOnlyReasons(): string[] {
   const steps = readFileSync(join(core, "plan/step.ts"), "utf8");
-  const told = firstWords(textsBelow(join(top, "src/controller")), /\breason: "([A-Z][A-Za-z]+)"/g);
-  const warnings = firstWords(firstWords([steps], /^export type Warning = (.*);$/gm), /"([A-Za-z]+)"/g);
-  return [...eventReasons, ...told, ...warnings].sort();
+  const emitted = captures(textsBelow(join(top, "src/controller")), /\breason: "([A-Z][A-Za-z]+)"/g);
+  const warnings = captures(captures([steps], /^export type Warning = (.*);$/gm), /"([A-Za-z]+)"/g);
+  return [...eventReasons, ...emitted, ...warnings].sort();
 }
 
-/** A part of the page, from its heading to the next one of the same rank. */
-const sectionOf = (heading: string) => new RegExp(`^## ${heading}$(.*?)(?:^## |$(?![^]))`, "ms").exec(page)?.[1] ?? "";
+const waiting = "Reasons that clear on their own";
+const blocked = "Reasons that need your action";
+const archiveJob = "Errors of the archive Job";
+const problems = [waiting, blocked, "Warnings in conditions", archiveJob];
+const healthy = "Reasons that need no action";
 
-/** The first column of the table in a section. */
-const inTable = (heading: string) => wordsIn(firstWords([sectionOf(heading)], /^\| (`[^|]+)\|/gm)).sort();
+const namesIn = (...headings: string[]) =>
+  headings.flatMap((heading) => tableRows(page, heading)).map(([name = ""]) => name.replaceAll("`", ""));
 
-const wordsIn = (texts: readonly string[]) => firstWords(texts, /`([A-Z]\w+)`/g);
-
-/** Paragraphs that only name reasons, because status itself says what helps. */
-const listedIn = (section: string) =>
-  wordsIn(section.split("\n\n").filter((part) => /^(\*\*The message says it all:\*\* )?(`\w+`,?\s?)+$/.test(part)));
-
-/** Reasons with a paragraph of their own, and those that are only named. */
-const explainedIn = (section: string) => [...firstWords([section], /^### (\w+)$/gm), ...listedIn(section)];
-const explained = () => explainedIn(page);
+const documented = namesIn(...problems, healthy);
+const isSentence = (cell = "") => /\S \S.*\.$/.test(cell);
 
 describe("docs/troubleshooting.md", () => {
-  test("has every reason that status can show", () => {
-    const found = wordsOfTheSource();
+  test("has a row for every reason that the status can show", () => {
+    const found = statusReasons();
     expect(found).toContain("Shrinking");
     expect(found.length).toBeGreaterThan(40);
-    expect(found.filter((word) => !explained().includes(word))).toEqual([]);
+    expect(found.filter((reason) => !documented.includes(reason))).toEqual([]);
   });
 
-  test("has what the operator waits for apart from what needs a person", () => {
-    const misplaced = Object.entries(endings).filter(([check, ending]) => {
-      const section = ending === "ByItself" ? "What the operator waits for" : "What needs you";
-      return ![section, "Other reasons of conditions"]
-        .flatMap((heading) => explainedIn(sectionOf(heading)))
-        .includes(check);
-    });
+  test.each([...problems, healthy, "Events"])("explains what each reason means under '%s'", (heading) => {
+    expect(tableRows(page, heading).filter(([, meaning]) => !isSentence(meaning))).toEqual([]);
+  });
+
+  test.each([...problems, "Events"])("says what to do about each reason under '%s'", (heading) => {
+    const isAdvice = (cell = "") => isSentence(cell) || (heading === "Events" && cell === "Nothing.");
+    expect(tableRows(page, heading).filter(([, , advice]) => !isAdvice(advice))).toEqual([]);
+  });
+
+  test("separates the checks that clear on their own from those that need the user", () => {
+    const misplaced = Object.entries(endings).filter(
+      ([check, ending]) => !namesIn(ending === "ByItself" ? waiting : blocked).includes(check),
+    );
     expect(misplaced).toEqual([]);
   });
 
-  test("has every word with which the Job of an archive refuses", () => {
-    const declared = firstWords(
-      [readFileSync(join(top, "src/archive/refusal.ts"), "utf8")],
-      /^ {2}\| "([A-Za-z]+)";?$/gm,
-    );
-    expect(refusals()).toEqual(declared.sort());
-    expect(refusals()).toContain("SnapshotIncomplete");
-    expect(refusals().filter((word) => !explained().includes(word))).toEqual([]);
+  test("has a row for every error of the archive Job", () => {
+    const declared = captures([read("src/archive/refusal.ts")], /^ {2}\| "([A-Za-z]+)";?$/gm);
+    expect(archiveErrors()).toEqual(declared.sort());
+    expect(archiveErrors().filter((reason) => !namesIn(archiveJob, blocked).includes(reason))).toEqual([]);
   });
 
-  test("has a line for every reason of an event that no condition has, and no other", () => {
-    expect(reasonsOfEvents()).toEqual(expect.arrayContaining(["ScalingUp", "StatefulSetMended", "JobLeftBehind"]));
-    expect(inTable("Events")).toEqual(reasonsOfEvents());
+  test("has a row for every event reason, and no other", () => {
+    expect(eventOnlyReasons()).toEqual(expect.arrayContaining(["ScalingUp", "StatefulSetMended", "JobLeftBehind"]));
+    expect(namesIn("Events").sort()).toEqual(eventOnlyReasons());
   });
 
-  test("has none for a reason that no longer exists, and none twice", () => {
-    const words = [...wordsOfTheSource(), ...refusals()];
-    expect(explained().filter((heading) => !words.includes(heading))).toEqual([]);
-    expect(new Set(explained()).size).toBe(explained().length);
+  test("has a row for every condition, and no other", () => {
+    const types = captures(textsBelow(join(core, "status")), /\btype(?: =|:) "(?!Normal|Warning)(\w+)"/g);
+    expect(namesIn("Conditions").sort()).toEqual([...new Set(types)].sort());
+  });
+
+  test("has no reason that no longer exists, and none twice", () => {
+    const existing = [...statusReasons(), ...archiveErrors()];
+    const detailed = captures([read(page)], /^### (\w+)$/gm);
+    expect([...documented, ...detailed].filter((reason) => !existing.includes(reason))).toEqual([]);
+    expect(new Set(documented).size).toBe(documented.length);
   });
 });
