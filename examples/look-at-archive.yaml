@@ -22,7 +22,7 @@ metadata: {name: look-at-archive}
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
-  # If the JetCluster sets podSecurityContext, use the same IDs here.
+  # If the JetCluster sets user or group IDs for its pods, use the same ones here.
   securityContext: {runAsNonRoot: true, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
   containers:
     - name: archive
