@@ -4,7 +4,7 @@ import { waitFor } from "../../src/core/plan/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client.ts";
 import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
 import type { KubeObject } from "../../src/kube/objects.ts";
-import { before, doing, type Mutant, seeing } from "./mutants.ts";
+import { before, doing, type Mutant, seeing, withoutLastCheck } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 
 /** Mistakes about what comes in between: another's command, a split, a hand edit, a refusal. */
@@ -12,7 +12,7 @@ export const faultMutants: readonly Mutant[] = [
   {
     name: "a stop does not look again before its end",
     caughtBy: "I8",
-    plan: doing(unprovided),
+    plan: doing(withoutLastCheck),
     workloads: ["ACTIVE right before"],
   },
   {
@@ -47,12 +47,6 @@ export const faultMutants: readonly Mutant[] = [
     workloads: ["grow", "stop and"],
   },
 ];
-
-function unprovided(effect: Effect): Effect {
-  if (effect.kind !== "Scale") return effect;
-  const { provided: _, ...bare } = effect;
-  return bare;
-}
 
 /** ACTIVE all the time, and as good as if the state had changed and come back. */
 function asIfChanged(observation: Observation): Observation {

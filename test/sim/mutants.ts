@@ -70,7 +70,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a split is taken for one view",
-    caughtBy: "I7",
+    caughtBy: "I6c",
     plan: seeing(asOneView),
     workloads: ["grow under", "sizes", "grow twice"],
   },
@@ -152,7 +152,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "a stop does not wait for PASSIVE",
     caughtBy: "I8",
-    plan: seeing(passiveDuringStop),
+    plan: (plan) => doing(withoutLastCheck)(seeing(passiveDuringStop)(plan)),
     workloads: ["stop and start", "deleted gracefully"],
   },
   { name: "a stop needs nobody's word", caughtBy: "I8", plan: stopAtOnce, workloads: ["stop refused"] },
@@ -485,4 +485,11 @@ function passiveDuringStop(observation: Observation): Observation {
   const passive = (member: MemberFacts): MemberFacts =>
     member.known ? { ...member, clusterState: "PASSIVE" } : member;
   return { ...observation, members: observation.members.map(passive) };
+}
+
+/** Removes the controller's last poll of the members before it stops them. */
+export function withoutLastCheck(effect: Effect): Effect {
+  if (effect.kind !== "Scale") return effect;
+  const { provided: _, ...unchecked } = effect;
+  return unchecked;
 }
