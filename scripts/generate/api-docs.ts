@@ -1,4 +1,4 @@
-import { childNames, group, kind, port, version } from "../../src/api/names.ts";
+import { childNames, group, kind, memberServiceName, port, version } from "../../src/api/names.ts";
 import { jetClusterSchema, printerColumns } from "./crd.ts";
 import type { Output } from "./output.ts";
 import type { Structural } from "./structural.ts";
@@ -9,7 +9,7 @@ interface Field {
   readonly required: boolean;
 }
 
-/** All fields below `schema` with their paths. Open objects are closed here: their owned keys are told as rules. */
+/** Returns all fields below `schema` with their paths. Open objects are skipped: their managed keys appear as rules. */
 function fieldsBelow(schema: Structural, path: string): Field[] {
   if (schema["x-kubernetes-preserve-unknown-fields"]) return [];
   return Object.entries(schema.properties ?? {}).flatMap(([name, child]) => {
@@ -28,7 +28,7 @@ function typeOf(schema: Structural): string {
   return schema.type ?? "any";
 }
 
-/** Longer patterns are described in words by their field. */
+/** Longer patterns are omitted from the table. The field's description explains them instead. */
 const longestPattern = 90;
 
 function accepted(schema: Structural): string {
@@ -68,7 +68,7 @@ function fieldTable(fields: readonly Field[]): string {
     accepted(field.schema),
     field.schema.description ?? "",
   ]);
-  return table(["field", "type", "default", "accepted", "what it does"], rows);
+  return table(["Field", "Type", "Default", "Valid values", "Description"], rows);
 }
 
 interface PlacedRule {
@@ -84,14 +84,14 @@ function rulesOf(schema: Structural, path: string): PlacedRule[] {
   return [...own, ...properties, ...(schema.items ? rulesOf(schema.items, `${path}[]`) : [])];
 }
 
-/** One line for each message, with the fields that give it. */
+/** Lists each validation message once, with the fields that it applies to. */
 function ruleList(rules: readonly PlacedRule[]): string {
   if (rules.length === 0) return "";
   const paths = Map.groupBy(rules, ({ message }) => message);
   const lines = [...paths].map(
     ([message, places]) => `- ${places.map(({ path }) => `\`${path}\``).join(", ")}: ${message}`,
   );
-  return `Refused with:\n\n${lines.join("\n")}`;
+  return `Validation errors:\n\n${lines.join("\n")}`;
 }
 
 function section([name, schema]: readonly [string, Structural]): string {
@@ -119,19 +119,21 @@ function specPart(spec: Structural): string {
 function children(): string {
   const names = childNames("<name>");
   return table(
-    ["object", "name"],
+    ["Object", "Name"],
     [
       ["StatefulSet", names.statefulSet],
-      [`Service for clients, port ${port.member}`, names.clientService],
-      ["headless Service of the members", names.headlessService],
-      ["ConfigMap with the engine's configuration", names.config],
+      [`Service for clients (port ${port.member})`, names.clientService],
+      ["Headless Service for member discovery", names.headlessService],
+      ["Service for each member (with `externalAccess`)", memberServiceName("<name>", 0).replace("0", "<ordinal>")],
+      ["ConfigMap with the Hazelcast configuration", names.config],
       ["ServiceAccount of the members", names.serviceAccount],
       ["PodDisruptionBudget", names.podDisruptionBudget],
-      ["NetworkPolicy", names.networkPolicy],
-      ["NetworkPolicy of the pods that save and restore, with Archive", names.archivePolicy],
-      ["Job that saves and restores, with Archive, while it works", names.archiveJob],
-      ["claim of the archives, with Archive", names.archiveClaim],
-      ["claims of the members, with HotRestart", `${names.dataClaimTemplate}-<name>-<ordinal>`],
+      ["NetworkPolicy for the members", names.networkPolicy],
+      ["NetworkPolicy for the archive pods (Archive mode)", names.archivePolicy],
+      ["Job that saves or restores an archive (Archive mode, while it runs)", names.archiveJob],
+      ["CronJob for scheduled backups (with `backup`)", names.backupCronJob],
+      ["PVC for archives and backups (Archive mode)", names.archiveClaim],
+      ["PVC for each member (HotRestart mode)", `${names.dataClaimTemplate}-<name>-<ordinal>`],
     ].map(([what = "", name = ""]) => [what, `\`${name}\``]),
   );
 }
@@ -140,24 +142,24 @@ function apiDocs(): string {
   const { properties = {}, ...root } = jetClusterSchema();
   const { spec = {}, status = {} } = properties;
   const parts = [
-    "<!-- Made from src/api by `npm run generate`; edit that. -->",
-    `# ${kind}`,
-    `\`apiVersion: ${group}/${version}\`, \`kind: ${kind}\`, short name \`jet\`, namespaced; subresources \`status\` and \`scale\`.`,
-    "This page says what the API server accepts and fills in. `kubectl explain jet.spec --recursive` shows the same fields. Every field is optional unless it says required; an empty `spec` gives three members. What is not accepted is refused at once by `kubectl apply`, `kubectl scale` and every other client, with the messages given here. More to copy: [examples](../examples/README.md).",
+    "<!-- Generated from src/api by `npm run generate`. Do not edit this file. -->",
+    `# ${kind} API reference`,
+    `A ${kind} (\`apiVersion: ${group}/${version}\`, short name \`jet\`) is a namespaced resource with the \`status\` and \`scale\` subresources.`,
+    "This page lists every field with its default and its validation rules. `kubectl explain jet.spec --recursive` shows the same fields. Fields are optional unless they are marked as required, and an empty `spec` creates three members. The API server rejects an invalid object immediately, with the messages listed here. For complete manifests, see the [examples](../examples/README.md).",
     `\`\`\`yaml\napiVersion: ${group}/${version}\nkind: ${kind}\nmetadata:\n  name: orders\nspec:\n  replicas: 3\n  resources:\n    requests: {cpu: 500m, memory: 2Gi}\n    limits: {cpu: "2", memory: 2Gi}\n\`\`\``,
     ruleList(rulesOf(root, "metadata.name")),
     "## spec",
     specPart(spec),
     "## status",
-    `${status.description} It is written by the operator alone; what a user puts into it at creation is dropped.`,
+    `${status.description} Only the operator writes it, and a status that you supply at creation is ignored.`,
     fieldTable(fieldsBelow(status, "")),
-    "## What `kubectl get jet` prints",
+    "## Columns of `kubectl get jet`",
     table(
-      ["column", "from", "what it says"],
+      ["Column", "Source", "Description"],
       printerColumns.map((c) => [c.name.toUpperCase(), `\`${c.jsonPath}\``, c.description]),
     ),
     "## Objects of a cluster",
-    "They belong to the JetCluster and go with it, but for the claims: these stay, unless `persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. Names never change. An object of such a name that this JetCluster does not control blocks the cluster and is left alone.",
+    "The operator creates these objects, and their names never change. They are deleted with the JetCluster, except for the PVCs, which are kept unless `persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. If an object with one of these names already exists and does not belong to this JetCluster, the operator leaves it alone and reports the conflict in status. An object that has no owner but has the operator's labels for this cluster is adopted.",
     children(),
   ];
   return `${parts.join("\n\n")}\n`;

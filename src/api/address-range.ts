@@ -13,7 +13,7 @@ const isIpv6 = (range: string) =>
 const notRange =
   "must be a range of IPv4 addresses, such as 10.20.0.0/16 or 10.20.0.7/32 for one address, or of IPv6 addresses, such as 2001:db8::/32";
 
-/** `10.20.0.0/16`, `2001:db8::/32` */
+/** A CIDR range, such as `10.20.0.0/16` or `2001:db8::/32`. */
 export const addressRange = (description: string) =>
   text(43).meta({
     description,
@@ -24,19 +24,27 @@ export const addressRange = (description: string) =>
     }),
   });
 
-/** `10.20.0.0/16` as the five numbers in it; a list of one, because the rule language has no other way to name a value. */
+/**
+ * Splits `10.20.0.0/16` into five numbers. The result is wrapped in a list because CEL can bind a name only in a list
+ * macro.
+ */
 const numbersOf = (range: string) => `[${range}.replace('/', '.').split('.')]`;
 const bitsOf = (numbers: string) => `int(${numbers}[4])`;
 const addressOf = (numbers: string) =>
   [16_777_216, 65_536, 256, 1].map((factor, index) => `int(${numbers}[${index}]) * ${factor}`).join(" + ");
-/** How many addresses a range has, by the number after its slash. */
+/** The number of addresses in a range, indexed by prefix length. */
 const sizes = `[${Array.from({ length: 33 }, (_, bits) => 2 ** (32 - bits)).join(", ")}]`;
-/** Which of the equal parts of all addresses, each as large as `cidr`, a range begins in. */
+/**
+ * Divides the address space into blocks the size of `cidr` and returns the index of the block in which a range starts.
+ */
 const partOf = (numbers: string) => `(${addressOf(numbers)}) / ${sizes}[${bitsOf("whole")}]`;
 
 const notWithin = "each range of except must be a part of cidr";
 
-/** As the API server wants it of a NetworkPolicy. Written out: its rule language knows ranges only since Kubernetes 1.31. */
+/**
+ * The check that the API server applies to a NetworkPolicy. It uses arithmetic because CEL has CIDR functions only from
+ * Kubernetes 1.31.
+ */
 export const exceptionsLieWithin: Rule = {
   rule: [
     "!has(self.except)",
@@ -51,7 +59,10 @@ export const exceptionsLieWithin: Rule = {
 
 const otherFamily = "each range of except must be of the IP family of cidr";
 
-/** Whether an IPv6 range lies within another is left to the API server's check of the NetworkPolicy, which status reports. */
+/**
+ * For IPv6, only the family is checked here. The API server checks containment on the NetworkPolicy, and status reports
+ * a rejection.
+ */
 export const exceptionsShareFamily: Rule = {
   rule: "!has(self.except) || self.except.all(range, range.contains(':') == self.cidr.contains(':'))",
   message: otherFamily,

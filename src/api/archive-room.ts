@@ -1,11 +1,11 @@
-/** State grows between two stops. */
+/** Allows for state that grows between two stops. */
 const growth = 1.5;
-/** Bytes for the manifest, and for what the file system needs beside the entries. */
+/** Bytes reserved for the manifest and file system overhead. */
 const reserve = 16 * 1024 * 1024;
 
 /**
- * Bytes that must be free on an archive's volume before the next one is begun: it may be half as large again as the newest.
- * The Job that saves refuses to begin without them, and LosslessReady is False where it would.
+ * Returns the free space that the archive volume needs before a save, assuming that the next archive is up to 1.5 times
+ * the size of the newest. With less, the archive Job refuses to start and LosslessReady is False.
  */
 export function roomForNext(newestBytes: number): number {
   return reserve + growth * newestBytes;

@@ -1,39 +1,43 @@
 import * as z from "zod";
 import { listMap, objectName, rules, shortName, text } from "./fields.ts";
 
-/** Names of directories, none of them `..`. */
+/** Matches a relative path without `..` segments. */
 const segments = "[-+\\w][-+.\\w]*(/[-+\\w][-+.\\w]*)*/?";
 
 const source = z
   .object({
-    name: shortName().describe("Name of this entry, by which status tells of it."),
+    name: shortName().describe("Name of the entry, used in status messages."),
     image: z
       .object({
-        reference: text(512, "^[a-z0-9][-\\w.:/@]*$").describe("The image, with tag or digest. It must have `cp`."),
-        path: text(512, `^/${segments}$`).describe("The directory in it, such as /jars."),
+        reference: text(512, "^[a-z0-9][-\\w.:/@]*$").describe(
+          "Image reference with a tag or digest. The image must contain `cp`.",
+        ),
+        path: text(512, `^/${segments}$`).describe("Directory in the image, such as /jars."),
       })
-      .describe("A directory of an image, which is pulled with imagePullSecrets.")
+      .describe("Copies a directory from a container image. The image is pulled with imagePullSecrets.")
       .exactOptional(),
     configMap: z
       .object({ name: objectName().describe("Name of the ConfigMap.") })
-      .describe("The keys of a ConfigMap, 1 MiB at most. Give new content a new name: an edit restarts no member.")
+      .describe(
+        "Uses the keys of a ConfigMap (at most 1 MiB) as files. Editing the ConfigMap does not restart members, so use a new name for new content.",
+      )
       .exactOptional(),
     persistentVolumeClaim: z
       .object({
-        claimName: objectName().describe("Name of the claim."),
+        claimName: objectName().describe("Name of the PVC."),
         path: text(512, `^${segments}$`)
-          .describe("A directory on it, such as jars/v2. Absent: its top.")
+          .describe("Directory on the volume, such as jars/v2. Defaults to the root.")
           .exactOptional(),
       })
-      .describe("A volume that the nodes of all members can mount at once (ReadOnlyMany or ReadWriteMany).")
+      .describe("Uses a PVC that all members can mount at once (ReadOnlyMany or ReadWriteMany).")
       .exactOptional(),
     url: text(2_048, "^https?://[^\\s/@]+/\\S+$")
       .describe(
-        "Address of one jar, without a login. Each new pod downloads it, so that none starts while it cannot be had.",
+        "URL of a jar that needs no authentication. Every new pod downloads it and cannot start while it is unavailable.",
       )
       .exactOptional(),
     sha256: text(64, "^[0-9a-fA-F]{64}$")
-      .describe("Checksum of the jar at url, as `sha256sum` prints it.")
+      .describe("SHA-256 checksum of the jar at url, as printed by `sha256sum`.")
       .exactOptional(),
   })
   .meta(
@@ -52,5 +56,5 @@ export const classPath = z
   .meta({
     ...listMap("name"),
     description:
-      "Your own classes, on every member before the engine starts: of each entry, in this order, the directory and the jars in it. A change restarts members one by one.",
+      "Classes and jars to add to each member's class path before Hazelcast starts. Each entry adds its directory and the jars in it, in list order. Changing it triggers a rolling update.",
   });

@@ -6,20 +6,24 @@ export const externalAccess = z
     type: z
       .enum(["NodePort", "LoadBalancer"])
       .describe(
-        "Type of each member's Service. A change gives members other addresses, and restarts them one by one. From LoadBalancer to NodePort the old addresses go at once: clients outside are cut off until the members have restarted.",
+        "Type of each member's Service. Changing it gives the members new addresses and triggers a rolling update. A change from LoadBalancer to NodePort removes the old addresses immediately, so external clients are disconnected until the members have restarted.",
       ),
     nodeAddress: z
       .enum(["InternalIP", "ExternalIP"])
       .describe(
-        "With NodePort: the address of its node that a member gives to clients. Absent: InternalIP. ExternalIP needs rbac.nodes in the operator's Helm values. A change restarts members one by one.",
+        "Node address that a member advertises to clients with type NodePort. Defaults to InternalIP. ExternalIP requires the Helm value rbac.nodes. Changing it triggers a rolling update.",
       )
       .exactOptional(),
-    loadBalancerClass: labelKey().describe("With LoadBalancer: who provides it, as in a Service.").exactOptional(),
-    annotations: annotationMap("Annotations of each member's Service, for load balancers.").exactOptional(),
+    loadBalancerClass: labelKey()
+      .describe("Load balancer implementation to use with type LoadBalancer, as in a Service.")
+      .exactOptional(),
+    annotations: annotationMap(
+      "Annotations for each member's Service, for example to configure load balancers.",
+    ).exactOptional(),
   })
   .meta({
     description:
-      "A Service for each member, `<name>-<number>-external`, whose address the member gives to clients outside Kubernetes; clients inside keep using the addresses of pods. Clients outside set the property hazelcast.discovery.public.ip.enabled. network.clients admits them by `ipBlock`. Needs rbac.externalAccess in the operator's Helm values. Adding or removing it restarts members one by one, once every Service has its address.",
+      "Exposes each member through its own Service, `<name>-<ordinal>-external`. Clients outside Kubernetes must set the property hazelcast.discovery.public.ip.enabled and be allowed by an `ipBlock` in network.clients. Clients inside Kubernetes keep using pod addresses. Requires the Helm value rbac.externalAccess. Adding or removing it triggers a rolling update, which waits until every Service has an address.",
     ...rules({
       rule: "self.type == 'NodePort' ? !has(self.loadBalancerClass) : !has(self.nodeAddress)",
       message: "nodeAddress goes with type NodePort, and loadBalancerClass with type LoadBalancer",

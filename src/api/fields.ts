@@ -1,43 +1,46 @@
 import * as z from "zod";
 import { quantityPattern } from "./limits.ts";
 
-/** Kinds of fields that occur in many places, each with its bounds: rules of the API server are priced by them. */
+/** Reusable field schemas. Each has size limits, because the API server estimates the cost of CEL rules from them. */
 
-/** A rule that the API server evaluates on every write (CEL). `fieldPath` points below the field that carries it. */
+/** A CEL rule that the API server evaluates on every write. `fieldPath` is relative to the field that has the rule. */
 export interface Rule {
   readonly rule: string;
   readonly message: string;
-  /** A closer message, made by the API server; empty: the other one. */
+  /** A CEL expression for a more specific message. If it returns an empty string, `message` is used. */
   readonly messageExpression?: string;
   readonly reason?: "FieldValueInvalid" | "FieldValueForbidden" | "FieldValueRequired";
   readonly fieldPath?: string;
-  /** Also evaluated at creation, with an empty `oldSelf`: so that a rule can leave alone what an object has had before. */
+  /**
+   * Also evaluates the rule at creation, with an empty `oldSelf`. This lets a rule exempt values that an object already
+   * had.
+   */
   readonly optionalOldSelf?: true;
 }
 
 /** Metadata that attaches rules to a schema. */
 export const rules = (...list: readonly Rule[]) => ({ "x-kubernetes-validations": list });
 
-/** Metadata of a list whose items are told apart by `keys`: two managers can own different items of it. */
+/** Metadata for a list whose items are identified by `keys`, so that field managers can own different items. */
 export const listMap = (...keys: readonly string[]) => ({
   "x-kubernetes-list-type": "map",
   "x-kubernetes-list-map-keys": keys,
 });
 
 export const listSet = { "x-kubernetes-list-type": "set" } as const;
-/** Replaced as a whole. */
+/** Metadata for a list that server-side apply replaces as a whole. */
 export const atomic = { "x-kubernetes-list-type": "atomic" } as const;
 
-/** A text of 1 to `max` characters. */
+/** A string of 1 to `max` characters. */
 export const text = (max: number, pattern?: string) => {
   const bounded = z.string().min(1).max(max);
   return pattern === undefined ? bounded : bounded.regex(new RegExp(pattern));
 };
 
-/** Name of an object in the namespace of the cluster. */
+/** Name of an object in the cluster's namespace. */
 export const objectName = () => text(253, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$");
 
-/** Name of an entry in the spec, of which names of files and volumes are made. */
+/** Name of a list entry in the spec. File and volume names are derived from it. */
 export const shortName = () => text(40, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$");
 
 /** Key of a Secret or ConfigMap. */
@@ -53,7 +56,7 @@ export const labelValue = () =>
     .max(63)
     .regex(new RegExp(`^(${qualifiedName})?$`));
 
-/** A schema cannot give a pattern to the keys of a map, a rule can. */
+/** Validates the keys of a map with a CEL rule, because a CRD schema cannot give them a pattern. */
 export const keysMatch = (pattern: string, what: string): Rule => ({
   rule: `self.all(key, key.matches(r'${pattern}'))`,
   message: `every key must be ${what}`,
@@ -69,7 +72,7 @@ export const labelMap = (description: string, ...more: readonly Rule[]) =>
 export const annotationMap = (description: string, ...more: readonly Rule[]) =>
   z.record(z.string(), z.string().max(16_384)).meta({ maxProperties: 64, description, ...rules(labelKeys, ...more) });
 
-/** An amount as Kubernetes writes it: `10Gi`, `500m`, `2`. */
+/** A Kubernetes quantity, such as `10Gi`, `500m` or `2`. */
 export const quantity = () =>
   z
     .union([z.int(), text(40, quantityPattern)])
@@ -86,26 +89,26 @@ export const positiveQuantity = (description: string) =>
   });
 
 const notNegative = {
-  // One reading of each text: the API server of 1.30 prices a second one above what a rule may cost.
+  // Parse each string only once. On Kubernetes 1.30, parsing it twice exceeds the cost limit for a rule.
   rule: "self.all(key, type(self[key]) == int ? self[key] >= 0 : isQuantity(self[key]) && !self[key].startsWith('-'))",
   message: "no amount may be below 0, and each must be written as 500m, 2 or 1.5Gi (not 1.5GB)",
 };
 
-/** Amounts of compute resources by name: `cpu`, `memory`, `ephemeral-storage`, `example.com/device`. */
+/** Quantities by resource name, such as `cpu`, `memory`, `ephemeral-storage` or `example.com/device`. */
 export const resourceList = (description: string) =>
   z.record(z.string(), quantity()).meta({ maxProperties: 16, description, ...rules(labelKeys, notNegative) });
 
 const requirement = z.object({
-  key: labelKey().describe("Label that the requirement is about."),
+  key: labelKey().describe("Label key that the requirement applies to."),
   operator: z.enum(["In", "NotIn", "Exists", "DoesNotExist"]).describe("How the label's value relates to `values`."),
   values: z
     .array(labelValue())
     .max(32)
-    .meta({ ...atomic, description: "At least one value for In and NotIn; none for Exists and DoesNotExist." })
+    .meta({ ...atomic, description: "Required for In and NotIn. Must be empty for Exists and DoesNotExist." })
     .exactOptional(),
 });
 
-/** A label selector of Kubernetes; one without any requirement selects everything. */
+/** A Kubernetes label selector. An empty selector matches everything. */
 export const labelSelector = (description: string) =>
   z
     .object({
@@ -120,7 +123,7 @@ export const labelSelector = (description: string) =>
           ),
         )
         .max(16)
-        .meta({ ...atomic, description: "Further requirements, all of which must hold." })
+        .meta({ ...atomic, description: "Label requirements, all of which must be met." })
         .exactOptional(),
     })
     .meta({ description, "x-kubernetes-map-type": "atomic" });

@@ -4,8 +4,8 @@ import { versionPattern } from "./limits.ts";
 
 export const engineVersion = text(16, versionPattern).meta({
   description:
-    "Version of the engine: 4.5.x is stand-alone Jet, 5.2 and newer Hazelcast Platform. Absent: the newest that the operator supports when the cluster is created, and then kept. A change of the last number restarts members one by one. Another minor version, also 5.x after 4.5, restarts all members: maps and the jobs' state are kept, and you submit the jobs again (docs/upgrade.md). 4.5 reads nothing that 5.x has saved.",
-  // The pattern alone does not tell a reader what 5.7 lacks.
+    "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 and later for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x.",
+  // The rule repeats the pattern to give a readable message, for example when a user writes 5.7.
   ...rules({
     rule: `self.matches(r'${versionPattern}')`,
     message: "must have three numbers, such as 5.7.0, and be 5.2.0 or newer, or a 4.5",
@@ -19,28 +19,25 @@ export const image = z
   .object({
     repository: text(512, `^(${host}/)?${part}(/${part})*$`)
       .describe(
-        "Image without tag. Absent: that of the version and edition, such as docker.io/hazelcast/hazelcast, from the mirror that the operator's chart may name (engineImages).",
+        "Image repository, without a tag. Defaults to the repository for the version and edition in the Helm value engineImages, such as docker.io/hazelcast/hazelcast.",
       )
       .exactOptional(),
-    tag: text(128, "^[A-Za-z0-9_][-A-Za-z0-9_.]*$").describe("Tag of the image. Absent: the version.").exactOptional(),
-    digest: text(71, "^sha256:[a-f0-9]{64}$").describe("Digest of the image; wins over the tag.").exactOptional(),
-    pullPolicy: z
-      .enum(["Always", "IfNotPresent", "Never"])
-      .default("IfNotPresent")
-      .describe("When the node pulls the image."),
+    tag: text(128, "^[A-Za-z0-9_][-A-Za-z0-9_.]*$").describe("Image tag. Defaults to the version.").exactOptional(),
+    digest: text(71, "^sha256:[a-f0-9]{64}$").describe("Image digest. Takes precedence over the tag.").exactOptional(),
+    pullPolicy: z.enum(["Always", "IfNotPresent", "Never"]).default("IfNotPresent").describe("Image pull policy."),
   })
-  .describe("Where the engine's image comes from. A change restarts members one by one.");
+  .describe("Hazelcast container image. Changing it triggers a rolling update.");
 
 export const licenseKeySecretRef = z
   .object({
     name: objectName().describe("Name of a Secret in the cluster's namespace."),
-    key: dataKey().describe("Key in it whose value is the license key."),
+    key: dataKey().describe("Key in the Secret that holds the license key."),
   })
   .describe(
-    "License key of Hazelcast Enterprise. Given: the Enterprise image is used. Another Secret restarts members one by one; to add or remove it restarts the whole cluster.",
+    "Hazelcast Enterprise license key. Setting it selects the Enterprise image. Referencing a different Secret triggers a rolling update. Adding or removing the field restarts all members together.",
   );
 
-/** The operator renders configuration and probes for a version: it cannot guess it from a tag. */
+/** Configuration and probes depend on the version, which the operator cannot infer from a tag or digest. */
 export const imageNeedsVersion = {
   rule: "!has(self.image) || !(has(self.image.tag) || has(self.image.digest)) || has(self.version)",
   message: "image.tag and image.digest need version: the operator must know which engine is in the image",
@@ -50,7 +47,10 @@ export const imageNeedsVersion = {
 
 const jet = (object: string) => `(has(${object}.version) && ${object}.version.startsWith('4.'))`;
 
-/** Both ways, for an upgrade that fails is taken back. What 4.x could not read the operator refuses before anything stops. */
+/**
+ * Allows both directions so that a failed upgrade can be reverted. If 4.x could not read the state, the operator blocks
+ * the change before it stops any member.
+ */
 export const lineChange = {
   rule: `${jet("self")} == ${jet("oldSelf")} || (has(self.version) && has(oldSelf.version) && self.losslessRestart.mode != 'HotRestart')`,
   message:

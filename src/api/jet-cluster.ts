@@ -3,8 +3,8 @@ import { spec } from "./spec.ts";
 import { type BlockedBy, type Condition, type JetClusterStatus, type MemberStatus, status } from "./status.ts";
 
 /**
- * The one source of the JetCluster API: the CRD in `crds/`, the chart's copy and `docs/api.md` are generated from it
- * (`npm run generate`). The input of a schema is what a user may write, its output what the API server has filled with defaults.
+ * The single source of the JetCluster API. `npm run generate` derives the CRD in `crds/`, the chart's copy and
+ * `docs/api.md` from it. A schema's input type is what a user may write. Its output type includes the defaults.
  */
 export const jetClusterSpec = spec;
 export const jetClusterStatus = status;
@@ -26,7 +26,7 @@ export interface ObjectMeta {
   annotations?: Record<string, string>;
 }
 
-/** A JetCluster as the API server returns it: defaults filled in. */
+/** A JetCluster as the API server returns it, with defaults applied. */
 export interface JetCluster {
   apiVersion: string;
   kind: string;

@@ -1,10 +1,10 @@
 import { structures } from "./structures.ts";
 
-/** What a stop may lose beside the engine's data structures. */
+/** What a stop may lose in addition to Hazelcast data structures. */
 const others = ["job", "light job", "event journal", "map configuration"] as const;
 
-/** Kinds of things that a stop of all members may lose, as people write them. */
+/** All kinds that a stop may lose, spelled as in `mayLose` and `status.notKept`. */
 const kinds: readonly string[] = [...new Set([...others, ...Object.values(structures).map(({ kind }) => kind)])];
 
-/** `queue/orders`, `job/*`: a kind, and a name in which `*` stands for any characters. */
+/** Matches `kind/name`, such as `queue/orders` or `job/*`. */
 export const lossPattern = `^(${kinds.join("|")})/.+$`;

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { listMap, text } from "./fields.ts";
 import { schedule, timeZone } from "./schedule.ts";
 
-/** How the operator behaves over time: jobs, splits, deletion, windows, claims. A change of any of it restarts nothing. */
+/** Policies for jobs, split brain, deletion, maintenance windows and PVCs. Changing them does not restart members. */
 
 export const jobs = z
   .object({
@@ -10,22 +10,22 @@ export const jobs = z
       .enum(["KeepRunning", "Suspend"])
       .default("KeepRunning")
       .describe(
-        "What happens to streaming jobs while members leave one by one. KeepRunning: the engine restarts them, and may replay what came after the last snapshot. Suspend: they are suspended first and resumed afterwards, as jobs without auto-scaling always are.",
+        "How streaming jobs are handled during a scale-down or rolling update. KeepRunning lets Hazelcast restart them, which may replay events since the last snapshot. Suspend suspends them first and resumes them afterwards. Jobs without auto-scaling are always suspended.",
       ),
     resume: z
       .enum(["Automatic", "Manual"])
       .default("Automatic")
       .describe(
-        "Automatic: jobs that the operator or a loss of members suspended go on as soon as the cluster is larger than half of what it was. Manual: those that a loss or a split suspended stay so, and status names them; those suspended for a change, a stop or a start go on all the same. A job that a person suspended is never resumed.",
+        "Whether jobs suspended by a member failure or split brain are resumed. Automatic resumes them once the cluster has a quorum. Manual leaves them suspended and lists them in status. With either value, jobs that the operator suspended for a change, stop or start are resumed, and jobs that a user suspended are not.",
       ),
     quorumRefresh: z
       .enum(["Refuse", "Automatic"])
       .default("Refuse")
       .describe(
-        "A job with split-brain protection never runs on half or less of the largest cluster it has seen. Refuse: scaling down below that is blocked. Automatic: such jobs are suspended, protected again for the smaller size, and resumed, where the engine version can.",
+        "How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, resets their quorum for the new size and resumes them, if the Hazelcast version supports it.",
       ),
   })
-  .describe("What happens to streaming jobs.");
+  .describe("How the operator handles streaming jobs.");
 
 export const splitBrain = z
   .object({
@@ -34,37 +34,41 @@ export const splitBrain = z
       .min(0)
       .max(3_600)
       .default(60)
-      .describe("Seconds that one view of all members must have stood before jobs are resumed."),
+      .describe("How long the member list must be stable before jobs are resumed."),
     minority: z
       .enum(["Hold", "SuspendJobs"])
       .default("Hold")
       .describe(
-        "Hold: the smaller side of a split is left alone. SuspendJobs: jobs without split-brain protection that still run on it are suspended there.",
+        "How the minority side of a split is handled. Hold leaves it alone. SuspendJobs suspends the jobs without split-brain protection that still run there.",
       ),
   })
-  .describe("What happens when members see different clusters.");
+  .describe("How the operator handles a split brain, in which members form separate clusters.");
 
 export const deletion = z
   .object({
     graceful: z
       .boolean()
       .default(true)
-      .describe("Whether a deleted cluster is stopped as a whole first, so that its volumes can start it again."),
+      .describe(
+        "Whether to stop the cluster and save its state before deleting it, so that a new JetCluster with the same name can start from its volumes.",
+      ),
     timeoutSeconds: z
       .int()
       .min(1)
       .max(86_400)
       .default(600)
-      .describe("Seconds that the graceful stop may take; after that the cluster is removed whatever the engine does."),
+      .describe(
+        "Time limit for the graceful stop. When it expires, the cluster is deleted even if its state has not been saved.",
+      ),
   })
   .describe("What happens when the JetCluster is deleted.");
 
 const maintenanceWindow = z.object({
-  name: text(63, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$").describe("Name of the window, for status; each at most once."),
+  name: text(63, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$").describe("Unique name of the window, shown in status."),
   schedule: schedule(
-    "When the window opens: a cron expression of minute, hour, day of month, month, day of week. A local time that clocks skip comes an hour later; one that they show twice counts once.",
+    "When the window opens, as a cron expression (minute, hour, day of month, month, day of week). A local time that is skipped by daylight saving occurs an hour later; a repeated time counts once.",
   ),
-  durationSeconds: z.int().min(60).max(604_800).describe("Seconds that the window stays open."),
+  durationSeconds: z.int().min(60).max(604_800).describe("How long the window stays open."),
   timeZone,
 });
 
@@ -74,7 +78,7 @@ export const maintenanceWindows = z
   .meta({
     ...listMap("name"),
     description:
-      "When changes that restart members may begin; without any window, at once. What has begun is finished. Scaling, stops and repairs do not wait.",
+      "Times at which changes that restart members may begin. Without windows, they begin immediately. A change that has begun continues after the window closes. Scaling, stops and repairs do not wait for a window.",
   });
 
 export const persistentVolumeClaimRetentionPolicy = z
@@ -82,10 +86,10 @@ export const persistentVolumeClaimRetentionPolicy = z
     whenDeleted: z
       .enum(["Retain", "Delete"])
       .default("Retain")
-      .describe("What happens to the claims when the JetCluster is deleted. Delete loses the state of all jobs."),
+      .describe("Whether to keep the PVCs when the JetCluster is deleted. Delete discards all saved state."),
     whenScaled: z
       .enum(["Retain", "Delete"])
       .default("Retain")
-      .describe("What happens to the claims of members that scaling down took away; never applies to a stop."),
+      .describe("Whether to keep the PVCs of members that a scale-down removed. It does not apply to a stop."),
   })
-  .describe("What happens to volume claims that are no longer used.");
+  .describe("Whether PersistentVolumeClaims (PVCs) are kept when they are no longer used.");

@@ -1,25 +1,28 @@
-/** Bounds and patterns that the schema and the operator's own code share. Nothing here loads the schema itself. */
+/** Limits and patterns shared by the schema and the operator. Importing this file does not load the schema. */
 
-/** Largest number of members. Odd, so that `evenReplicas: RoundUp` never leaves the range. */
+/** Maximum number of members. It is odd so that `evenReplicas: RoundUp` cannot exceed it. */
 export const maxReplicas = 99;
 
-/** The engine's own bound. */
+/** Hazelcast's limit on partition backups. */
 export const maxBackupCount = 6;
 
 /** The longest derived name is `<name>-<controller revision hash>` and must be a label value of at most 63 characters. */
 export const maxNameLength = 40;
 export const namePattern = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 
-/** What `spec.version` may be: stand-alone Jet 4.5, and Platform from 5.2 (5.0 and 5.1 are not safe on Kubernetes). */
+/**
+ * Valid values of `spec.version`: standalone Jet 4.5, and Platform 5.2 or later (5.0 and 5.1 are not safe on
+ * Kubernetes).
+ */
 export const versionPattern = "^(4\\.5|5\\.([2-9]|[1-9][0-9]))\\.[0-9]{1,3}$";
 
-/** Bounds of what the operator writes into status; a longer text is refused by the API server, so the writer cuts it. */
+/** Size limits for status fields. The API server rejects longer values, so the operator truncates them. */
 export const statusLimit = {
-  /** Names and addresses, also a job's name, which the engine itself does not bound. */
+  /** Names and addresses. This includes job names, which Hazelcast does not limit. */
   name: 1_024,
-  /** What a gate observed, needs and proposes; a job's reason. */
+  /** The observed, needed and remedy texts of a gate, and a job's reason. */
   text: 4_096,
-  /** The message of a condition, as in Kubernetes' own conditions. */
+  /** A condition message. The limit is the same as in `metav1.Condition`. */
   message: 32_768,
   members: maxReplicas,
   jobs: 100,

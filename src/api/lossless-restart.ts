@@ -2,7 +2,7 @@ import * as z from "zod";
 import { listSet, objectName, positiveQuantity, resourceList, rules, text } from "./fields.ts";
 import { lossPattern } from "./kinds-not-kept.ts";
 
-const size = (description: string) => positiveQuantity(`${description} It may grow, never shrink.`);
+const size = (description: string) => positiveQuantity(`${description} It can be increased but not decreased.`);
 
 const sizeGrows = {
   rule: "quantity(string(self.size)).compareTo(quantity(string(oldSelf.size))) >= 0",
@@ -17,22 +17,24 @@ const classStays = {
 };
 
 const storageClassName = objectName()
-  .describe("StorageClass of the claims. Absent: the default class of the Kubernetes cluster. Fixed at creation.")
+  .describe(
+    "StorageClass of the PVCs. Defaults to the Kubernetes cluster's default class. Cannot be changed after creation.",
+  )
   .exactOptional();
 
 const hotRestart = z
   .object({
     storage: z
       .object({
-        size: size("Size of each member's volume, which holds the engine's persisted data."),
+        size: size("Size of each member's volume, which holds the data that Hazelcast persists."),
         storageClassName,
       })
       .meta(rules(sizeGrows, classStays))
-      .describe("The volumes, one claim `data-<cluster>-<ordinal>` per member."),
+      .describe("Storage for the members. Each member has a PVC named `data-<cluster>-<ordinal>`."),
   })
-  .describe("Settings of mode HotRestart.");
+  .describe("Settings for HotRestart mode.");
 
-/** Only of a volume that there is: another mode has these fields too, by their defaults. */
+/** Applies a rule only while the archive PVC is in use. Defaulting fills in these fields in the other modes too. */
 const whileArchiving = (rule: string) => `self.mode != 'Archive' || oldSelf.mode != 'Archive' || ${rule}`;
 const archiveGrows = {
   rule: whileArchiving(
@@ -55,30 +57,30 @@ const archive = z
     storage: z
       .object({
         size: size(
-          "Size of the volume that holds the archives: `keep` times the state of all jobs and maps, and one and a half times as much for the next one.",
+          "Size of the archive volume. Allow `keep` + 1.5 times the size of all job state and maps, plus space for any scheduled backups.",
         ).default("20Gi"),
         storageClassName,
       })
-      .describe("The volume, one claim `<cluster>-archive`.")
+      .describe("Storage for archives, in a PVC named `<cluster>-archive`.")
       .prefault({}),
     maps: z
       .object({
         exclude: z
           .array(text(1_024))
           .max(256)
-          .meta({ ...listSet, description: "Names of maps that are left out; `*` stands for any characters." })
+          .meta({ ...listSet, description: "Names of maps to exclude. `*` matches any characters." })
           .default([]),
       })
-      .describe("Which maps are saved beside the state of jobs: all but those excluded.")
+      .describe("Selects the maps that are saved along with job state. By default, all maps are saved.")
       .prefault({}),
-    keep: z.int().min(1).max(10).default(2).describe("How many archives are kept; the oldest is deleted first."),
+    keep: z.int().min(1).max(10).default(2).describe("Number of archives to keep. The oldest is deleted first."),
     resources: z
       .object({
-        requests: resourceList("What the scheduler reserves.").exactOptional(),
-        limits: resourceList("What the pod may use at most.").exactOptional(),
+        requests: resourceList("Resources reserved for the pod.").exactOptional(),
+        limits: resourceList("Resource limits of the pod.").exactOptional(),
       })
       .describe(
-        "Compute resources of the pod that saves and restores. Where a ResourceQuota counts them, each must be set.",
+        "Compute resources of the pod that saves and restores archives. Set every request and limit that a ResourceQuota in the namespace covers.",
       )
       .default({ requests: { cpu: "50m", memory: "128Mi" }, limits: { cpu: "2", memory: "1Gi" } }),
     deadlineSeconds: z
@@ -87,7 +89,7 @@ const archive = z
       .max(86_400)
       .default(3_600)
       .describe(
-        "Seconds that saving or restoring may take before it counts as failed. After a save the cluster goes on; a restore is tried again, and clients are kept out meanwhile.",
+        "Time limit for a save or restore. After a failed save, the cluster keeps running. A failed restore is retried, and clients stay blocked in the meantime.",
       ),
     jobTimeoutSeconds: z
       .int()
@@ -95,10 +97,10 @@ const archive = z
       .max(86_400)
       .exactOptional()
       .describe(
-        "Seconds that a stop waits for a job whose last snapshot does not get on, or that does not start. Then the cluster is saved without waiting, and that job goes on from the snapshot before. Absent: 300. A deletion waits no longer than half of its time.",
+        "How long a stop waits for a job that does not start or whose final snapshot makes no progress. The cluster is then saved anyway, and that job later resumes from its last complete snapshot. Defaults to 300. A deletion waits for at most half of deletion.timeoutSeconds.",
       ),
   })
-  .describe("Settings of mode Archive.");
+  .describe("Settings for Archive mode.");
 
 const modeStays = {
   rule: "(self.mode == 'HotRestart') == (oldSelf.mode == 'HotRestart')",
@@ -126,7 +128,7 @@ export const losslessRestart = z
       .enum(["Disabled", "HotRestart", "Archive"])
       .default("Archive")
       .describe(
-        "Archive: the operator saves the state of jobs and the maps to one volume when the cluster stops, and restores them when it starts (any engine). HotRestart: the engine keeps everything on one volume per member (Hazelcast Enterprise); it can be neither switched on nor off later. Disabled: a stopped cluster forgets its jobs, so a stop is refused unless accepted.",
+        "How state is kept. Archive works with any edition: the operator saves job state and data to a volume when the cluster stops and restores them when it starts. HotRestart requires Hazelcast Enterprise: each member persists its data to its own volume. HotRestart cannot be turned on or off after creation. Disabled keeps nothing, so a stop is blocked until you accept the loss.",
       ),
     hotRestart: hotRestart.exactOptional(),
     archive: archive.prefault({}),
@@ -136,33 +138,33 @@ export const losslessRestart = z
       .meta({
         ...listSet,
         description:
-          "What a stop may lose without asking, as `kind/name`: `job/clicks`, `cache/*`. `*` stands for any characters; kinds are those of `status.notKept`.",
+          "Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. This only silences the warning; it does not change what is saved.",
       })
       .exactOptional(),
   })
   .meta({
-    description: "How the state of jobs survives a stop of the whole cluster.",
+    description: "How job state and data survive a stop of the whole cluster.",
     ...rules(modeStays, hotRestartNeedsStorage, storageNeedsHotRestart, archiveGrows, archiveClassStays),
   });
 
-/** Whoever has a JetCluster: an observation, what its children are made from, an assessment. */
+/** Any value that contains a JetCluster, such as an observation, a builder context or an assessment. */
 interface OfCluster {
   readonly cluster: { readonly spec: { readonly losslessRestart: { readonly mode: string } } };
 }
 
-// What follows from the mode. Nothing else compares it.
+// Only the functions below compare the mode. Other code calls them.
 
-/** A stop keeps the state of the jobs: on the members' own volumes, or in an archive. */
+/** Whether a stop keeps job state, either on the members' volumes or in an archive. */
 export function keepsStateWhenStopped({ cluster }: OfCluster): boolean {
   return cluster.spec.losslessRestart.mode !== "Disabled";
 }
 
-/** The members keep it themselves, each on its volume: they must all come back. */
+/** Whether each member persists state on its own volume. If so, a start needs all of the members. */
 export function keepsStateOnMemberVolumes({ cluster }: OfCluster): boolean {
   return cluster.spec.losslessRestart.mode === "HotRestart";
 }
 
-/** It is saved to the archive's volume when the cluster stops. */
+/** Whether a stop saves state to the archive volume. */
 export function usesArchive({ cluster }: OfCluster): boolean {
   return cluster.spec.losslessRestart.mode === "Archive";
 }

@@ -1,10 +1,10 @@
 import type { JetClusterSpec } from "./jet-cluster.ts";
 import { mapConfigsOf } from "./map-configs.ts";
 
-/** Of a map whose configuration says nothing. (`MapConfig.DEFAULT_BACKUP_COUNT`) */
+/** The number of partition backups of a map that does not configure it (`MapConfig.DEFAULT_BACKUP_COUNT`). */
 const engineDefault = 1;
 
-/** The fewest copies on other members that any configuration of users' maps gives; without one they have the engine's default. */
+/** Returns the lowest number of partition backups among the user's map configurations, including the default one. */
 export function fewestBackups(spec: Pick<JetClusterSpec, "config">): number {
   const { default: others = {}, ...named } = mapConfigsOf(spec);
   return Math.min(...[others, ...Object.values(named)].map(backupsBy));

@@ -1,6 +1,6 @@
 import type { JetClusterSpec } from "./jet-cluster.ts";
 
-/** The engine's configurations of users' maps, by their names, which may be patterns, or `default`. */
+/** Returns the user's map configurations, keyed by map name, name pattern or `default`. */
 export function mapConfigsOf({ config }: Pick<JetClusterSpec, "config">): Record<string, Record<string, unknown>> {
   const maps = config?.hazelcast?.["map"];
   return Object.fromEntries(

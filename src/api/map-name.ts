@@ -1,4 +1,4 @@
-/** Whether a map's name matches one of the patterns; `*` stands for any characters, also none. */
+/** Whether a map name matches any of the patterns. `*` matches zero or more characters. */
 export function matchesAny(patterns: readonly string[], name: string): boolean {
   return patterns.some((pattern) => matches(pattern, name));
 }

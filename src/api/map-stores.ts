@@ -3,16 +3,16 @@ import type { JetClusterSpec } from "./jet-cluster.ts";
 import { isObject, mapConfigsOf } from "./map-configs.ts";
 
 /**
- * The map configurations of the engine by their names, which may be patterns, and whether each has a MapStore. An archive
- * leaves maps with one out, because a restore would write into the store. Empty when none has one.
+ * Whether each map configuration has a MapStore, keyed by map name or pattern. Empty if none has one. Archives exclude
+ * maps with a MapStore, because a restore would write to the store.
  */
 export type MapStores = Readonly<Record<string, boolean>>;
 
 const mapStoresSchema = z.record(z.string(), z.boolean());
 
 /**
- * By the members' configuration; what clients configure at run time cannot be seen here. A store counts unless
- * `enabled: false` switches it off.
+ * Reads the MapStores from the spec. Maps that clients configure at run time are not visible here. A MapStore counts
+ * unless it has `enabled: false`.
  */
 export function mapStoresOf(spec: Pick<JetClusterSpec, "config">): MapStores {
   const stores = Object.entries(mapConfigsOf(spec))
@@ -22,8 +22,8 @@ export function mapStoresOf(spec: Pick<JetClusterSpec, "config">): MapStores {
 }
 
 /**
- * The engine takes one configuration for a map, and nothing from the others: that of its very name, else the pattern that
- * has most characters in common with it, else `default`. (`ConfigUtils.lookupByPattern`, `MatchingPointConfigPatternMatcher`)
+ * Hazelcast applies exactly one configuration to a map: the one with its exact name, otherwise the pattern that matches
+ * the most characters, otherwise `default` (`ConfigUtils.lookupByPattern`, `MatchingPointConfigPatternMatcher`).
  */
 export function hasMapStore(stores: MapStores, map: string): boolean {
   const name = map.split("@", 1)[0] ?? "";
@@ -39,7 +39,7 @@ export function hasMapStore(stores: MapStores, map: string): boolean {
   return stored;
 }
 
-/** As the StatefulSet carries them. @returns undefined where it says nothing that can be read */
+/** Parses the StatefulSet's annotation. Returns undefined if it is missing or invalid. */
 export function readMapStores(text: string | undefined): MapStores | undefined {
   if (text === undefined) return undefined;
   try {
@@ -49,7 +49,10 @@ export function readMapStores(text: string | undefined): MapStores | undefined {
   }
 }
 
-/** Only the first `*` stands for any characters. @returns -1 where the pattern is none, or does not match */
+/**
+ * Returns the number of literal characters matched, or -1 if there is no wildcard or no match. Only the first `*` is a
+ * wildcard.
+ */
 function inCommon(pattern: string, name: string): number {
   const star = pattern.indexOf("*");
   const [start, end] = [pattern.slice(0, Math.max(0, star)), pattern.slice(star + 1)];

@@ -1,4 +1,7 @@
-/** Every name that users and other programs meet: API group, labels, annotations, ports, derived object names. None is ever changed or taken away. */
+/**
+ * Names that users and other programs depend on: the API group, labels, annotations, ports and derived object names.
+ * Never rename or remove one.
+ */
 export const group = "jet-operator.io";
 export const version = "v1beta1";
 export const apiVersion = `${group}/${version}`;
@@ -10,16 +13,16 @@ export const fieldManager = "jet-operator";
 export const statusFieldManager = "jet-operator-status";
 
 export const label = {
-  /** The only label of every selector: the cluster's name. */
+  /** The cluster's name. This is the only label that selectors use. */
   cluster: `${group}/cluster`,
   managedBy: "app.kubernetes.io/managed-by",
   name: "app.kubernetes.io/name",
   instance: "app.kubernetes.io/instance",
   component: "app.kubernetes.io/component",
   version: "app.kubernetes.io/version",
-  /** On the pods that save and restore: never `cluster`, by which members are selected. */
+  /** On archive pods. They must not have the `cluster` label, which selects members. */
   archiveOf: `${group}/archive-of`,
-  /** Of nodes. From 1.35 on Kubernetes copies it to their pods; before, the operator does. */
+  /** On nodes. Kubernetes 1.35 and later copies it to pods; on earlier versions the operator does. */
   zone: "topology.kubernetes.io/zone",
 } as const;
 
@@ -27,37 +30,40 @@ export const label = {
 export const managedBy = "jet-operator";
 
 export const annotation = {
-  /** On the StatefulSet: the ledger, JSON. */
+  /** On the StatefulSet: the ledger (the operator's persistent state for the cluster) as JSON. */
   ledger: `${group}/ledger`,
-  /** On the StatefulSet's pod template and on pods: hash of the template that the spec asks for. */
+  /** On the StatefulSet's pod template and on pods: hash of the desired template. */
   templateHash: `${group}/template-hash`,
-  /** On the StatefulSet: the template a newer operator would write, not applied (principle 9), as a hash. */
+  /**
+   * On the StatefulSet: hash of the template that a newer operator would write. It is not applied, because an operator
+   * upgrade must not restart members.
+   */
   pendingTemplateHash: `${group}/pending-template-hash`,
-  /** On the StatefulSet: hash of the part of the spec that the template was made from. */
+  /** On the StatefulSet: hash of the spec fields that the template was built from. */
   specHash: `${group}/spec-hash`,
-  /** On the StatefulSet: hash of the part of it that all members must share. */
+  /** On the StatefulSet: hash of the spec fields that must be the same on all members. */
   restartHash: `${group}/restart-hash`,
   /** On pods whose member has an IPv6 address. */
   ipFamily: `${group}/ip-family`,
-  /** On the StatefulSet: what its members call their cluster, until a change of the spec has been taken up. */
+  /** On the StatefulSet: the cluster name that the members use. It differs from the spec until a change is applied. */
   clusterName: `${group}/cluster-name`,
-  /** On the StatefulSet: the maps that have a MapStore by its members' configuration, JSON. */
+  /** On the StatefulSet: the maps that have a MapStore in the running members' configuration, as JSON. */
   mapStores: `${group}/map-stores`,
-  /** On pods: what the member is told of its place before it starts, with commas between. */
+  /** On pods: a comma-separated list of the placement details that the member needs before it starts. */
   waitsFor: `${group}/waits-for`,
-  /** On pods: `host:port` for clients outside Kubernetes, and where such an address comes from. */
+  /** On pods: the `host:port` for clients outside Kubernetes, and the source of that address. */
   publicAddress: `${group}/public-address`,
   addressSource: `${group}/address-source`,
-  /** On pods: hashes of the operator's own classes in the member, and of the annotations of its ServiceAccount. */
+  /** On pods: hashes of the Java classes that the operator injects and of the ServiceAccount's annotations. */
   classesHash: `${group}/classes-hash`,
   identityHash: `${group}/identity-hash`,
-  /** On claims: stamp of the ledger, JSON. */
+  /** On PVCs: the parts of the ledger that a later JetCluster with the same name needs, as JSON. */
   stamp: `${group}/stamp`,
-  /** On the Job that saves or restores: the attempt that it was made for. */
+  /** On the archive Job: the attempt that it was created for. */
   archiveRun: `${group}/archive-run`,
-  /** On Services and the ServiceAccount: hash of the annotations that the spec gives it, by which one that was taken out is missed. */
+  /** On Services and the ServiceAccount: hash of the annotations from the spec, used to detect that one was removed. */
   givenAnnotations: `${group}/given-annotations`,
-  /** For people. */
+  /** Set by users on the JetCluster. */
   paused: `${group}/paused`,
   restartAt: `${group}/restart-at`,
   accept: `${group}/accept`,
@@ -65,20 +71,20 @@ export const annotation = {
 
 export const finalizer = `${group}/graceful-stop`;
 
-/** Of a member's pod; others may have been added to it from outside. */
+/** The Hazelcast container of a member pod. The pod may have other containers, including injected ones. */
 export const engineContainerName = "engine";
-/** How the names of the operator's other containers in a member's pod begin, and those of their volumes. */
+/** Name prefix of the operator's other containers in a member pod, and of their volumes. */
 export const ownPrefix = "jet-operator-";
 export const classesPrefix = `${ownPrefix}classes-`;
 export const secretsContainerName = `${ownPrefix}secrets`;
-/** Of the pod that saves and restores. */
+/** The container of the archive pod that saves and restores. */
 export const archiveContainerName = "archive";
-/** Of the same pod, where a backup goes on to object storage. */
+/** The container of the archive pod that uploads a backup to object storage. */
 export const uploadContainerName = "upload";
 
 export const port = { member: 5701, metrics: 8080, archiveHealth: 8081 } as const;
 
-/** Names of the children of the cluster `name`; see docs/api.md. */
+/** Names of the objects that the operator creates for the cluster `name`. They are listed in docs/api.md. */
 export const childNames = (name: string) => ({
   statefulSet: name,
   clientService: name,
@@ -87,14 +93,14 @@ export const childNames = (name: string) => ({
   serviceAccount: name,
   podDisruptionBudget: name,
   networkPolicy: name,
-  /** Claims of the StatefulSet are `<template>-<pod>`. */
+  /** The StatefulSet names its PVCs `<template>-<pod>`. */
   dataClaimTemplate: "data",
   archiveClaim: `${name}-archive`,
   archivePolicy: `${name}-archive`,
-  /** At most one at a time saves or restores: the name is the lock. */
+  /** The fixed name acts as a lock, so that only one Job saves or restores at a time. */
   archiveJob: `${name}-archive`,
   backupCronJob: `${name}-backup`,
 });
 
-/** With `externalAccess`. Not the name of the pod, which another JetCluster may have. */
+/** A member's Service for `externalAccess`. The pod name alone could collide with the name of another JetCluster. */
 export const memberServiceName = (name: string, ordinal: number) => `${name}-${ordinal}-external`;

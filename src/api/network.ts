@@ -5,26 +5,26 @@ import { port } from "./names.ts";
 
 const addresses = z
   .object({
-    cidr: addressRange("Range of addresses, such as 10.20.0.0/16 or 2001:db8::/32."),
+    cidr: addressRange("CIDR range, such as 10.20.0.0/16 or 2001:db8::/32."),
     except: z
       .array(addressRange("Range within `cidr`."))
       .max(16)
-      .meta({ ...atomic, description: "Ranges within `cidr` that are not admitted." })
+      .meta({ ...atomic, description: "Ranges within `cidr` to exclude." })
       .exactOptional(),
   })
   .meta({
     description:
-      "Clients outside Kubernetes, by the address that members see: the client's own, or a node's where the load balancer hides who calls. On its own, without selectors.",
+      "Selects clients outside Kubernetes by the source address that members see. This is a node's address if the load balancer does not preserve the client's. Cannot be combined with selectors.",
     ...rules(exceptionsLieWithin, exceptionsShareFamily),
   });
 
 const client = z
   .object({
     podSelector: labelSelector(
-      "Pods by their labels; in the cluster's namespace unless namespaceSelector is given.",
+      "Selects pods by label, in the cluster's namespace unless namespaceSelector is set.",
     ).exactOptional(),
     namespaceSelector: labelSelector(
-      "Namespaces by their labels; all their pods unless podSelector is given.",
+      "Selects namespaces by label. All of their pods match unless podSelector is set.",
     ).exactOptional(),
     ipBlock: addresses.exactOptional(),
   })
@@ -44,7 +44,7 @@ export const network = z
       .enum(["Restricted", "None"])
       .default("Restricted")
       .describe(
-        "Restricted: a NetworkPolicy admits members, the operator, declared clients and, to the metrics port, Prometheus. None: no NetworkPolicy; any pod that reaches port 5701 can shut the cluster down.",
+        "Restricted creates a NetworkPolicy that allows members, the operator and the listed clients, and allows Prometheus on the metrics port. None creates no NetworkPolicy, so any pod that reaches port 5701 can shut down the cluster.",
       ),
     clients: z
       .array(client)
@@ -52,32 +52,36 @@ export const network = z
       .meta({
         ...atomic,
         description:
-          "Who may connect to members besides the operator, each as in a NetworkPolicy: by selectors, or by addresses.",
+          "Clients that may connect to the members. Each entry is a NetworkPolicy peer with selectors or an ipBlock.",
       })
       .default([]),
     ipFamily: ipFamily
       .describe(
-        "Family of the members' own addresses. Where it is given, members listen on both families and the client Service has all that Kubernetes has; it wins over JVM options and properties that prefer a family. Absent: IPv4 alone. A change to or from IPv6 restarts all members together, any other one by one.",
+        "IP family of the member addresses. If set, members listen on both families, the client Service uses every family that Kubernetes offers, and JVM options or properties that prefer a family are overridden. If omitted, members use IPv4 only. Changing to or from IPv6 restarts all members together; other changes trigger a rolling update.",
       )
       .exactOptional(),
   })
-  .describe("Who may reach the members, and by which IP family. A change of policy or clients takes effect at once.");
+  .describe("Network access to the members. Changes to policy and clients take effect immediately.");
 
 export const service = z
   .object({
     type: z
       .enum(["ClusterIP", "NodePort", "LoadBalancer"])
       .default("ClusterIP")
-      .describe("Type of the client Service. Clients outside Kubernetes also need their addresses in network.clients."),
+      .describe("Type of the client Service. Clients outside Kubernetes must also be listed in network.clients."),
     externalTrafficPolicy: z
       .enum(["Cluster", "Local"])
       .describe(
-        "With NodePort or LoadBalancer, as in a Service. Local: members see a client's own address, so that network.clients can admit it, and only nodes with a member take connections. Cluster, or absent: they may see a node's address instead.",
+        "Traffic policy for types NodePort and LoadBalancer. Local preserves the client's source address, so that network.clients can match it, and only nodes that run a member accept connections. With Cluster, the default, members may see a node's address instead.",
       )
       .exactOptional(),
-    annotations: annotationMap("Annotations of the client Service, for load balancers.").exactOptional(),
+    annotations: annotationMap(
+      "Annotations for the client Service, for example to configure a load balancer.",
+    ).exactOptional(),
   })
-  .describe("The client Service, which has the name of the cluster and port 5701. A change takes effect at once.");
+  .describe(
+    "The Service that clients connect to. It has the name of the JetCluster and uses port 5701. Changes take effect immediately.",
+  );
 
 export const monitoring = z
   .object({
@@ -87,9 +91,8 @@ export const monitoring = z
       .max(65_535)
       .default(port.metrics)
       .meta({
-        description:
-          "Port on which each member serves its metrics to Prometheus. A change restarts members one by one.",
+        description: "Port on which each member serves Prometheus metrics. Changing it triggers a rolling update.",
         ...rules({ rule: `self != ${port.member}`, message: `port ${port.member} is the members' own` }),
       }),
   })
-  .describe("Metrics of the engine.");
+  .describe("Settings for Hazelcast's metrics.");

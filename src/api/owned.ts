@@ -4,9 +4,9 @@ import { hazelcastJetKeys } from "./engine-keys/hazelcast-jet.ts";
 import { ownedKeysOf } from "./engine-keys/look-up.ts";
 
 /**
- * What the operator keeps for itself in places that are otherwise open: keys of the engine's configuration, engine properties,
- * environment variables and JVM options. The schema forbids them with the remedy in the message; a builder that writes one of
- * them is the only writer. Two writers would disagree about ports, discovery, safety or where data lies.
+ * Settings that the operator manages within otherwise open fields: Hazelcast configuration keys and properties,
+ * environment variables and JVM options. The schema rejects them with a message that names the alternative. Only the
+ * operator's builders set them, because a second source could conflict over ports, discovery, safety or data paths.
  */
 
 export interface OwnedKey {
@@ -18,16 +18,19 @@ export interface OwnedKey {
 const ownedOf = (keys: Keys): readonly OwnedKey[] =>
   ownedKeysOf(keys).map(({ path, decision: { type, instead } }) => ({ path, type, instead }));
 
-/** Of `hazelcast.yaml`, below its root key `hazelcast`. */
+/** Keys of `hazelcast.yaml`, below the root key `hazelcast`. */
 export const ownedHazelcastKeys = ownedOf(hazelcastKeys);
 
-/** Of `hazelcast-jet.yaml` of stand-alone Jet 4.x, below its root key `hazelcast-jet`. */
+/** Keys of `hazelcast-jet.yaml` (standalone Jet 4.x), below the root key `hazelcast-jet`. */
 export const ownedHazelcastJetKeys = ownedOf(hazelcastJetKeys);
 
-/** Patterns of map configurations for the engine's own maps begin so; a closer pattern would win over `spec.backupCount`. */
+/** Name prefixes of Hazelcast's internal maps. A more specific user pattern would override `spec.backupCount`. */
 export const engineMapPrefixes = ["__jet", "__sql"] as const;
 
-/** Those whose names are known beforehand: `*.records` would have more in common with one than the engine's own `__jet.*`. */
+/**
+ * Internal maps with fixed names. A pattern such as `*.records` would match one more closely than Hazelcast's
+ * `__jet.*`.
+ */
 export const engineMapNames = [
   "__jet.records",
   "__jet.executionRecords",
@@ -35,13 +38,13 @@ export const engineMapNames = [
   "__jet.results.metrics",
   "__jet.exportedSnapshotsCache",
 ] as const;
-/** Characters of a pattern, its `*` among them, with which the engine's own no longer wins. */
+/** The pattern length, including the `*`, from which Hazelcast's own `__jet.*` no longer takes precedence. */
 export const closerPattern = "__jet.*".length;
 
 const reachable = "the operator, the probes and the other members must find it where they expect it";
 const graceful = "a member must leave gracefully when its pod is told to stop";
 
-/** Engine properties, in `config.properties` and as `-D` of a JVM option. */
+/** Hazelcast properties, whether set in `config.properties` or with a `-D` JVM option. */
 export const ownedProperties: Readonly<Record<string, string>> = {
   "hazelcast.shutdownhook.policy": graceful,
   "hazelcast.shutdownhook.enabled": graceful,
@@ -63,7 +66,7 @@ export const ownedProperties: Readonly<Record<string, string>> = {
   "hazelcast.local.publicAddress": "a member's address is that of its pod",
 };
 
-/** Environment variables of the member's container by name. */
+/** Environment variables of the `engine` container. */
 export const ownedEnvironment: Readonly<Record<string, string>> = {
   JAVA_OPTS: "use spec.jvm.options",
   JAVA_OPTS_DEFAULT: "use spec.jvm.options",
@@ -78,10 +81,10 @@ export const ownedEnvironment: Readonly<Record<string, string>> = {
   HAZELCAST_LICENSE_KEY: "use spec.licenseKeySecretRef",
 };
 
-/** The engine reads every `HZ_A_B` as the configuration key a.b, past all rules about keys. */
+/** Hazelcast reads any `HZ_A_B` variable as the configuration key a.b, which would bypass the validation of keys. */
 export const ownedEnvironmentPrefix = "HZ_";
 
-/** Beginnings of JVM options besides `-D<owned property>=`. */
+/** Prefixes of managed JVM options, in addition to `-D<owned property>=`. */
 export const ownedJvmOptions: Readonly<Record<string, string>> = {
   "-Dhazelcast.config=": "use spec.config.hazelcast",
   "-Dhazelcast.jet.config=": "use spec.config.hazelcastJet",

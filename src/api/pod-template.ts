@@ -3,16 +3,19 @@ import { annotationMap, atomic, listMap, type Rule, rules, text } from "./fields
 import { engineContainerName, ownPrefix, port } from "./names.ts";
 import { metadataOfPods } from "./pod.ts";
 
-/** Open, as pods gain fields with each Kubernetes: named here is only what a rule looks at. The API server judges the rest in the StatefulSet. */
+/**
+ * The schema is open because every Kubernetes release adds pod fields. It declares only the fields that a rule reads.
+ * The API server validates the rest when the operator writes the StatefulSet.
+ */
 const open = { maxProperties: 64 };
 
 const forbidden = (rule: string, message: string): Rule => ({ rule, message, reason: "FieldValueForbidden" });
-const asInPod = "As in a pod.";
+const asInPod = "Same as in a pod spec.";
 const anyObject = z.looseObject({}).meta(open);
 const anyText = z.string().max(4_096);
 const listOf = (item: z.ZodType) => z.array(item).max(256).meta(atomic);
 
-/** Fields that are the operator's, each with what to do instead. */
+/** Fields that the operator manages, each with the reason or the alternative to show to the user. */
 type Owned = Readonly<Record<string, readonly [schema: z.ZodType, instead: string]>>;
 
 const named = "a member is found by the name of its pod";
@@ -42,7 +45,7 @@ export const ownedOfEngine: Owned = {
   terminationMessagePolicy: [anyText, tells],
 };
 
-/** Without a type: nothing but rules reads them. */
+/** The result is untyped because only CEL rules read these fields. */
 function fieldsOf(owned: Owned, describe: (instead: string) => string): Record<never, never> {
   return Object.fromEntries(
     Object.entries(owned).map(([field, [schema, instead]]) => [
@@ -58,10 +61,13 @@ const probe = z
   .looseObject<Record<never, never>>(
     Object.fromEntries(handlers.map((handler) => [handler, anyObject.describe(asInPod).exactOptional()])),
   )
-  .meta({ ...open, description: "As in a pod. Of `engine` only times and thresholds." })
+  .meta({
+    ...open,
+    description: "Same as in a pod spec. For the `engine` container, only timings and thresholds may be set.",
+  })
   .exactOptional();
 
-/** Directories that the engine needs, those above them, and all that is in the operator's own. */
+/** Matches the directories that Hazelcast needs, their parents, and everything in the operator's own directories. */
 const enginePaths =
   "^/(((etc|var|opt|tmp|usr|bin|lib)|opt/hazelcast(-jet)?(/(bin|lib|config|logs))?)/?|((etc|var)/hazelcast|opt/jet-operator)(/.*)?)?$";
 
@@ -75,7 +81,7 @@ const name = text(63, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$");
 const mount = z
   .looseObject({
     name: name.describe("Name of the volume."),
-    mountPath: text(256, "^(/\\.?[^/.][^/]*)*/?$").describe("An absolute path without `.` and `..`."),
+    mountPath: text(256, "^(/\\.?[^/.][^/]*)*/?$").describe("Absolute path without `.` or `..` segments."),
   })
   .meta(open);
 
@@ -96,13 +102,16 @@ const containerPort = z
 
 const container = z
   .looseObject({
-    name: name.describe("`engine` adds to the member's own container; any other name is a sidecar."),
-    ...fieldsOf(ownedOfEngine, (instead) => `Not of \`engine\`: ${instead}.`),
+    name: name.describe("Use `engine` to extend the Hazelcast container. Any other name defines a sidecar."),
+    ...fieldsOf(ownedOfEngine, (instead) => `Cannot be set for the \`engine\` container: ${instead}.`),
     ...{ startupProbe: probe, livenessProbe: probe, readinessProbe: probe },
     ports: z
       .array(containerPort)
       .max(32)
-      .meta({ ...atomic, description: "As in a pod. Admit their clients by a NetworkPolicy of your own." })
+      .meta({
+        ...atomic,
+        description: "Same as in a pod spec. To allow traffic to these ports, add your own NetworkPolicy.",
+      })
       .exactOptional(),
     volumeMounts: z
       .array(mount)
@@ -168,26 +177,28 @@ const podSpec = z
     containers: byName(
       container,
       16,
-      "Sidecars, and additions to `engine`: volumeMounts, envFrom, lifecycle, ports, thresholds of probes. One without a securityContext runs without capabilities.",
+      "Sidecars, and additions to the `engine` container (volumeMounts, envFrom, lifecycle, ports and probe thresholds). A container without a securityContext runs without capabilities.",
     ),
     initContainers: byName(
       initContainer,
       16,
-      "They run before the operator's own. With restartPolicy Always one is a sidecar that outlives the engine.",
+      "Init containers, which run before those of the operator. With restartPolicy Always, an init container is a sidecar that stops after Hazelcast.",
     ),
-    volumes: byName(volume, 64, "Volumes beside the operator's own."),
+    volumes: byName(volume, 64, "Additional volumes."),
     terminationGracePeriodSeconds: z
       .int()
       .min(120)
       .max(86_400)
-      .describe("Absent: 660. A member that leaves has a minute less to hand over its partitions.")
+      .describe(
+        "Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions.",
+      )
       .exactOptional(),
     ...fieldsOf(ownedOfPod, (instead) => `Not allowed: ${instead}.`),
   })
   .meta({
     ...open,
     description:
-      "Any field of a pod's spec. One that Kubernetes does not know is named in status, and no pod gets the template.",
+      "Accepts any pod spec field. If Kubernetes does not recognize a field, status reports it and the template is not applied to any pod.",
     ...rules(
       ...Object.entries(ownedOfPod).map(([field, [, instead]]) =>
         forbidden(`!has(self.${field})`, `podTemplate.spec.${field} belongs to the operator: ${instead}`),
@@ -198,11 +209,13 @@ const podSpec = z
 export const podTemplate = z
   .object({ metadata: metadataOfPods("podTemplate.metadata").exactOptional(), spec: podSpec.exactOptional() })
   .describe(
-    "Whatever else a member's pod is to have. It replaces the operator's defaults; other fields of this spec win over it; what belongs to the operator is refused by name. The namespace's Pod Security level judges the result. A change restarts members one by one.",
+    "Additional settings for the member pods. The template overrides the operator's defaults, and other fields of this spec override the template. Fields that the operator manages are rejected. The pods must satisfy the namespace's Pod Security level. Changing it triggers a rolling update.",
   );
 
 export const serviceAccount = z
-  .object({ annotations: annotationMap("Annotations by key, such as those of a cloud identity.").exactOptional() })
+  .object({
+    annotations: annotationMap("Annotations to add, for example for a cloud workload identity.").exactOptional(),
+  })
   .describe(
-    "The ServiceAccount that the operator makes for the members; for one of your own see podTemplate.spec.serviceAccountName. A change restarts members one by one, because an identity is given to a pod when it is made.",
+    "Settings for the ServiceAccount that the operator creates for the members. To use your own, set podTemplate.spec.serviceAccountName. Changing it triggers a rolling update, because a pod receives its identity when it is created.",
   );

@@ -18,18 +18,20 @@ import {
 } from "./fields.ts";
 import { ownedEnvironment, ownedEnvironmentPrefix, ownedJvmOptions, ownedProperties } from "./owned.ts";
 
-/** What shapes a member's pod, field by field. Nothing here can lift a restriction; all else is in pod-template.ts. */
+/**
+ * Individual settings for member pods. None of them can weaken pod security. All other settings are in pod-template.ts.
+ */
 
-const rolls = "A change restarts members one by one.";
+const rolls = "Changing it triggers a rolling update.";
 
 export const resources = z
   .object({
-    requests: resourceList("What the scheduler reserves, for example `cpu: 2`.").exactOptional(),
-    limits: resourceList("What a member may use at most; the heap is sized from `memory`.").exactOptional(),
+    requests: resourceList("Resources reserved for each member, for example `cpu: 2`.").exactOptional(),
+    limits: resourceList("Resource limits of each member. The heap size is derived from `memory`.").exactOptional(),
   })
   .describe(`Compute resources of each member. ${rolls}`);
 
-/** A shell splits the options at white space and expands some characters: neither gets through. */
+/** The start script passes options through a shell, so whitespace and characters that a shell expands are rejected. */
 const jvmOption = text(
   1_024,
   "^-(D|X|ea|da|esa|dsa|verbose|javaagent:|agentlib:|agentpath:|-(add|enable|illegal|sun)-[a-z])[-A-Za-z0-9_./:=,+%@*~#^]*$",
@@ -61,47 +63,44 @@ export const jvm = z
       .max(90)
       .default(60)
       .describe(
-        `Percent of the container's memory limit that the heap takes; the rest is for threads, buffers and metaspace. ${rolls}`,
+        `Heap size as a percentage of the container's memory limit. The rest is left for threads, buffers and metaspace. ${rolls}`,
       ),
     options: z
       .array(jvmOption.meta(rules(...optionRules)))
       .max(64)
       .meta({
         ...listSet,
-        description: `Further options of the Java virtual machine, one per item, such as \`-XX:+UseZGC\`. No white space, no quotes. Heap size and what belongs to the operator are refused by name. ${rolls}`,
+        description: `Additional JVM options, one per item, such as \`-XX:+UseZGC\`. Whitespace and quotes are not allowed. Options that the operator manages, including the maximum heap size, are rejected. ${rolls}`,
       })
       .default([]),
   })
-  .describe("The Java virtual machine of each member.");
+  .describe("JVM settings of the members.");
 
 const keyRef = (kind: string) =>
   z.object({
     name: objectName().describe(`Name of the ${kind}, in the cluster's namespace.`),
-    key: dataKey().describe("Key in it."),
-    optional: z
-      .boolean()
-      .describe(`Whether the pod starts although the ${kind} or the key is missing.`)
-      .exactOptional(),
+    key: dataKey().describe("Key to read."),
+    optional: z.boolean().describe(`Whether the pod may start if the ${kind} or the key is missing.`).exactOptional(),
   });
 
 const source = z
   .object({
-    secretKeyRef: keyRef("Secret").describe("One key of a Secret.").exactOptional(),
-    configMapKeyRef: keyRef("ConfigMap").describe("One key of a ConfigMap.").exactOptional(),
+    secretKeyRef: keyRef("Secret").describe("Selects a key of a Secret.").exactOptional(),
+    configMapKeyRef: keyRef("ConfigMap").describe("Selects a key of a ConfigMap.").exactOptional(),
     fieldRef: z
-      .object({ fieldPath: text(256).describe("Path of the pod's field, such as `metadata.name`.") })
-      .describe("A field of the pod itself.")
+      .object({ fieldPath: text(256).describe("Path of the field, such as `metadata.name`.") })
+      .describe("Selects a field of the pod.")
       .exactOptional(),
     resourceFieldRef: z
       .object({
-        resource: text(128).describe("Such as `limits.memory`."),
-        divisor: quantity().describe("The unit of the value; default 1.").exactOptional(),
+        resource: text(128).describe("Resource to select, such as `limits.memory`."),
+        divisor: quantity().describe("Unit of the value. Defaults to 1.").exactOptional(),
       })
-      .describe("A compute resource of the engine's container.")
+      .describe("Selects a resource request or limit of the `engine` container.")
       .exactOptional(),
   })
   .meta({
-    description: "Where the value comes from instead.",
+    description: "Source of the value. Cannot be combined with value.",
     ...rules({
       rule: "[has(self.secretKeyRef), has(self.configMapKeyRef), has(self.fieldRef), has(self.resourceFieldRef)].filter(x, x).size() == 1",
       message: "exactly one of secretKeyRef, configMapKeyRef, fieldRef and resourceFieldRef must be given",
@@ -126,8 +125,8 @@ const environmentRules: readonly Rule[] = [
 
 const environmentVariable = z
   .object({
-    name: text(253, "^[-._a-zA-Z][-._a-zA-Z0-9]*$").describe("Name of the variable; each at most once."),
-    value: z.string().max(32_768).describe("The value; absent with valueFrom.").exactOptional(),
+    name: text(253, "^[-._a-zA-Z][-._a-zA-Z0-9]*$").describe("Name of the variable. Must be unique."),
+    value: z.string().max(32_768).describe("Literal value. Cannot be combined with valueFrom.").exactOptional(),
     valueFrom: source.exactOptional(),
   })
   .meta(rules(...environmentRules));
@@ -137,7 +136,7 @@ export const env = z
   .max(64)
   .meta({
     ...listMap("name"),
-    description: `Further environment variables of the engine's container. Those that belong to the operator are refused by name. ${rolls} A changed Secret or ConfigMap behind valueFrom does not: ask for a restart by the annotation jet-operator.io/restart-at.`,
+    description: `Additional environment variables for the \`engine\` container. Variables that the operator manages are rejected. ${rolls} Editing a referenced Secret or ConfigMap does not; set the jet-operator.io/restart-at annotation to apply such an edit.`,
   });
 
 const reservedKeys = (what: string): Rule => ({
@@ -149,34 +148,34 @@ const reservedKeys = (what: string): Rule => ({
 export const metadataOfPods = (where: string) =>
   z
     .object({
-      labels: labelMap("Labels by key.", reservedKeys(`${where}.labels`)).exactOptional(),
-      annotations: annotationMap("Annotations by key.", reservedKeys(`${where}.annotations`)).exactOptional(),
+      labels: labelMap("Labels to add.", reservedKeys(`${where}.labels`)).exactOptional(),
+      annotations: annotationMap("Annotations to add.", reservedKeys(`${where}.annotations`)).exactOptional(),
     })
-    .describe(`Labels and annotations that every member's pod gets beside the operator's own. ${rolls}`);
+    .describe(`Additional labels and annotations for the member pods. ${rolls}`);
 
 export const imagePullSecrets = z
   .array(
     z.object({ name: objectName().describe("Name of a Secret of type dockerconfigjson in the cluster's namespace.") }),
   )
   .max(16)
-  .meta({ ...listMap("name"), description: `Secrets that the image is pulled with. ${rolls}` });
+  .meta({ ...listMap("name"), description: `Secrets used to pull images. ${rolls}` });
 
 const open = (description: string) => z.looseObject({}).meta({ maxProperties: 16, description });
 
 const toleration = z
   .object({
-    key: labelKey().describe("Key of the taint; absent with Exists: every taint.").exactOptional(),
-    operator: z.enum(["Exists", "Equal"]).describe("How key and value relate; default Equal.").exactOptional(),
-    value: labelValue().describe("Value of the taint, with Equal.").exactOptional(),
+    key: labelKey().describe("Taint key. Omit it with operator Exists to match all taints.").exactOptional(),
+    operator: z.enum(["Exists", "Equal"]).describe("How the taint is matched. Defaults to Equal.").exactOptional(),
+    value: labelValue().describe("Taint value to match with operator Equal.").exactOptional(),
     effect: z
       .enum(["NoSchedule", "PreferNoSchedule", "NoExecute"])
-      .describe("Effect of the taint; absent: every effect.")
+      .describe("Taint effect to match. If omitted, all effects match.")
       .exactOptional(),
     tolerationSeconds: z
       .int()
       .min(0)
       .max(2_147_483_647)
-      .describe("Seconds that the pod stays after a NoExecute taint came; absent: for ever.")
+      .describe("How long the pod stays on a node after a NoExecute taint is added. If omitted, it stays indefinitely.")
       .exactOptional(),
   })
   .meta(
@@ -187,22 +186,26 @@ const toleration = z
   );
 
 const spread = z.object({
-  maxSkew: z.int().min(1).max(1_000).describe("By how many members two topology domains may differ."),
+  maxSkew: z
+    .int()
+    .min(1)
+    .max(1_000)
+    .describe("Maximum difference in the number of members between two topology domains."),
   topologyKey: labelKey().describe(
-    "Label of nodes whose values are the domains, such as `topology.kubernetes.io/zone`.",
+    "Node label that defines the topology domains, such as `topology.kubernetes.io/zone`.",
   ),
   whenUnsatisfiable: z
     .enum(["DoNotSchedule", "ScheduleAnyway"])
-    .describe("Whether the constraint is a must or a preference."),
-  labelSelector: labelSelector("The pods that are counted. Absent: the members of this cluster.").exactOptional(),
-  minDomains: z.int().min(1).max(1_000).describe("Least number of domains, with DoNotSchedule.").exactOptional(),
+    .describe("Whether the constraint is required or preferred."),
+  labelSelector: labelSelector("Pods to count. Defaults to the members of this cluster.").exactOptional(),
+  minDomains: z.int().min(1).max(1_000).describe("Minimum number of domains. Requires DoNotSchedule.").exactOptional(),
   nodeAffinityPolicy: z
     .enum(["Honor", "Ignore"])
-    .describe("Whether only nodes that match affinity and nodeSelector count; default Honor.")
+    .describe("Whether to count only nodes that match affinity and nodeSelector. Defaults to Honor.")
     .exactOptional(),
   nodeTaintsPolicy: z
     .enum(["Honor", "Ignore"])
-    .describe("Whether nodes with taints that are not tolerated are left out; default Ignore.")
+    .describe("Whether to exclude nodes with taints that the pod does not tolerate. Defaults to Ignore.")
     .exactOptional(),
 });
 
@@ -211,25 +214,28 @@ export const scheduling = z
     nodeSelector: labelMap("Labels that a member's node must have.").exactOptional(),
     affinity: z
       .object({
-        nodeAffinity: open("As in a pod: rules about nodes.").exactOptional(),
-        podAffinity: open("As in a pod: rules about pods to be near to.").exactOptional(),
-        podAntiAffinity: open("As in a pod: rules about pods to keep away from.").exactOptional(),
+        nodeAffinity: open("Node affinity, as in a pod spec.").exactOptional(),
+        podAffinity: open("Pod affinity, as in a pod spec.").exactOptional(),
+        podAntiAffinity: open("Pod anti-affinity, as in a pod spec.").exactOptional(),
       })
-      .describe("Affinity of the members' pods.")
+      .describe("Affinity of the member pods.")
       .exactOptional(),
     tolerations: z
       .array(toleration)
       .max(32)
-      .meta({ ...atomic, description: "Taints of nodes that members tolerate." })
+      .meta({ ...atomic, description: "Tolerations of the member pods." })
       .exactOptional(),
     topologySpreadConstraints: z
       .array(spread)
       .max(16)
-      .meta({ ...listMap("topologyKey", "whenUnsatisfiable"), description: "How members spread over zones or nodes." })
+      .meta({
+        ...listMap("topologyKey", "whenUnsatisfiable"),
+        description: "How members are spread across zones or nodes.",
+      })
       .exactOptional(),
-    priorityClassName: objectName().describe("PriorityClass of the members' pods.").exactOptional(),
+    priorityClassName: objectName().describe("PriorityClass of the member pods.").exactOptional(),
   })
-  .describe(`Where members run. ${rolls}`);
+  .describe(`Scheduling constraints for the member pods. ${rolls}`);
 
 const userId = (what: string) => z.int().min(1).max(2_147_483_647).describe(what).exactOptional();
 const groupId = (what: string) => z.int().min(0).max(2_147_483_647).describe(what).exactOptional();
@@ -238,9 +244,9 @@ const seccompProfile = z
   .object({
     type: z
       .enum(["RuntimeDefault", "Localhost"])
-      .describe("RuntimeDefault: the runtime's own profile. Localhost: a file on the node."),
+      .describe("RuntimeDefault uses the container runtime's profile. Localhost uses a file on the node."),
     localhostProfile: text(1_024)
-      .describe("Path of the file below the kubelet's seccomp directory, with Localhost.")
+      .describe("Path of the profile, relative to the kubelet's seccomp directory. Required with Localhost.")
       .exactOptional(),
   })
   .meta(
@@ -252,32 +258,34 @@ const seccompProfile = z
 
 export const podSecurityContext = z
   .object({
-    runAsUser: userId("User id of the engine; never 0. Default 1000."),
-    runAsGroup: groupId("Primary group id of the engine. Default 1000."),
-    fsGroup: groupId("Group id that owns the volumes. Default 1000."),
+    runAsUser: userId("User ID that Hazelcast runs as. Must not be 0. Defaults to 1000."),
+    runAsGroup: groupId("Primary group ID that Hazelcast runs as. Defaults to 1000."),
+    fsGroup: groupId("Group ID that owns the volumes. Defaults to 1000."),
     fsGroupChangePolicy: z
       .enum(["OnRootMismatch", "Always"])
-      .describe("When the ownership of volumes is set again; default OnRootMismatch.")
+      .describe("When volume ownership is changed. Defaults to OnRootMismatch.")
       .exactOptional(),
     supplementalGroups: z
       .array(z.int().min(0).max(2_147_483_647))
       .max(16)
-      .meta({ ...listSet, description: "Further group ids." })
+      .meta({ ...listSet, description: "Additional group IDs." })
       .exactOptional(),
-    seccompProfile: seccompProfile.describe("System call filter; default RuntimeDefault.").exactOptional(),
+    seccompProfile: seccompProfile.describe("Seccomp profile. Defaults to RuntimeDefault.").exactOptional(),
   })
   .describe(
-    `Identity of the members' pods. They run as non-root, without privileges and without capabilities, unless podTemplate says otherwise. ${rolls}`,
+    `Security context of the member pods. They run as non-root, without privileges or capabilities, unless podTemplate overrides this. ${rolls}`,
   );
 
 export const containerSecurityContext = z
   .object({
-    runAsUser: userId("User id of the engine's container; never 0. Default: that of podSecurityContext."),
-    runAsGroup: groupId("Primary group id of the engine's container. Default: that of podSecurityContext."),
+    runAsUser: userId("User ID of the container. Must not be 0. Defaults to the value in podSecurityContext."),
+    runAsGroup: groupId("Primary group ID of the container. Defaults to the value in podSecurityContext."),
     readOnlyRootFilesystem: z
       .boolean()
-      .describe("Whether the image's files cannot be written; default true.")
+      .describe("Whether the root filesystem is read-only. Defaults to true.")
       .exactOptional(),
-    seccompProfile: seccompProfile.describe("System call filter; default: that of podSecurityContext.").exactOptional(),
+    seccompProfile: seccompProfile
+      .describe("Seccomp profile. Defaults to the value in podSecurityContext.")
+      .exactOptional(),
   })
-  .describe(`Identity of the engine's container where it differs from podSecurityContext. ${rolls}`);
+  .describe(`Security context of the \`engine\` container. It overrides podSecurityContext. ${rolls}`);

@@ -55,7 +55,7 @@ const restoreNeedsVolume = {
   reason: "FieldValueForbidden" as const,
   fieldPath: ".restoreFrom",
 };
-const restartsAll = "A change needs a restart of the whole cluster, because the engine fixes it when members form.";
+const restartsAll = "Changing it restarts all members together.";
 
 export const spec = z
   .object({
@@ -65,25 +65,25 @@ export const spec = z
       .max(maxReplicas)
       .default(3)
       .describe(
-        "Number of members: odd, 1 to 99. Members join all at once and leave one at a time, each step only while all data is safe. 0 stops the whole cluster and keeps its size in mind.",
+        "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. New members join all at once. Members leave one at a time, each only when all partition backups are in place. The operator remembers the size of a stopped cluster.",
       ),
     evenReplicas: z
       .enum(["Reject", "RoundUp"])
       .default("Reject")
       .describe(
-        "What happens to an even number of replicas. Reject: refused. RoundUp: one more is taken, for autoscalers; status.replicas says what was taken.",
+        "How an even number of replicas is handled. Reject refuses it. RoundUp runs one more member, which is useful with autoscalers; status.replicas shows the resulting number.",
       ),
     suspend: z
       .boolean()
       .default(false)
-      .describe("True stops the whole cluster without losing job state and keeps its size; false starts it again."),
+      .describe(
+        "Set to true to stop the cluster, and back to false to start it with the same size. Job state is kept as losslessRestart.mode specifies.",
+      ),
     version: engineVersion.exactOptional(),
     image: image.exactOptional(),
     licenseKeySecretRef: licenseKeySecretRef.exactOptional(),
     clusterName: text(63, "^[A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?$")
-      .describe(
-        `The engine's cluster name, which clients must give. Absent: the name of the JetCluster. ${restartsAll}`,
-      )
+      .describe(`Hazelcast cluster name that clients must use. Defaults to the name of the JetCluster. ${restartsAll}`)
       .exactOptional(),
     backupCount: z
       .int()
@@ -91,7 +91,7 @@ export const spec = z
       .max(maxBackupCount)
       .default(1)
       .describe(
-        `Copies of job state on other members: how many members may be lost at once. With 0, as with one member, the cluster can lose none: a drain of its node waits until the cluster is stopped, and platforms that limit this wait (GKE: one hour) then end the member with all state. To survive every split of N members it must be (N - 1) / 2, which is possible up to 13 members. ${restartsAll}`,
+        `Number of partition backups (in-memory copies on other members) of job state, and therefore the number of members that can fail at once. To survive any network split, N members need (N - 1) / 2, which is possible up to 13 members. With 0, or with a single member, a node drain waits until you stop the cluster; platforms that limit the wait (GKE: one hour) then kill the member and its state is lost. ${restartsAll}`,
       ),
     zoneAware: zoneAware.exactOptional(),
     losslessRestart: losslessRestart.prefault({}),
@@ -121,10 +121,10 @@ export const spec = z
     resourceUpload: z
       .boolean()
       .default(true)
-      .describe("Whether a client may upload the classes of its job. A change restarts members one by one."),
+      .describe("Whether clients may upload the classes of their jobs. Changing it triggers a rolling update."),
   })
   .meta({
-    description: "What the user asks for. The operator never writes it.",
+    description: "Desired state of the cluster. The operator never modifies it.",
     ...rules(
       oddReplicas,
       zonesOrGroups,

@@ -15,102 +15,128 @@ const condition = z.object({
     .regex(
       /^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$/,
     )
-    .describe("What the condition is about, for example Ready."),
-  status: z.enum(["True", "False", "Unknown"]).describe("Whether it holds."),
-  observedGeneration: z.int().min(0).describe("Generation of the spec that the condition speaks of.").exactOptional(),
+    .describe("Type of the condition, for example Ready."),
+  status: z.enum(["True", "False", "Unknown"]).describe("Status of the condition."),
+  observedGeneration: z
+    .int()
+    .min(0)
+    .describe("The metadata.generation that the condition is based on.")
+    .exactOptional(),
   lastTransitionTime: time().describe("When `status` last changed."),
   reason: z
     .string()
     .min(1)
     .max(1_024)
     .regex(/^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/)
-    .describe("One word for programs."),
-  message: z.string().max(statusLimit.message).describe("A sentence for people."),
+    .describe("Machine-readable reason for the status, in CamelCase."),
+  message: z.string().max(statusLimit.message).describe("Human-readable explanation of the status."),
 });
 
 const member = z.object({
   pod: name().describe("Name of the pod."),
-  uuid: word().describe("The engine's id of the member.").exactOptional(),
-  address: name().describe("Address of the pod.").exactOptional(),
-  zone: name().describe("With spec.zoneAware: the zone that the engine knows it in.").exactOptional(),
-  publicAddress: name()
-    .describe("With spec.externalAccess: what it gives to clients outside Kubernetes.")
+  uuid: word().describe("Hazelcast member UUID.").exactOptional(),
+  address: name().describe("IP address of the pod.").exactOptional(),
+  zone: name()
+    .describe("Zone that Hazelcast has recorded for the member. Set only with spec.zoneAware.")
     .exactOptional(),
-  state: word().describe("Joined, Joining, Leaving or Unknown (does not answer)."),
-  master: z.boolean().describe("Whether it is the oldest member of its view.").exactOptional(),
-  safe: z.boolean().describe("Whether it says that all backups are in place and nothing migrates.").exactOptional(),
+  publicAddress: name()
+    .describe("Address that the member advertises to clients outside Kubernetes. Set only with spec.externalAccess.")
+    .exactOptional(),
+  state: word().describe("Joined, Joining, Leaving, or Unknown if the member does not respond."),
+  master: z
+    .boolean()
+    .describe("Whether the member is the master, which is the oldest member in its member list.")
+    .exactOptional(),
+  safe: z
+    .boolean()
+    .describe("Whether the member reports that all partition backups are in place and no partition is migrating.")
+    .exactOptional(),
 });
 
 const view = z.object({
   members: z.array(name()).max(statusLimit.members).meta(atomic).describe("Addresses of the members in this view."),
-  heldBy: z.array(name()).max(statusLimit.members).meta(atomic).describe("Who sees it."),
+  heldBy: z.array(name()).max(statusLimit.members).meta(atomic).describe("Pods that report this view."),
 });
 
 const snapshot = z.object({
-  state: word().describe("Complete, Incomplete (the engine loses entries of them) or Unchecked."),
-  emitted: z.int().min(0).describe("Incomplete: entries that the job gave to the snapshots compared.").exactOptional(),
-  stored: z.int().min(0).describe("Incomplete: entries that were stored of them.").exactOptional(),
+  state: word().describe("Complete, Incomplete (Hazelcast is losing snapshot entries) or Unchecked."),
+  emitted: z
+    .int()
+    .min(0)
+    .describe("Number of entries that the job wrote to the checked snapshots. Set when Incomplete.")
+    .exactOptional(),
+  stored: z
+    .int()
+    .min(0)
+    .describe("Number of those entries that Hazelcast stored. Set when Incomplete.")
+    .exactOptional(),
 });
 
 const job = z.object({
-  id: word().describe("The engine's id of the job."),
+  id: word().describe("Hazelcast job ID."),
   name: name().describe("Name of the job, if it has one.").exactOptional(),
-  status: word().describe("The engine's word, such as RUNNING."),
+  status: word().describe(
+    "Job status as Hazelcast reports it, such as RUNNING. The operator adds UNKNOWN (the job list cannot be read) and VANISHED (the job disappeared without ending).",
+  ),
   protected: z.boolean().describe("Whether the job has split-brain protection.").exactOptional(),
-  quorum: count().describe("Members that a protected job needs to run.").exactOptional(),
-  reason: said().describe("Why it does not run.").exactOptional(),
+  quorum: count().describe("Number of members that a protected job needs in order to run.").exactOptional(),
+  reason: said().describe("Why the job is not running.").exactOptional(),
   suspendedBy: word()
-    .describe("Of a suspended job: `Request` (a person's or the operator's) or `Engine` (after a failure).")
+    .describe("What suspended the job: `Request` (a user or the operator) or `Engine` (Hazelcast, after a failure).")
     .exactOptional(),
-  snapshot: snapshot.describe("Only of large state: whether its snapshots hold all of it.").exactOptional(),
+  snapshot: snapshot
+    .describe("Whether the job's snapshots contain all of its state. Set only for jobs with large state.")
+    .exactOptional(),
 });
 
 const amount = () => z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
 const progress = z.object({
-  step: word().describe("What is done now: copying, reading back, restoring."),
-  entries: amount().describe("Entries so far."),
-  entriesTotal: amount().describe("Entries in all."),
-  bytes: amount().describe("Bytes of their keys and values so far."),
-  bytesPerSecond: amount().describe("How fast this step went so far."),
-  secondsLeft: amount().describe("Until this step is done, by the entries that are left.").exactOptional(),
+  step: word().describe("Current phase: copying, reading back or restoring."),
+  entries: amount().describe("Number of entries processed so far."),
+  entriesTotal: amount().describe("Total number of entries."),
+  bytes: amount().describe("Bytes of keys and values processed so far."),
+  bytesPerSecond: amount().describe("Average throughput of this phase."),
+  secondsLeft: amount()
+    .describe("Estimated time until this phase ends, based on the remaining entries.")
+    .exactOptional(),
 });
 
 const operation = z.object({
-  kind: word().describe("Such as Form, Grow, Shrink, Roll, Stop, Start."),
-  from: count().describe("Number of members at its begin.").exactOptional(),
-  to: count().describe("Number of members at its end.").exactOptional(),
-  step: word().describe("Where it stands."),
-  startedAt: time().describe("When it began."),
-  stepStartedAt: time().describe("When its present step began.").exactOptional(),
-  waitingFor: said().describe("What the next step waits for.").exactOptional(),
+  kind: word().describe("Type of operation, such as Form, Grow, Shrink, Roll, Stop or Start."),
+  from: count().describe("Number of members before the operation.").exactOptional(),
+  to: count().describe("Number of members after the operation.").exactOptional(),
+  step: word().describe("Current step."),
+  startedAt: time().describe("When the operation started."),
+  stepStartedAt: time().describe("When the current step started.").exactOptional(),
+  waitingFor: said().describe("What the operation is waiting for.").exactOptional(),
   progress: progress
-    .describe("How far an archive that is saved or restored is; written every ten seconds at most.")
+    .describe("Progress of saving or restoring an archive. Updated at most every ten seconds.")
     .exactOptional(),
 });
 
 const notKept = z.object({
-  kind: word().describe("`job`, `queue`, `cache` and so on."),
-  name: name().describe("Its name, or the id of a job without one."),
+  kind: word().describe("Kind of item, such as `job`, `queue` or `cache`."),
+  name: name().describe("Name of the item, or the ID of an unnamed job."),
   amount: z
     .int()
     .min(-Number.MAX_SAFE_INTEGER)
     .max(Number.MAX_SAFE_INTEGER)
-    .describe("About how many entries, items or tasks are in it, or the value of a counter. Absent: not known.")
+    .describe("Approximate number of entries, items or tasks, or the value of a counter. Omitted if unknown.")
     .exactOptional(),
 });
 
 const blockedBy = z.object({
-  check: word().describe("Name of the check that is not met."),
-  observed: said().describe("What was seen."),
-  needed: said().describe("What is needed."),
-  remedy: said().describe("What the user can do."),
+  check: word().describe("Name of the check that failed."),
+  observed: said().describe("What the operator observed."),
+  needed: said().describe("What the check requires."),
+  remedy: said().describe("What you can do to resolve it."),
   command: said()
     .describe(
-      "The command that the remedy names, to be run as it stands. Read the remedy first: it says when, and what it costs.",
+      "Complete command for the remedy. Read the remedy first: it explains when to run the command and what may be lost.",
     )
     .exactOptional(),
-  since: time().describe("Since when."),
+  since: time().describe("When the check first failed."),
 });
 
 export const status = z
@@ -118,36 +144,50 @@ export const status = z
     observedGeneration: z
       .int()
       .min(-1)
-      .describe("Generation of the spec that this status speaks of; -1 before the operator has seen it.")
+      .describe(
+        "The metadata.generation that this status is based on, or -1 until the operator has seen the JetCluster.",
+      )
       .exactOptional(),
-    replicas: count().describe("Number of pods that the StatefulSet is asked for now.").exactOptional(),
-    selector: name().describe("Label selector of the members' pods, for the scale subresource.").exactOptional(),
-    version: word().describe("Version of the engine that the cluster runs or is moving to.").exactOptional(),
-    readyMembers: count().describe("Members whose pod is ready.").exactOptional(),
-    updatedMembers: count().describe("Members whose pod was made from the applied template.").exactOptional(),
+    replicas: count().describe("Current replica count of the StatefulSet.").exactOptional(),
+    selector: name().describe("Label selector for the member pods, used by the scale subresource.").exactOptional(),
+    version: word().describe("Hazelcast version that the cluster runs or is changing to.").exactOptional(),
+    readyMembers: count().describe("Number of members whose pod is ready.").exactOptional(),
+    updatedMembers: count()
+      .describe("Number of members whose pod uses the StatefulSet's current template.")
+      .exactOptional(),
     members: z
       .array(member)
       .max(statusLimit.members)
-      .meta({ ...listMap("pod"), description: "Each member as it was last seen." })
+      .meta({ ...listMap("pod"), description: "Last observed state of each member." })
       .exactOptional(),
     views: z
       .array(view)
       .max(statusLimit.members)
-      .meta({ ...atomic, description: "Only when members disagree: each view and who holds it." })
+      .meta({
+        ...atomic,
+        description:
+          "The different member lists (views) that members report. Set only when members disagree, as in a split brain.",
+      })
       .exactOptional(),
     clusterId: word()
-      .describe("Identity of the engine's cluster as last seen whole. Another one without a stop: all state was lost.")
+      .describe(
+        "Hazelcast cluster ID when all members were last seen together. If it changes without a stop, all state was lost.",
+      )
       .exactOptional(),
-    clusterState: name().describe("The engine's cluster state; several when members disagree.").exactOptional(),
+    clusterState: name()
+      .describe("Hazelcast cluster state, such as ACTIVE. Lists several states if members disagree.")
+      .exactOptional(),
     quorum: z
       .object({
-        base: count().describe("Size that the quorum is counted from: the largest since scaling down last ended."),
-        needed: count().describe("Members needed: more than half of base."),
-        live: count().describe("Members in the largest view."),
+        base: count().describe(
+          "Cluster size that the quorum is based on: the largest size since the last completed scale-down.",
+        ),
+        needed: count().describe("Number of members needed for a quorum: more than half of base."),
+        live: count().describe("Number of members in the largest view."),
       })
-      .describe("Whether the cluster is larger than half of what it was.")
+      .describe("Shows whether the cluster has a majority of its members.")
       .exactOptional(),
-    quorumSummary: word().describe("`3 of 3`: live members of base.").exactOptional(),
+    quorumSummary: word().describe("Live members and quorum base, such as `3 of 3`.").exactOptional(),
     jobs: z
       .array(job)
       .max(statusLimit.jobs)
@@ -155,21 +195,23 @@ export const status = z
       .exactOptional(),
     jobsListedAt: time()
       .describe(
-        "Since then, or up to a day longer ago, the engine has last listed them. It forgets ended ones after a week.",
+        "When the job list was last read from Hazelcast, to within a day. Hazelcast forgets finished jobs after a week, so an older list is not used to detect lost jobs.",
       )
       .exactOptional(),
-    jobsSummary: word().describe("`4/4`: running of active streaming jobs.").exactOptional(),
+    jobsSummary: word().describe("Running and active streaming jobs, such as `4/4`.").exactOptional(),
     jobsToSubmit: z
       .array(
         z.object({
-          name: name().describe("Name of the job, or its id where it had none."),
+          name: name().describe("Name of the job, or its ID if it had no name."),
           snapshot: name()
             .describe(
-              "The exported snapshot with its state, its `initialSnapshotName`. Absent: it has no state, as without a processing guarantee.",
+              "Exported snapshot that holds the job's state; use it as `initialSnapshotName`. Omitted if the job has no saved state, for example because it has no processing guarantee.",
             )
             .exactOptional(),
           command: said()
-            .describe("Submits it from a pod that may reach the cluster. JAR stands for your jar and its arguments.")
+            .describe(
+              "Command that submits the job. Run it in a pod that can reach the cluster, and replace JAR with your jar and its arguments.",
+            )
             .exactOptional(),
         }),
       )
@@ -177,25 +219,27 @@ export const status = z
       .meta({
         ...atomic,
         description:
-          "Jobs that wait to be submitted again after a change of the engine's minor version, at most 100. Each goes from the list when a job of its name runs.",
+          "Jobs that you must resubmit after a change of the Hazelcast minor version, at most 100. An entry is removed when a job with its name is running.",
       })
       .exactOptional(),
-    operation: operation.describe("What the operator is doing.").exactOptional(),
+    operation: operation.describe("The operation in progress.").exactOptional(),
     lastOperation: z
       .object({
-        kind: word().describe("Kind of the operation."),
-        result: word().describe("How it ended."),
-        finishedAt: time().describe("When it ended."),
+        kind: word().describe("Type of operation."),
+        result: word().describe("Result of the operation, such as Succeeded."),
+        finishedAt: time().describe("When the operation ended."),
         message: said()
-          .describe("Why it was aborted; after a stop that succeeded, the jobs that could not be suspended.")
+          .describe(
+            "Why the operation was aborted. After a successful stop, lists the jobs that could not be suspended.",
+          )
           .exactOptional(),
       })
-      .describe("What the operator did last.")
+      .describe("The most recent operation that ended.")
       .exactOptional(),
     blockedBy: z
       .array(blockedBy)
       .max(statusLimit.blockedBy)
-      .meta({ ...atomic, description: "What stands in the way of the next step." })
+      .meta({ ...atomic, description: "Failed checks that block the operator's next step." })
       .exactOptional(),
     notKept: z
       .array(notKept)
@@ -203,53 +247,62 @@ export const status = z
       .meta({
         ...atomic,
         description:
-          "What a stop of all members would lose, at most 100 of it, without what spec.losslessRestart.mayLose accepts. Of a stopped cluster: what it lost.",
+          "Data that a stop would lose, or that was lost if the cluster is stopped. Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.",
       })
       .exactOptional(),
     archive: z
       .object({
-        generation: count().describe("Number of the archive on the volume."),
-        digest: name().describe("Digest of its manifest, SHA-256."),
-        verifiedAt: time().describe("When everything had been read back and found as it was written."),
+        generation: count().describe("Sequence number of the archive on the volume."),
+        digest: name().describe("SHA-256 digest of the manifest."),
+        verifiedAt: time().describe("When the archive was read back and verified."),
         copiedSince: time()
           .describe(
-            "Of a backup: when the copy of the running cluster began. Jobs and maps are as they were then, or some time of the copy later. Absent: a stop saved it.",
+            "When the backup started. Jobs and maps are as they were at that time or at a later point during the copy. Omitted for an archive that a stop saved.",
           )
           .exactOptional(),
-        location: said().describe("Where it is beside the volume: `s3://bucket/prefix/generation-…`.").exactOptional(),
-        version: word().describe("Version of the engine that wrote it; jobs are bound to its minor version."),
-        entries: amount().describe("Entries of all maps."),
-        bytes: amount().describe("Bytes of their keys and values."),
-        jobs: count().describe("Streaming jobs in it."),
-        storedBytes: amount().describe("Bytes of its files on the volume.").exactOptional(),
-        seconds: amount().describe("How long it took to copy it and to read it back.").exactOptional(),
-        bytesPerSecond: amount().describe("Bytes of keys and values a second, copied and read back.").exactOptional(),
+        location: said()
+          .describe("URL of the copy in object storage, such as `s3://bucket/prefix/generation-…`.")
+          .exactOptional(),
+        version: word().describe(
+          "Hazelcast version that the data came from. With another minor version, jobs must be resubmitted.",
+        ),
+        entries: amount().describe("Total number of map entries."),
+        bytes: amount().describe("Total bytes of keys and values."),
+        jobs: count().describe("Number of streaming jobs."),
+        storedBytes: amount().describe("Size of the files on the volume.").exactOptional(),
+        seconds: amount().describe("Time taken to copy and verify the data.").exactOptional(),
+        bytesPerSecond: amount()
+          .describe("Bytes of keys and values per second, including verification.")
+          .exactOptional(),
       })
-      .describe("The newest verified archive (mode Archive).")
+      .describe("The newest verified archive or backup, which is what a restore uses. Set only in Archive mode.")
       .exactOptional(),
     backupInBucket: z
       .object({
-        copiedSince: time().describe("The time that its state is of."),
-        location: said().describe("`s3://bucket/prefix/generation-…`."),
+        copiedSince: time().describe("When the backup started."),
+        location: said().describe("URL of the backup, such as `s3://bucket/prefix/generation-…`."),
       })
       .describe(
-        "The newest backup that has reached object storage. It is older than `archive` after a stop, or while uploads fail.",
+        "The newest backup that was uploaded to object storage. It is older than `archive` after a stop or while uploads are failing.",
       )
       .exactOptional(),
     pendingTemplate: z
       .object({
         hash: word().describe("Hash of the template."),
-        reason: said().describe("Why it is not applied yet or which pods lack it, and what would apply it."),
+        reason: said().describe("Why the template is pending or which pods lack it, and how to apply it."),
       })
-      .describe("A pod template that is not applied yet, or that not every pod has.")
+      .describe("A pod template that has not been applied yet, or not to every pod.")
       .exactOptional(),
     conditions: z
       .array(condition)
       .max(statusLimit.conditions)
-      .meta({ ...listMap("type"), description: "Ready, Reconciling, Stalled and others, as Kubernetes has them." })
+      .meta({
+        ...listMap("type"),
+        description: "Standard Kubernetes conditions, including Ready, Reconciling and Stalled.",
+      })
       .exactOptional(),
   })
-  .describe("What the operator observed. At rest nothing in it moves.");
+  .describe("Observed state of the cluster. It does not change while the cluster is in a steady state.");
 
 export type JetClusterStatus = z.output<typeof status>;
 export type MemberStatus = z.output<typeof member>;

@@ -1,17 +1,17 @@
 /**
- * The engine's distributed data structures, by the name of the service that holds them, and what a stop of the whole cluster
- * does to each in mode Archive. The archive saves by this table, and status names by it what is not kept.
+ * A type of Hazelcast distributed data structure, and whether a stop in Archive mode keeps it. The table below, keyed
+ * by Hazelcast service name, determines both what an archive contains and what `status.notKept` reports.
  */
 export interface Structure {
-  /** For people: `map`, `queue` … */
+  /** The name shown to users, such as `map` or `queue`. */
   readonly kind: string;
-  /** Saved and restored with its entries. */
+  /** Whether its contents are saved and restored. */
   readonly archived: boolean;
 }
 
 const structure = (kind: string, archived: boolean): Structure => ({ kind, archived });
 
-/** Topics, executors and id generators are missing: they hold nothing that a restart could lose. */
+/** Topics, executors and ID generators are omitted because they hold nothing that a restart could lose. */
 export const structures: Readonly<Record<string, Structure>> = {
   "hz:impl:mapService": structure("map", true),
   "hz:impl:queueService": structure("queue", true),

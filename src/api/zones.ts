@@ -5,7 +5,7 @@ import type { Rule } from "./fields.ts";
 export const zoneAware = z
   .boolean()
   .describe(
-    "True keeps the copies of each entry in different zones (the nodes' label topology.kubernetes.io/zone), as far as members run in different ones, and spreads members evenly over them. Each zone holds the same share of the data, however few members it has. The condition ZoneLossSafe says whether a zone may fail. Before Kubernetes 1.35 it needs rbac.nodes in the operator's Helm values. A change restarts all members together.",
+    "Whether to spread members evenly across zones (the node label topology.kubernetes.io/zone) and keep partition backups in different zones. Every zone holds an equal share of the data, however few members it has. The ZoneLossSafe condition shows whether the cluster can survive a zone failure. Before Kubernetes 1.35, this requires the Helm value rbac.nodes. Changing it restarts all members together.",
   );
 
 export const zonesOrGroups: Rule = {

@@ -203,11 +203,11 @@ describe("kubectl", () => {
   });
 
   test.each([
-    ["jet.spec.replicas", "Number of members: odd, 1 to 99."],
-    ["jetcluster.spec.losslessRestart.mode", "HotRestart: the engine keeps everything on one volume per member"],
+    ["jet.spec.replicas", "Number of members: an odd number from 1 to 99"],
+    ["jetcluster.spec.losslessRestart.mode", "HotRestart requires Hazelcast Enterprise"],
     ["jetclusters.spec.config.hazelcast.network.join", "Not allowed, it belongs to the operator"],
-    ["jet.spec.env.name", "Name of the variable; each at most once."],
-    ["jet.status.conditions.reason", "One word for programs."],
+    ["jet.spec.env.name", "Name of the variable. Must be unique."],
+    ["jet.status.conditions.reason", "Machine-readable reason"],
   ])("explain %s tells what the field does", async (field, text) => {
     const said = (await api.server.kubectl(["explain", field])).replaceAll(/\s+/g, " ");
     expect(said).toContain("DESCRIPTION");
