@@ -9,13 +9,13 @@ import type { ReflectorObserver } from "../kube/reflector.ts";
 export function createRequestMetrics(registry: Registry, host: string): RequestObserver {
   const total = new Counter({
     name: "rest_client_requests_total",
-    help: "Requests to the API server by answer; code <error>: there was none.",
+    help: "Number of requests to the API server, by status code. The code is <error> if there was no response.",
     labelNames: ["code", "method", "host"] as const,
     registers: [registry],
   });
   const duration = new Histogram({
     name: "rest_client_request_duration_seconds",
-    help: "Time until the API server answered.",
+    help: "Latency of requests to the API server.",
     labelNames: ["verb", "host"] as const,
     buckets: [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60],
     registers: [registry],
@@ -36,10 +36,13 @@ export function createReflectorMetrics(
     new Counter({ name, help, labelNames: ["resource"] as const, registers: [registry] });
   const lists = counter(
     "reflector_lists_total",
-    "Full lists that filled a cache; should not increase while nothing changes.",
+    "Number of full list requests made to fill a cache. It should not increase in a steady state.",
   );
-  const watches = counter("reflector_watches_total", "Watches begun.");
-  const failures = counter("reflector_failures_total", "Lists and watches that failed and were tried again.");
+  const watches = counter("reflector_watches_total", "Number of watches started.");
+  const failures = counter(
+    "reflector_failures_total",
+    "Number of list and watch requests that failed and were retried.",
+  );
   return {
     listed: (resource) => lists.inc({ resource }),
     watchStarted: (resource) => watches.inc({ resource }),
@@ -51,7 +54,7 @@ export function createReflectorMetrics(
 export function createLeaderMetrics(registry: Registry, name: string): (leading: boolean) => void {
   const gauge = new Gauge({
     name: "leader_election_master_status",
-    help: "1 while this process is the leader.",
+    help: "Has the value 1 while this process is the leader, and 0 otherwise.",
     labelNames: ["name"] as const,
     registers: [registry],
   });

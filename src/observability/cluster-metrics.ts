@@ -27,90 +27,98 @@ const oneHot = (label: string, values: readonly string[], chosen: string, more: 
 
 /** Their help texts are also the table in docs/metric-names.md. */
 const measures: readonly Measure[] = [
-  measure("info", "1; the engine's version as a label.", (c) => [[{ version: c.version }, 1]], ["version"]),
-  measure("members_wanted", "Replicas of the StatefulSet.", (c) => one(c.membersWanted)),
-  measure("members_ready", "Members whose pod is Ready.", (c) => one(c.membersReady)),
-  measure("views", "Distinct member lists that members hold: 1 is right, more is a split, 0 is no answer.", (c) =>
-    one(c.views),
+  measure("info", "Always 1. The label has the Hazelcast version.", (c) => [[{ version: c.version }, 1]], ["version"]),
+  measure("members_wanted", "Replica count of the StatefulSet.", (c) => one(c.membersWanted)),
+  measure("members_ready", "Number of members whose pod is ready.", (c) => one(c.membersReady)),
+  measure(
+    "views",
+    "Number of distinct member lists that members report: 1 is healthy, more means a split brain, and 0 means that no member responds.",
+    (c) => one(c.views),
   ),
   measure(
     "state",
-    "The engine's cluster state: 1 at the one it has, 0 at the others; Other when members disagree.",
+    "Hazelcast cluster state: 1 for the current state and 0 for the others. The state is Other when members disagree.",
     stateSamples,
     ["state"],
   ),
-  measure("quorum_base", "Size that the quorum is taken of.", (c) => one(c.quorum?.base)),
-  measure("quorum_needed", "Members needed for jobs to go on: more than half of the base.", (c) =>
+  measure("quorum_base", "Cluster size that the quorum is based on.", (c) => one(c.quorum?.base)),
+  measure("quorum_needed", "Number of members needed for a quorum, which is more than half of the base.", (c) =>
     one(c.quorum?.needed),
   ),
-  measure("quorum_live", "Members in the largest view.", (c) => one(c.quorum?.live)),
+  measure("quorum_live", "Number of members in the largest member list.", (c) => one(c.quorum?.live)),
   measure(
     "quorum_margin",
-    "Live minus needed: members that may be lost before jobs may no longer go on; below 0 the quorum is lost.",
+    "Number of members that can fail before the quorum is lost (live minus needed). Negative when the quorum is lost.",
     (c) => one(c.quorum && c.quorum.live - c.quorum.needed),
   ),
   measure(
     "operation_age_seconds",
-    "Time since the operation going on began; absent when there is none.",
+    "Time since the current operation started. Absent when no operation is in progress.",
     ageSamples("startedAtMillis"),
     ["operation"],
   ),
-  measure("operation_step_age_seconds", "Time since its present step began.", ageSamples("stepStartedAtMillis"), [
-    "operation",
-  ]),
+  measure(
+    "operation_step_age_seconds",
+    "Time since the current step of the operation started.",
+    ageSamples("stepStartedAtMillis"),
+    ["operation"],
+  ),
   measure(
     "archive_progress",
-    "Share of the entries, 0 to 1, while an archive is saved or restored: copying, reading back, restoring; absent otherwise.",
+    "Fraction of entries (0 to 1) processed in the current step of a save or restore: copying, reading back or restoring. Absent at other times.",
     progressSamples,
     ["step"],
   ),
   measure(
     "archive_bytes",
-    "Bytes of keys and values in the newest verified archive; absent where there is none.",
+    "Bytes of keys and values in the newest verified archive or backup. Absent if there is none.",
     (c) => one(c.archive?.bytes),
   ),
-  measure("archive_saved_timestamp_seconds", "When the newest archive was verified.", (c) =>
+  measure("archive_saved_timestamp_seconds", "Unix time at which the newest archive or backup was verified.", (c) =>
     one(c.archive && c.archive.verifiedAtMillis / 1_000),
   ),
-  measure("archive_seconds", "How long it took to copy the newest archive and to read it back.", (c) =>
+  measure("archive_seconds", "Time taken to copy and verify the newest archive or backup.", (c) =>
     one(c.archive?.seconds),
   ),
   measure(
     "backup_age_seconds",
-    "Age of the state in the newest good backup or archive, on the `volume` and in the `bucket`; absent where there is none.",
+    "Age of the data in the newest successful backup or archive, by place (`volume` or `bucket`). Absent if there is none.",
     (c, nowMillis) => c.backups.map(({ place, atMillis }) => [{ place }, Math.max(0, (nowMillis - atMillis) / 1_000)]),
     ["place"],
   ),
   measure(
     "condition",
-    "Each condition of the status: 1 at the status it has (True, False, Unknown), 0 at the others.",
+    "Status conditions: 1 for the current status of each condition (True, False or Unknown) and 0 for the others.",
     conditionSamples,
     ["condition", "status"],
   ),
   measure(
     "not_kept",
-    "How many jobs, caches and so on a stop of all members would lose, by kind, without what losslessRestart.mayLose accepts.",
+    "Number of jobs and data structures that a stop would lose, by kind. Excludes those that match losslessRestart.mayLose.",
     (c) => Object.entries(c.notKept).map(([kind, n]) => [{ kind }, n]),
     ["kind"],
   ),
-  measure("blocked", "1 for each check in status.blockedBy.", (c) => c.blockedBy.map((check) => [{ check }, 1]), [
-    "check",
-  ]),
+  measure(
+    "blocked",
+    "Has the value 1 for each check in status.blockedBy.",
+    (c) => c.blockedBy.map((check) => [{ check }, 1]),
+    ["check"],
+  ),
   measure(
     "jobs",
-    "Active streaming jobs by their status, at most 100 of a cluster; VANISHED: gone without having ended.",
+    "Number of active streaming jobs by status, counting at most 100 per cluster. VANISHED means that a job disappeared without ending.",
     (c) => Object.entries(c.jobs).map(([status, n]) => [{ status }, n]),
     ["status"],
   ),
   measure(
     "job_snapshots",
-    "Jobs with large state by whether their snapshots hold all of it: Complete, Incomplete, Unchecked.",
+    "Number of jobs with large state, by snapshot completeness: Complete, Incomplete or Unchecked.",
     (c) => Object.entries(c.snapshots).map(([state, n]) => [{ state }, n]),
     ["state"],
   ),
   measure(
     "job_snapshot_entries",
-    "Only of jobs whose snapshots lack entries: how many were emitted, and stored.",
+    "Number of snapshot entries emitted and stored. Exported only for jobs with incomplete snapshots.",
     entries,
     ["job", "kind"],
   ),

@@ -20,25 +20,25 @@ export function createControllerMetrics(registry: Registry, options: ControllerM
   const common = { labelNames: ["controller"] as const, registers: [registry] };
   const total = new Counter({
     name: "controller_runtime_reconcile_total",
-    help: "Reconciles by how they ended; conflict: another write came first, which is no failure.",
+    help: "Number of reconciles, by result. A conflict means that another write came first; it is not an error.",
     labelNames: ["controller", "result"] as const,
     registers: [registry],
   });
   const errors = new Counter({
     name: "controller_runtime_reconcile_errors_total",
-    help: "Reconciles that failed.",
+    help: "Number of reconciles that failed.",
     ...common,
   });
   const time = new Histogram({
     name: "controller_runtime_reconcile_time_seconds",
-    help: "Time a reconcile took.",
+    help: "Duration of reconciles.",
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
     ...common,
   });
   let active = 0;
   new Gauge({
     name: "controller_runtime_active_workers",
-    help: "Reconciles going on.",
+    help: "Number of reconciles in progress.",
     ...common,
     collect() {
       this.set({ controller }, active);
@@ -46,7 +46,7 @@ export function createControllerMetrics(registry: Registry, options: ControllerM
   });
   const most = new Gauge({
     name: "controller_runtime_max_concurrent_reconciles",
-    help: "Reconciles that may go on at the same time.",
+    help: "Maximum number of concurrent reconciles.",
     ...common,
   });
   most.set({ controller }, workers);

@@ -31,7 +31,7 @@ export function createMetrics(registry: Registry, options: MetricsOptions): Metr
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 200 });
   new Gauge({
     name: "jet_operator_build_info",
-    help: "1; the operator's version as a label.",
+    help: "Always 1. The label has the operator version.",
     labelNames: ["version"] as const,
     registers: [registry],
   }).set({ version: options.version }, 1);

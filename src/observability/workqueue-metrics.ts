@@ -14,20 +14,24 @@ export type Unfinished = () => { readonly sum: number; readonly longest: number 
  */
 export function createWorkqueueMetrics(registry: Registry, name: string, unfinished: Unfinished): WorkqueueObserver {
   const common = { labelNames: ["name"] as const, registers: [registry] };
-  const adds = new Counter({ name: "workqueue_adds_total", help: "Items put into the queue.", ...common });
-  const retries = new Counter({ name: "workqueue_retries_total", help: "Items put back after a failure.", ...common });
+  const adds = new Counter({ name: "workqueue_adds_total", help: "Number of items added to the queue.", ...common });
+  const retries = new Counter({
+    name: "workqueue_retries_total",
+    help: "Number of items requeued after a failure.",
+    ...common,
+  });
   let depth = 0;
-  gaugeOf("workqueue_depth", "Items that wait for a worker.", () => depth);
-  const waited = histogram("workqueue_queue_duration_seconds", "Time an item waited for a worker.");
-  const worked = histogram("workqueue_work_duration_seconds", "Time a worker took for an item.");
+  gaugeOf("workqueue_depth", "Number of items waiting for a worker.", () => depth);
+  const waited = histogram("workqueue_queue_duration_seconds", "Time that items waited for a worker.");
+  const worked = histogram("workqueue_work_duration_seconds", "Time taken to process an item.");
   gaugeOf(
     "workqueue_unfinished_work_seconds",
-    "Time spent so far on the items in work, summed.",
+    "Total time spent so far on the items in progress.",
     () => unfinished().sum,
   );
   gaugeOf(
     "workqueue_longest_running_processor_seconds",
-    "Time spent so far on the oldest item in work.",
+    "Time spent so far on the longest-running item.",
     () => unfinished().longest,
   );
   // Present from the start: a rate over a counter that appears later misses its first step.
