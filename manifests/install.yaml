@@ -87,7 +87,7 @@ spec:
               type: object
             spec:
               type: object
-              description: What the user asks for. The operator never writes it.
+              description: Desired state of the cluster. The operator never modifies it.
               x-kubernetes-validations:
                 - rule: self.replicas == 0 || self.replicas % 2 == 1 || self.evenReplicas == 'RoundUp'
                   message: "replicas must be odd (1 to 99), or 0 to stop the cluster: of an even number, a split can leave two halves on which no protected job may run; ask for one more or one less, or set evenReplicas to RoundUp"
@@ -248,25 +248,25 @@ spec:
               properties:
                 replicas:
                   type: integer
-                  description: "Number of members: odd, 1 to 99. Members join all at once and leave one at a time, each step only while all data is safe. 0 stops the whole cluster and keeps its size in mind."
+                  description: "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. New members join all at once. Members leave one at a time, each only when all partition backups are in place. The operator remembers the size of a stopped cluster."
                   default: 3
                   minimum: 0
                   maximum: 99
                   format: int32
                 evenReplicas:
                   type: string
-                  description: "What happens to an even number of replicas. Reject: refused. RoundUp: one more is taken, for autoscalers; status.replicas says what was taken."
+                  description: How an even number of replicas is handled. Reject refuses it. RoundUp runs one more member, which is useful with autoscalers; status.replicas shows the resulting number.
                   default: Reject
                   enum:
                     - Reject
                     - RoundUp
                 suspend:
                   type: boolean
-                  description: True stops the whole cluster without losing job state and keeps its size; false starts it again.
+                  description: Set to true to stop the cluster, and back to false to start it with the same size. Job state is kept as losslessRestart.mode specifies.
                   default: false
                 version:
                   type: string
-                  description: "Version of the engine: 4.5.x is stand-alone Jet, 5.2 and newer Hazelcast Platform. Absent: the newest that the operator supports when the cluster is created, and then kept. A change of the last number restarts members one by one. Another minor version, also 5.x after 4.5, restarts all members: maps and the jobs' state are kept, and you submit the jobs again (docs/upgrade.md). 4.5 reads nothing that 5.x has saved."
+                  description: "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 and later for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x."
                   pattern: ^(4\.5|5\.([2-9]|[1-9][0-9]))\.[0-9]{1,3}$
                   minLength: 1
                   maxLength: 16
@@ -275,29 +275,29 @@ spec:
                       message: must have three numbers, such as 5.7.0, and be 5.2.0 or newer, or a 4.5
                 image:
                   type: object
-                  description: Where the engine's image comes from. A change restarts members one by one.
+                  description: Hazelcast container image. Changing it triggers a rolling update.
                   properties:
                     repository:
                       type: string
-                      description: "Image without tag. Absent: that of the version and edition, such as docker.io/hazelcast/hazelcast, from the mirror that the operator's chart may name (engineImages)."
+                      description: Image repository, without a tag. Defaults to the repository for the version and edition in the Helm value engineImages, such as docker.io/hazelcast/hazelcast.
                       pattern: ^([a-zA-Z0-9]([-.a-zA-Z0-9]*[a-zA-Z0-9])?(:[0-9]{1,5})?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$
                       minLength: 1
                       maxLength: 512
                     tag:
                       type: string
-                      description: "Tag of the image. Absent: the version."
+                      description: Image tag. Defaults to the version.
                       pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*$
                       minLength: 1
                       maxLength: 128
                     digest:
                       type: string
-                      description: Digest of the image; wins over the tag.
+                      description: Image digest. Takes precedence over the tag.
                       pattern: ^sha256:[a-f0-9]{64}$
                       minLength: 1
                       maxLength: 71
                     pullPolicy:
                       type: string
-                      description: When the node pulls the image.
+                      description: Image pull policy.
                       default: IfNotPresent
                       enum:
                         - Always
@@ -305,7 +305,7 @@ spec:
                         - Never
                 licenseKeySecretRef:
                   type: object
-                  description: "License key of Hazelcast Enterprise. Given: the Enterprise image is used. Another Secret restarts members one by one; to add or remove it restarts the whole cluster."
+                  description: Hazelcast Enterprise license key. Setting it selects the Enterprise image. Referencing a different Secret triggers a rolling update. Adding or removing the field restarts all members together.
                   required:
                     - name
                     - key
@@ -318,29 +318,29 @@ spec:
                       maxLength: 253
                     key:
                       type: string
-                      description: Key in it whose value is the license key.
+                      description: Key in the Secret that holds the license key.
                       pattern: ^[-._a-zA-Z0-9]+$
                       minLength: 1
                       maxLength: 253
                 clusterName:
                   type: string
-                  description: "The engine's cluster name, which clients must give. Absent: the name of the JetCluster. A change needs a restart of the whole cluster, because the engine fixes it when members form."
+                  description: Hazelcast cluster name that clients must use. Defaults to the name of the JetCluster. Changing it restarts all members together.
                   pattern: ^[A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?$
                   minLength: 1
                   maxLength: 63
                 backupCount:
                   type: integer
-                  description: "Copies of job state on other members: how many members may be lost at once. With 0, as with one member, the cluster can lose none: a drain of its node waits until the cluster is stopped, and platforms that limit this wait (GKE: one hour) then end the member with all state. To survive every split of N members it must be (N - 1) / 2, which is possible up to 13 members. A change needs a restart of the whole cluster, because the engine fixes it when members form."
+                  description: "Number of partition backups (in-memory copies on other members) of job state, and therefore the number of members that can fail at once. To survive any network split, N members need (N - 1) / 2, which is possible up to 13 members. With 0, or with a single member, a node drain waits until you stop the cluster; platforms that limit the wait (GKE: one hour) then kill the member and its state is lost. Changing it restarts all members together."
                   default: 1
                   minimum: 0
                   maximum: 6
                   format: int32
                 zoneAware:
                   type: boolean
-                  description: True keeps the copies of each entry in different zones (the nodes' label topology.kubernetes.io/zone), as far as members run in different ones, and spreads members evenly over them. Each zone holds the same share of the data, however few members it has. The condition ZoneLossSafe says whether a zone may fail. Before Kubernetes 1.35 it needs rbac.nodes in the operator's Helm values. A change restarts all members together.
+                  description: Whether to spread members evenly across zones (the node label topology.kubernetes.io/zone) and keep partition backups in different zones. Every zone holds an equal share of the data, however few members it has. The ZoneLossSafe condition shows whether the cluster can survive a zone failure. Before Kubernetes 1.35, this requires the Helm value rbac.nodes. Changing it restarts all members together.
                 losslessRestart:
                   type: object
-                  description: How the state of jobs survives a stop of the whole cluster.
+                  description: How job state and data survive a stop of the whole cluster.
                   default:
                     mode: Archive
                     archive:
@@ -378,7 +378,7 @@ spec:
                   properties:
                     mode:
                       type: string
-                      description: "Archive: the operator saves the state of jobs and the maps to one volume when the cluster stops, and restores them when it starts (any engine). HotRestart: the engine keeps everything on one volume per member (Hazelcast Enterprise); it can be neither switched on nor off later. Disabled: a stopped cluster forgets its jobs, so a stop is refused unless accepted."
+                      description: "How state is kept. Archive works with any edition: the operator saves job state and data to a volume when the cluster stops and restores them when it starts. HotRestart requires Hazelcast Enterprise: each member persists its data to its own volume. HotRestart cannot be turned on or off after creation. Disabled keeps nothing, so a stop is blocked until you accept the loss."
                       default: Archive
                       enum:
                         - Disabled
@@ -386,13 +386,13 @@ spec:
                         - Archive
                     hotRestart:
                       type: object
-                      description: Settings of mode HotRestart.
+                      description: Settings for HotRestart mode.
                       required:
                         - storage
                       properties:
                         storage:
                           type: object
-                          description: The volumes, one claim `data-<cluster>-<ordinal>` per member.
+                          description: Storage for the members. Each member has a PVC named `data-<cluster>-<ordinal>`.
                           required:
                             - size
                           x-kubernetes-validations:
@@ -404,7 +404,7 @@ spec:
                               fieldPath: .storageClassName
                           properties:
                             size:
-                              description: Size of each member's volume, which holds the engine's persisted data. It may grow, never shrink.
+                              description: Size of each member's volume, which holds the data that Hazelcast persists. It can be increased but not decreased.
                               pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$
                               maxLength: 40
                               x-kubernetes-validations:
@@ -413,13 +413,13 @@ spec:
                               x-kubernetes-int-or-string: true
                             storageClassName:
                               type: string
-                              description: "StorageClass of the claims. Absent: the default class of the Kubernetes cluster. Fixed at creation."
+                              description: StorageClass of the PVCs. Defaults to the Kubernetes cluster's default class. Cannot be changed after creation.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253
                     archive:
                       type: object
-                      description: Settings of mode Archive.
+                      description: Settings for Archive mode.
                       default:
                         storage:
                           size: 20Gi
@@ -437,12 +437,12 @@ spec:
                       properties:
                         storage:
                           type: object
-                          description: The volume, one claim `<cluster>-archive`.
+                          description: Storage for archives, in a PVC named `<cluster>-archive`.
                           default:
                             size: 20Gi
                           properties:
                             size:
-                              description: "Size of the volume that holds the archives: `keep` times the state of all jobs and maps, and one and a half times as much for the next one. It may grow, never shrink."
+                              description: Size of the archive volume. Allow `keep` + 1.5 times the size of all job state and maps, plus space for any scheduled backups. It can be increased but not decreased.
                               default: 20Gi
                               pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$
                               maxLength: 40
@@ -452,19 +452,19 @@ spec:
                               x-kubernetes-int-or-string: true
                             storageClassName:
                               type: string
-                              description: "StorageClass of the claims. Absent: the default class of the Kubernetes cluster. Fixed at creation."
+                              description: StorageClass of the PVCs. Defaults to the Kubernetes cluster's default class. Cannot be changed after creation.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253
                         maps:
                           type: object
-                          description: "Which maps are saved beside the state of jobs: all but those excluded."
+                          description: Selects the maps that are saved along with job state. By default, all maps are saved.
                           default:
                             exclude: []
                           properties:
                             exclude:
                               type: array
-                              description: Names of maps that are left out; `*` stands for any characters.
+                              description: Names of maps to exclude. `*` matches any characters.
                               default: []
                               maxItems: 256
                               x-kubernetes-list-type: set
@@ -474,14 +474,14 @@ spec:
                                 maxLength: 1024
                         keep:
                           type: integer
-                          description: How many archives are kept; the oldest is deleted first.
+                          description: Number of archives to keep. The oldest is deleted first.
                           default: 2
                           minimum: 1
                           maximum: 10
                           format: int32
                         resources:
                           type: object
-                          description: Compute resources of the pod that saves and restores. Where a ResourceQuota counts them, each must be set.
+                          description: Compute resources of the pod that saves and restores archives. Set every request and limit that a ResourceQuota in the namespace covers.
                           default:
                             requests:
                               cpu: 50m
@@ -492,7 +492,7 @@ spec:
                           properties:
                             requests:
                               type: object
-                              description: What the scheduler reserves.
+                              description: Resources reserved for the pod.
                               maxProperties: 16
                               x-kubernetes-validations:
                                 - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -505,7 +505,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                             limits:
                               type: object
-                              description: What the pod may use at most.
+                              description: Resource limits of the pod.
                               maxProperties: 16
                               x-kubernetes-validations:
                                 - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -518,20 +518,20 @@ spec:
                                 x-kubernetes-int-or-string: true
                         deadlineSeconds:
                           type: integer
-                          description: Seconds that saving or restoring may take before it counts as failed. After a save the cluster goes on; a restore is tried again, and clients are kept out meanwhile.
+                          description: Time limit for a save or restore. After a failed save, the cluster keeps running. A failed restore is retried, and clients stay blocked in the meantime.
                           default: 3600
                           minimum: 60
                           maximum: 86400
                           format: int32
                         jobTimeoutSeconds:
                           type: integer
-                          description: "Seconds that a stop waits for a job whose last snapshot does not get on, or that does not start. Then the cluster is saved without waiting, and that job goes on from the snapshot before. Absent: 300. A deletion waits no longer than half of its time."
+                          description: How long a stop waits for a job that does not start or whose final snapshot makes no progress. The cluster is then saved anyway, and that job later resumes from its last complete snapshot. Defaults to 300. A deletion waits for at most half of deletion.timeoutSeconds.
                           minimum: 10
                           maximum: 86400
                           format: int32
                     mayLose:
                       type: array
-                      description: "What a stop may lose without asking, as `kind/name`: `job/clicks`, `cache/*`. `*` stands for any characters; kinds are those of `status.notKept`."
+                      description: Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. This only silences the warning; it does not change what is saved.
                       maxItems: 256
                       x-kubernetes-list-type: set
                       items:
@@ -753,7 +753,7 @@ spec:
                       maxLength: 64
                 jobs:
                   type: object
-                  description: What happens to streaming jobs.
+                  description: How the operator handles streaming jobs.
                   default:
                     duringDisruption: KeepRunning
                     resume: Automatic
@@ -761,63 +761,63 @@ spec:
                   properties:
                     duringDisruption:
                       type: string
-                      description: "What happens to streaming jobs while members leave one by one. KeepRunning: the engine restarts them, and may replay what came after the last snapshot. Suspend: they are suspended first and resumed afterwards, as jobs without auto-scaling always are."
+                      description: How streaming jobs are handled during a scale-down or rolling update. KeepRunning lets Hazelcast restart them, which may replay events since the last snapshot. Suspend suspends them first and resumes them afterwards. Jobs without auto-scaling are always suspended.
                       default: KeepRunning
                       enum:
                         - KeepRunning
                         - Suspend
                     resume:
                       type: string
-                      description: "Automatic: jobs that the operator or a loss of members suspended go on as soon as the cluster is larger than half of what it was. Manual: those that a loss or a split suspended stay so, and status names them; those suspended for a change, a stop or a start go on all the same. A job that a person suspended is never resumed."
+                      description: Whether jobs suspended by a member failure or split brain are resumed. Automatic resumes them once the cluster has a quorum. Manual leaves them suspended and lists them in status. With either value, jobs that the operator suspended for a change, stop or start are resumed, and jobs that a user suspended are not.
                       default: Automatic
                       enum:
                         - Automatic
                         - Manual
                     quorumRefresh:
                       type: string
-                      description: "A job with split-brain protection never runs on half or less of the largest cluster it has seen. Refuse: scaling down below that is blocked. Automatic: such jobs are suspended, protected again for the smaller size, and resumed, where the engine version can."
+                      description: How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, resets their quorum for the new size and resumes them, if the Hazelcast version supports it.
                       default: Refuse
                       enum:
                         - Refuse
                         - Automatic
                 splitBrain:
                   type: object
-                  description: What happens when members see different clusters.
+                  description: How the operator handles a split brain, in which members form separate clusters.
                   default:
                     settleSeconds: 60
                     minority: Hold
                   properties:
                     settleSeconds:
                       type: integer
-                      description: Seconds that one view of all members must have stood before jobs are resumed.
+                      description: How long the member list must be stable before jobs are resumed.
                       default: 60
                       minimum: 0
                       maximum: 3600
                       format: int32
                     minority:
                       type: string
-                      description: "Hold: the smaller side of a split is left alone. SuspendJobs: jobs without split-brain protection that still run on it are suspended there."
+                      description: How the minority side of a split is handled. Hold leaves it alone. SuspendJobs suspends the jobs without split-brain protection that still run there.
                       default: Hold
                       enum:
                         - Hold
                         - SuspendJobs
                 network:
                   type: object
-                  description: Who may reach the members, and by which IP family. A change of policy or clients takes effect at once.
+                  description: Network access to the members. Changes to policy and clients take effect immediately.
                   default:
                     policy: Restricted
                     clients: []
                   properties:
                     policy:
                       type: string
-                      description: "Restricted: a NetworkPolicy admits members, the operator, declared clients and, to the metrics port, Prometheus. None: no NetworkPolicy; any pod that reaches port 5701 can shut the cluster down."
+                      description: Restricted creates a NetworkPolicy that allows members, the operator and the listed clients, and allows Prometheus on the metrics port. None creates no NetworkPolicy, so any pod that reaches port 5701 can shut down the cluster.
                       default: Restricted
                       enum:
                         - Restricted
                         - None
                     clients:
                       type: array
-                      description: "Who may connect to members besides the operator, each as in a NetworkPolicy: by selectors, or by addresses."
+                      description: Clients that may connect to the members. Each entry is a NetworkPolicy peer with selectors or an ipBlock.
                       default: []
                       maxItems: 32
                       x-kubernetes-list-type: atomic
@@ -829,7 +829,7 @@ spec:
                         properties:
                           podSelector:
                             type: object
-                            description: Pods by their labels; in the cluster's namespace unless namespaceSelector is given.
+                            description: Selects pods by label, in the cluster's namespace unless namespaceSelector is set.
                             x-kubernetes-map-type: atomic
                             properties:
                               matchLabels:
@@ -845,7 +845,7 @@ spec:
                                   maxLength: 63
                               matchExpressions:
                                 type: array
-                                description: Further requirements, all of which must hold.
+                                description: Label requirements, all of which must be met.
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -859,7 +859,7 @@ spec:
                                   properties:
                                     key:
                                       type: string
-                                      description: Label that the requirement is about.
+                                      description: Label key that the requirement applies to.
                                       pattern: ^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                                       minLength: 1
                                       maxLength: 317
@@ -873,7 +873,7 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: At least one value for In and NotIn; none for Exists and DoesNotExist.
+                                      description: Required for In and NotIn. Must be empty for Exists and DoesNotExist.
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
@@ -882,7 +882,7 @@ spec:
                                         maxLength: 63
                           namespaceSelector:
                             type: object
-                            description: Namespaces by their labels; all their pods unless podSelector is given.
+                            description: Selects namespaces by label. All of their pods match unless podSelector is set.
                             x-kubernetes-map-type: atomic
                             properties:
                               matchLabels:
@@ -898,7 +898,7 @@ spec:
                                   maxLength: 63
                               matchExpressions:
                                 type: array
-                                description: Further requirements, all of which must hold.
+                                description: Label requirements, all of which must be met.
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -912,7 +912,7 @@ spec:
                                   properties:
                                     key:
                                       type: string
-                                      description: Label that the requirement is about.
+                                      description: Label key that the requirement applies to.
                                       pattern: ^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                                       minLength: 1
                                       maxLength: 317
@@ -926,7 +926,7 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: At least one value for In and NotIn; none for Exists and DoesNotExist.
+                                      description: Required for In and NotIn. Must be empty for Exists and DoesNotExist.
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
@@ -935,7 +935,7 @@ spec:
                                         maxLength: 63
                           ipBlock:
                             type: object
-                            description: "Clients outside Kubernetes, by the address that members see: the client's own, or a node's where the load balancer hides who calls. On its own, without selectors."
+                            description: Selects clients outside Kubernetes by the source address that members see. This is a node's address if the load balancer does not preserve the client's. Cannot be combined with selectors.
                             required:
                               - cidr
                             x-kubernetes-validations:
@@ -950,7 +950,7 @@ spec:
                             properties:
                               cidr:
                                 type: string
-                                description: Range of addresses, such as 10.20.0.0/16 or 2001:db8::/32.
+                                description: CIDR range, such as 10.20.0.0/16 or 2001:db8::/32.
                                 minLength: 1
                                 maxLength: 43
                                 x-kubernetes-validations:
@@ -959,7 +959,7 @@ spec:
                                     messageExpression: "'must be a range of IPv4 addresses, such as 10.20.0.0/16 or 10.20.0.7/32 for one address, or of IPv6 addresses, such as 2001:db8::/32; it is ' + self"
                               except:
                                 type: array
-                                description: Ranges within `cidr` that are not admitted.
+                                description: Ranges within `cidr` to exclude.
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -973,7 +973,7 @@ spec:
                                       messageExpression: "'must be a range of IPv4 addresses, such as 10.20.0.0/16 or 10.20.0.7/32 for one address, or of IPv6 addresses, such as 2001:db8::/32; it is ' + self"
                     ipFamily:
                       type: string
-                      description: "Family of the members' own addresses. Where it is given, members listen on both families and the client Service has all that Kubernetes has; it wins over JVM options and properties that prefer a family. Absent: IPv4 alone. A change to or from IPv6 restarts all members together, any other one by one."
+                      description: IP family of the member addresses. If set, members listen on both families, the client Service uses every family that Kubernetes offers, and JVM options or properties that prefer a family are overridden. If omitted, members use IPv4 only. Changing to or from IPv6 restarts all members together; other changes trigger a rolling update.
                       enum:
                         - IPv4
                         - IPv6
@@ -986,18 +986,18 @@ spec:
                   properties:
                     graceful:
                       type: boolean
-                      description: Whether a deleted cluster is stopped as a whole first, so that its volumes can start it again.
+                      description: Whether to stop the cluster and save its state before deleting it, so that a new JetCluster with the same name can start from its volumes.
                       default: true
                     timeoutSeconds:
                       type: integer
-                      description: Seconds that the graceful stop may take; after that the cluster is removed whatever the engine does.
+                      description: Time limit for the graceful stop. When it expires, the cluster is deleted even if its state has not been saved.
                       default: 600
                       minimum: 1
                       maximum: 86400
                       format: int32
                 maintenanceWindows:
                   type: array
-                  description: When changes that restart members may begin; without any window, at once. What has begun is finished. Scaling, stops and repairs do not wait.
+                  description: Times at which changes that restart members may begin. Without windows, they begin immediately. A change that has begun continues after the window closes. Scaling, stops and repairs do not wait for a window.
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -1011,13 +1011,13 @@ spec:
                     properties:
                       name:
                         type: string
-                        description: Name of the window, for status; each at most once.
+                        description: Unique name of the window, shown in status.
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         minLength: 1
                         maxLength: 63
                       schedule:
                         type: string
-                        description: "When the window opens: a cron expression of minute, hour, day of month, month, day of week. A local time that clocks skip comes an hour later; one that they show twice counts once."
+                        description: When the window opens, as a cron expression (minute, hour, day of month, month, day of week). A local time that is skipped by daylight saving occurs an hour later; a repeated time counts once.
                         minLength: 1
                         maxLength: 256
                         x-kubernetes-validations:
@@ -1026,7 +1026,7 @@ spec:
                             messageExpression: "'must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI; it is \"' + self + '\"'"
                       durationSeconds:
                         type: integer
-                        description: Seconds that the window stays open.
+                        description: How long the window stays open.
                         minimum: 60
                         maximum: 604800
                         format: int32
@@ -1043,21 +1043,21 @@ spec:
                             optionalOldSelf: true
                 persistentVolumeClaimRetentionPolicy:
                   type: object
-                  description: What happens to volume claims that are no longer used.
+                  description: Whether PersistentVolumeClaims (PVCs) are kept when they are no longer used.
                   default:
                     whenDeleted: Retain
                     whenScaled: Retain
                   properties:
                     whenDeleted:
                       type: string
-                      description: What happens to the claims when the JetCluster is deleted. Delete loses the state of all jobs.
+                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards all saved state.
                       default: Retain
                       enum:
                         - Retain
                         - Delete
                     whenScaled:
                       type: string
-                      description: What happens to the claims of members that scaling down took away; never applies to a stop.
+                      description: Whether to keep the PVCs of members that a scale-down removed. It does not apply to a stop.
                       default: Retain
                       enum:
                         - Retain
@@ -3104,21 +3104,21 @@ spec:
                                 maxLength: 253
                 jvm:
                   type: object
-                  description: The Java virtual machine of each member.
+                  description: JVM settings of the members.
                   default:
                     heapPercent: 60
                     options: []
                   properties:
                     heapPercent:
                       type: integer
-                      description: Percent of the container's memory limit that the heap takes; the rest is for threads, buffers and metaspace. A change restarts members one by one.
+                      description: Heap size as a percentage of the container's memory limit. The rest is left for threads, buffers and metaspace. Changing it triggers a rolling update.
                       default: 60
                       minimum: 10
                       maximum: 90
                       format: int32
                     options:
                       type: array
-                      description: Further options of the Java virtual machine, one per item, such as `-XX:+UseZGC`. No white space, no quotes. Heap size and what belongs to the operator are refused by name. A change restarts members one by one.
+                      description: Additional JVM options, one per item, such as `-XX:+UseZGC`. Whitespace and quotes are not allowed. Options that the operator manages, including the maximum heap size, are rejected. Changing it triggers a rolling update.
                       default: []
                       maxItems: 64
                       x-kubernetes-list-type: set
@@ -3208,11 +3208,11 @@ spec:
                             reason: FieldValueForbidden
                 resources:
                   type: object
-                  description: Compute resources of each member. A change restarts members one by one.
+                  description: Compute resources of each member. Changing it triggers a rolling update.
                   properties:
                     requests:
                       type: object
-                      description: "What the scheduler reserves, for example `cpu: 2`."
+                      description: "Resources reserved for each member, for example `cpu: 2`."
                       maxProperties: 16
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -3225,7 +3225,7 @@ spec:
                         x-kubernetes-int-or-string: true
                     limits:
                       type: object
-                      description: What a member may use at most; the heap is sized from `memory`.
+                      description: Resource limits of each member. The heap size is derived from `memory`.
                       maxProperties: 16
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -3238,7 +3238,7 @@ spec:
                         x-kubernetes-int-or-string: true
                 scheduling:
                   type: object
-                  description: Where members run. A change restarts members one by one.
+                  description: Scheduling constraints for the member pods. Changing it triggers a rolling update.
                   properties:
                     nodeSelector:
                       type: object
@@ -3253,26 +3253,26 @@ spec:
                         maxLength: 63
                     affinity:
                       type: object
-                      description: Affinity of the members' pods.
+                      description: Affinity of the member pods.
                       properties:
                         nodeAffinity:
                           type: object
-                          description: "As in a pod: rules about nodes."
+                          description: Node affinity, as in a pod spec.
                           maxProperties: 16
                           x-kubernetes-preserve-unknown-fields: true
                         podAffinity:
                           type: object
-                          description: "As in a pod: rules about pods to be near to."
+                          description: Pod affinity, as in a pod spec.
                           maxProperties: 16
                           x-kubernetes-preserve-unknown-fields: true
                         podAntiAffinity:
                           type: object
-                          description: "As in a pod: rules about pods to keep away from."
+                          description: Pod anti-affinity, as in a pod spec.
                           maxProperties: 16
                           x-kubernetes-preserve-unknown-fields: true
                     tolerations:
                       type: array
-                      description: Taints of nodes that members tolerate.
+                      description: Tolerations of the member pods.
                       maxItems: 32
                       x-kubernetes-list-type: atomic
                       items:
@@ -3283,37 +3283,37 @@ spec:
                         properties:
                           key:
                             type: string
-                            description: "Key of the taint; absent with Exists: every taint."
+                            description: Taint key. Omit it with operator Exists to match all taints.
                             pattern: ^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                             minLength: 1
                             maxLength: 317
                           operator:
                             type: string
-                            description: How key and value relate; default Equal.
+                            description: How the taint is matched. Defaults to Equal.
                             enum:
                               - Exists
                               - Equal
                           value:
                             type: string
-                            description: Value of the taint, with Equal.
+                            description: Taint value to match with operator Equal.
                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9])?$
                             maxLength: 63
                           effect:
                             type: string
-                            description: "Effect of the taint; absent: every effect."
+                            description: Taint effect to match. If omitted, all effects match.
                             enum:
                               - NoSchedule
                               - PreferNoSchedule
                               - NoExecute
                           tolerationSeconds:
                             type: integer
-                            description: "Seconds that the pod stays after a NoExecute taint came; absent: for ever."
+                            description: How long the pod stays on a node after a NoExecute taint is added. If omitted, it stays indefinitely.
                             minimum: 0
                             maximum: 2147483647
                             format: int32
                     topologySpreadConstraints:
                       type: array
-                      description: How members spread over zones or nodes.
+                      description: How members are spread across zones or nodes.
                       maxItems: 16
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -3328,25 +3328,25 @@ spec:
                         properties:
                           maxSkew:
                             type: integer
-                            description: By how many members two topology domains may differ.
+                            description: Maximum difference in the number of members between two topology domains.
                             minimum: 1
                             maximum: 1000
                             format: int32
                           topologyKey:
                             type: string
-                            description: Label of nodes whose values are the domains, such as `topology.kubernetes.io/zone`.
+                            description: Node label that defines the topology domains, such as `topology.kubernetes.io/zone`.
                             pattern: ^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                             minLength: 1
                             maxLength: 317
                           whenUnsatisfiable:
                             type: string
-                            description: Whether the constraint is a must or a preference.
+                            description: Whether the constraint is required or preferred.
                             enum:
                               - DoNotSchedule
                               - ScheduleAnyway
                           labelSelector:
                             type: object
-                            description: "The pods that are counted. Absent: the members of this cluster."
+                            description: Pods to count. Defaults to the members of this cluster.
                             x-kubernetes-map-type: atomic
                             properties:
                               matchLabels:
@@ -3362,7 +3362,7 @@ spec:
                                   maxLength: 63
                               matchExpressions:
                                 type: array
-                                description: Further requirements, all of which must hold.
+                                description: Label requirements, all of which must be met.
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -3376,7 +3376,7 @@ spec:
                                   properties:
                                     key:
                                       type: string
-                                      description: Label that the requirement is about.
+                                      description: Label key that the requirement applies to.
                                       pattern: ^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                                       minLength: 1
                                       maxLength: 317
@@ -3390,7 +3390,7 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: At least one value for In and NotIn; none for Exists and DoesNotExist.
+                                      description: Required for In and NotIn. Must be empty for Exists and DoesNotExist.
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
@@ -3399,35 +3399,35 @@ spec:
                                         maxLength: 63
                           minDomains:
                             type: integer
-                            description: Least number of domains, with DoNotSchedule.
+                            description: Minimum number of domains. Requires DoNotSchedule.
                             minimum: 1
                             maximum: 1000
                             format: int32
                           nodeAffinityPolicy:
                             type: string
-                            description: Whether only nodes that match affinity and nodeSelector count; default Honor.
+                            description: Whether to count only nodes that match affinity and nodeSelector. Defaults to Honor.
                             enum:
                               - Honor
                               - Ignore
                           nodeTaintsPolicy:
                             type: string
-                            description: Whether nodes with taints that are not tolerated are left out; default Ignore.
+                            description: Whether to exclude nodes with taints that the pod does not tolerate. Defaults to Ignore.
                             enum:
                               - Honor
                               - Ignore
                     priorityClassName:
                       type: string
-                      description: PriorityClass of the members' pods.
+                      description: PriorityClass of the member pods.
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       minLength: 1
                       maxLength: 253
                 podMetadata:
                   type: object
-                  description: Labels and annotations that every member's pod gets beside the operator's own. A change restarts members one by one.
+                  description: Additional labels and annotations for the member pods. Changing it triggers a rolling update.
                   properties:
                     labels:
                       type: object
-                      description: Labels by key.
+                      description: Labels to add.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -3441,7 +3441,7 @@ spec:
                         maxLength: 63
                     annotations:
                       type: object
-                      description: Annotations by key.
+                      description: Annotations to add.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -3454,7 +3454,7 @@ spec:
                         maxLength: 16384
                 env:
                   type: array
-                  description: "Further environment variables of the engine's container. Those that belong to the operator are refused by name. A change restarts members one by one. A changed Secret or ConfigMap behind valueFrom does not: ask for a restart by the annotation jet-operator.io/restart-at."
+                  description: Additional environment variables for the `engine` container. Variables that the operator manages are rejected. Changing it triggers a rolling update. Editing a referenced Secret or ConfigMap does not; set the jet-operator.io/restart-at annotation to apply such an edit.
                   maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -3517,24 +3517,24 @@ spec:
                     properties:
                       name:
                         type: string
-                        description: Name of the variable; each at most once.
+                        description: Name of the variable. Must be unique.
                         pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
                         minLength: 1
                         maxLength: 253
                       value:
                         type: string
-                        description: The value; absent with valueFrom.
+                        description: Literal value. Cannot be combined with valueFrom.
                         maxLength: 32768
                       valueFrom:
                         type: object
-                        description: Where the value comes from instead.
+                        description: Source of the value. Cannot be combined with value.
                         x-kubernetes-validations:
                           - rule: "[has(self.secretKeyRef), has(self.configMapKeyRef), has(self.fieldRef), has(self.resourceFieldRef)].filter(x, x).size() == 1"
                             message: exactly one of secretKeyRef, configMapKeyRef, fieldRef and resourceFieldRef must be given
                         properties:
                           secretKeyRef:
                             type: object
-                            description: One key of a Secret.
+                            description: Selects a key of a Secret.
                             required:
                               - name
                               - key
@@ -3547,16 +3547,16 @@ spec:
                                 maxLength: 253
                               key:
                                 type: string
-                                description: Key in it.
+                                description: Key to read.
                                 pattern: ^[-._a-zA-Z0-9]+$
                                 minLength: 1
                                 maxLength: 253
                               optional:
                                 type: boolean
-                                description: Whether the pod starts although the Secret or the key is missing.
+                                description: Whether the pod may start if the Secret or the key is missing.
                           configMapKeyRef:
                             type: object
-                            description: One key of a ConfigMap.
+                            description: Selects a key of a ConfigMap.
                             required:
                               - name
                               - key
@@ -3569,43 +3569,43 @@ spec:
                                 maxLength: 253
                               key:
                                 type: string
-                                description: Key in it.
+                                description: Key to read.
                                 pattern: ^[-._a-zA-Z0-9]+$
                                 minLength: 1
                                 maxLength: 253
                               optional:
                                 type: boolean
-                                description: Whether the pod starts although the ConfigMap or the key is missing.
+                                description: Whether the pod may start if the ConfigMap or the key is missing.
                           fieldRef:
                             type: object
-                            description: A field of the pod itself.
+                            description: Selects a field of the pod.
                             required:
                               - fieldPath
                             properties:
                               fieldPath:
                                 type: string
-                                description: Path of the pod's field, such as `metadata.name`.
+                                description: Path of the field, such as `metadata.name`.
                                 minLength: 1
                                 maxLength: 256
                           resourceFieldRef:
                             type: object
-                            description: A compute resource of the engine's container.
+                            description: Selects a resource request or limit of the `engine` container.
                             required:
                               - resource
                             properties:
                               resource:
                                 type: string
-                                description: Such as `limits.memory`.
+                                description: Resource to select, such as `limits.memory`.
                                 minLength: 1
                                 maxLength: 128
                               divisor:
-                                description: The unit of the value; default 1.
+                                description: Unit of the value. Defaults to 1.
                                 pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$
                                 maxLength: 40
                                 x-kubernetes-int-or-string: true
                 imagePullSecrets:
                   type: array
-                  description: Secrets that the image is pulled with. A change restarts members one by one.
+                  description: Secrets used to pull images. Changing it triggers a rolling update.
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -3623,35 +3623,35 @@ spec:
                         maxLength: 253
                 podSecurityContext:
                   type: object
-                  description: Identity of the members' pods. They run as non-root, without privileges and without capabilities, unless podTemplate says otherwise. A change restarts members one by one.
+                  description: Security context of the member pods. They run as non-root, without privileges or capabilities, unless podTemplate overrides this. Changing it triggers a rolling update.
                   properties:
                     runAsUser:
                       type: integer
-                      description: User id of the engine; never 0. Default 1000.
+                      description: User ID that Hazelcast runs as. Must not be 0. Defaults to 1000.
                       minimum: 1
                       maximum: 2147483647
                       format: int32
                     runAsGroup:
                       type: integer
-                      description: Primary group id of the engine. Default 1000.
+                      description: Primary group ID that Hazelcast runs as. Defaults to 1000.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     fsGroup:
                       type: integer
-                      description: Group id that owns the volumes. Default 1000.
+                      description: Group ID that owns the volumes. Defaults to 1000.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     fsGroupChangePolicy:
                       type: string
-                      description: When the ownership of volumes is set again; default OnRootMismatch.
+                      description: When volume ownership is changed. Defaults to OnRootMismatch.
                       enum:
                         - OnRootMismatch
                         - Always
                     supplementalGroups:
                       type: array
-                      description: Further group ids.
+                      description: Additional group IDs.
                       maxItems: 16
                       x-kubernetes-list-type: set
                       items:
@@ -3661,7 +3661,7 @@ spec:
                         format: int32
                     seccompProfile:
                       type: object
-                      description: System call filter; default RuntimeDefault.
+                      description: Seccomp profile. Defaults to RuntimeDefault.
                       required:
                         - type
                       x-kubernetes-validations:
@@ -3670,37 +3670,37 @@ spec:
                       properties:
                         type:
                           type: string
-                          description: "RuntimeDefault: the runtime's own profile. Localhost: a file on the node."
+                          description: RuntimeDefault uses the container runtime's profile. Localhost uses a file on the node.
                           enum:
                             - RuntimeDefault
                             - Localhost
                         localhostProfile:
                           type: string
-                          description: Path of the file below the kubelet's seccomp directory, with Localhost.
+                          description: Path of the profile, relative to the kubelet's seccomp directory. Required with Localhost.
                           minLength: 1
                           maxLength: 1024
                 containerSecurityContext:
                   type: object
-                  description: Identity of the engine's container where it differs from podSecurityContext. A change restarts members one by one.
+                  description: Security context of the `engine` container. It overrides podSecurityContext. Changing it triggers a rolling update.
                   properties:
                     runAsUser:
                       type: integer
-                      description: "User id of the engine's container; never 0. Default: that of podSecurityContext."
+                      description: User ID of the container. Must not be 0. Defaults to the value in podSecurityContext.
                       minimum: 1
                       maximum: 2147483647
                       format: int32
                     runAsGroup:
                       type: integer
-                      description: "Primary group id of the engine's container. Default: that of podSecurityContext."
+                      description: Primary group ID of the container. Defaults to the value in podSecurityContext.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     readOnlyRootFilesystem:
                       type: boolean
-                      description: Whether the image's files cannot be written; default true.
+                      description: Whether the root filesystem is read-only. Defaults to true.
                     seccompProfile:
                       type: object
-                      description: "System call filter; default: that of podSecurityContext."
+                      description: Seccomp profile. Defaults to the value in podSecurityContext.
                       required:
                         - type
                       x-kubernetes-validations:
@@ -3709,26 +3709,26 @@ spec:
                       properties:
                         type:
                           type: string
-                          description: "RuntimeDefault: the runtime's own profile. Localhost: a file on the node."
+                          description: RuntimeDefault uses the container runtime's profile. Localhost uses a file on the node.
                           enum:
                             - RuntimeDefault
                             - Localhost
                         localhostProfile:
                           type: string
-                          description: Path of the file below the kubelet's seccomp directory, with Localhost.
+                          description: Path of the profile, relative to the kubelet's seccomp directory. Required with Localhost.
                           minLength: 1
                           maxLength: 1024
                 podTemplate:
                   type: object
-                  description: Whatever else a member's pod is to have. It replaces the operator's defaults; other fields of this spec win over it; what belongs to the operator is refused by name. The namespace's Pod Security level judges the result. A change restarts members one by one.
+                  description: Additional settings for the member pods. The template overrides the operator's defaults, and other fields of this spec override the template. Fields that the operator manages are rejected. The pods must satisfy the namespace's Pod Security level. Changing it triggers a rolling update.
                   properties:
                     metadata:
                       type: object
-                      description: Labels and annotations that every member's pod gets beside the operator's own. A change restarts members one by one.
+                      description: Additional labels and annotations for the member pods. Changing it triggers a rolling update.
                       properties:
                         labels:
                           type: object
-                          description: Labels by key.
+                          description: Labels to add.
                           maxProperties: 64
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -3742,7 +3742,7 @@ spec:
                             maxLength: 63
                         annotations:
                           type: object
-                          description: Annotations by key.
+                          description: Annotations to add.
                           maxProperties: 64
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -3755,7 +3755,7 @@ spec:
                             maxLength: 16384
                     spec:
                       type: object
-                      description: Any field of a pod's spec. One that Kubernetes does not know is named in status, and no pod gets the template.
+                      description: Accepts any pod spec field. If Kubernetes does not recognize a field, status reports it and the template is not applied to any pod.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: "!has(self.hostname)"
@@ -3779,7 +3779,7 @@ spec:
                       properties:
                         containers:
                           type: array
-                          description: "Sidecars, and additions to `engine`: volumeMounts, envFrom, lifecycle, ports, thresholds of probes. One without a securityContext runs without capabilities."
+                          description: Sidecars, and additions to the `engine` container (volumeMounts, envFrom, lifecycle, ports and probe thresholds). A container without a securityContext runs without capabilities.
                           maxItems: 16
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
@@ -3838,21 +3838,21 @@ spec:
                             properties:
                               name:
                                 type: string
-                                description: "`engine` adds to the member's own container; any other name is a sidecar."
+                                description: Use `engine` to extend the Hazelcast container. Any other name defines a sidecar.
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 minLength: 1
                                 maxLength: 63
                               image:
                                 type: string
-                                description: "Not of `engine`: use spec.image, or give a sidecar another name."
+                                description: "Cannot be set for the `engine` container: use spec.image, or give a sidecar another name."
                                 maxLength: 4096
                               imagePullPolicy:
                                 type: string
-                                description: "Not of `engine`: use spec.image.pullPolicy."
+                                description: "Cannot be set for the `engine` container: use spec.image.pullPolicy."
                                 maxLength: 4096
                               command:
                                 type: array
-                                description: "Not of `engine`: the operator starts the engine; use spec.jvm.options, or an init container."
+                                description: "Cannot be set for the `engine` container: the operator starts the engine; use spec.jvm.options, or an init container."
                                 maxItems: 256
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -3860,7 +3860,7 @@ spec:
                                   maxLength: 65536
                               args:
                                 type: array
-                                description: "Not of `engine`: the operator starts the engine; use spec.jvm.options, or an init container."
+                                description: "Cannot be set for the `engine` container: the operator starts the engine; use spec.jvm.options, or an init container."
                                 maxItems: 256
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -3868,7 +3868,7 @@ spec:
                                   maxLength: 65536
                               env:
                                 type: array
-                                description: "Not of `engine`: use spec.env."
+                                description: "Cannot be set for the `engine` container: use spec.env."
                                 maxItems: 256
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -3877,102 +3877,102 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                               resources:
                                 type: object
-                                description: "Not of `engine`: use spec.resources."
+                                description: "Cannot be set for the `engine` container: use spec.resources."
                                 maxProperties: 64
                                 x-kubernetes-preserve-unknown-fields: true
                               restartPolicy:
                                 type: string
-                                description: "Not of `engine`: a member runs until the operator ends it."
+                                description: "Cannot be set for the `engine` container: a member runs until the operator ends it."
                                 maxLength: 4096
                               terminationMessagePath:
                                 type: string
-                                description: "Not of `engine`: status tells from it why the engine ended."
+                                description: "Cannot be set for the `engine` container: status tells from it why the engine ended."
                                 maxLength: 4096
                               terminationMessagePolicy:
                                 type: string
-                                description: "Not of `engine`: status tells from it why the engine ended."
+                                description: "Cannot be set for the `engine` container: status tells from it why the engine ended."
                                 maxLength: 4096
                               startupProbe:
                                 type: object
-                                description: As in a pod. Of `engine` only times and thresholds.
+                                description: Same as in a pod spec. For the `engine` container, only timings and thresholds may be set.
                                 maxProperties: 64
                                 properties:
                                   exec:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   tcpSocket:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   grpc:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               livenessProbe:
                                 type: object
-                                description: As in a pod. Of `engine` only times and thresholds.
+                                description: Same as in a pod spec. For the `engine` container, only timings and thresholds may be set.
                                 maxProperties: 64
                                 properties:
                                   exec:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   tcpSocket:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   grpc:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               readinessProbe:
                                 type: object
-                                description: As in a pod. Of `engine` only times and thresholds.
+                                description: Same as in a pod spec. For the `engine` container, only timings and thresholds may be set.
                                 maxProperties: 64
                                 properties:
                                   exec:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   tcpSocket:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                   grpc:
                                     type: object
-                                    description: As in a pod.
+                                    description: Same as in a pod spec.
                                     maxProperties: 64
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               ports:
                                 type: array
-                                description: As in a pod. Admit their clients by a NetworkPolicy of your own.
+                                description: Same as in a pod spec. To allow traffic to these ports, add your own NetworkPolicy.
                                 maxItems: 32
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -3987,19 +3987,19 @@ spec:
                                   properties:
                                     name:
                                       type: string
-                                      description: As in a pod.
+                                      description: Same as in a pod spec.
                                       minLength: 1
                                       maxLength: 15
                                     containerPort:
                                       type: integer
-                                      description: As in a pod.
+                                      description: Same as in a pod spec.
                                       minimum: 1
                                       maximum: 65535
                                       format: int32
                                   x-kubernetes-preserve-unknown-fields: true
                               volumeMounts:
                                 type: array
-                                description: As in a pod.
+                                description: Same as in a pod spec.
                                 maxItems: 32
                                 x-kubernetes-list-type: atomic
                                 items:
@@ -4017,7 +4017,7 @@ spec:
                                       maxLength: 63
                                     mountPath:
                                       type: string
-                                      description: An absolute path without `.` and `..`.
+                                      description: Absolute path without `.` or `..` segments.
                                       pattern: ^(\/\.?[^/.][^/]*)*\/?$
                                       minLength: 1
                                       maxLength: 256
@@ -4025,7 +4025,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                         initContainers:
                           type: array
-                          description: They run before the operator's own. With restartPolicy Always one is a sidecar that outlives the engine.
+                          description: Init containers, which run before those of the operator. With restartPolicy Always, an init container is a sidecar that stops after Hazelcast.
                           maxItems: 16
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
@@ -4046,18 +4046,18 @@ spec:
                             properties:
                               name:
                                 type: string
-                                description: As in a pod.
+                                description: Same as in a pod spec.
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 minLength: 1
                                 maxLength: 63
                               image:
                                 type: string
-                                description: As in a pod.
+                                description: Same as in a pod spec.
                                 maxLength: 4096
                             x-kubernetes-preserve-unknown-fields: true
                         volumes:
                           type: array
-                          description: Volumes beside the operator's own.
+                          description: Additional volumes.
                           maxItems: 64
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
@@ -4077,14 +4077,14 @@ spec:
                             properties:
                               name:
                                 type: string
-                                description: As in a pod.
+                                description: Same as in a pod spec.
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 minLength: 1
                                 maxLength: 63
                             x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
                           type: integer
-                          description: "Absent: 660. A member that leaves has a minute less to hand over its partitions."
+                          description: Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions.
                           minimum: 120
                           maximum: 86400
                           format: int32
@@ -4113,11 +4113,11 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                 serviceAccount:
                   type: object
-                  description: The ServiceAccount that the operator makes for the members; for one of your own see podTemplate.spec.serviceAccountName. A change restarts members one by one, because an identity is given to a pod when it is made.
+                  description: Settings for the ServiceAccount that the operator creates for the members. To use your own, set podTemplate.spec.serviceAccountName. Changing it triggers a rolling update, because a pod receives its identity when it is created.
                   properties:
                     annotations:
                       type: object
-                      description: Annotations by key, such as those of a cloud identity.
+                      description: Annotations to add, for example for a cloud workload identity.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -4127,7 +4127,7 @@ spec:
                         maxLength: 16384
                 classPath:
                   type: array
-                  description: "Your own classes, on every member before the engine starts: of each entry, in this order, the directory and the jars in it. A change restarts members one by one."
+                  description: Classes and jars to add to each member's class path before Hazelcast starts. Each entry adds its directory and the jars in it, in list order. Changing it triggers a rolling update.
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -4144,32 +4144,32 @@ spec:
                     properties:
                       name:
                         type: string
-                        description: Name of this entry, by which status tells of it.
+                        description: Name of the entry, used in status messages.
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         minLength: 1
                         maxLength: 40
                       image:
                         type: object
-                        description: A directory of an image, which is pulled with imagePullSecrets.
+                        description: Copies a directory from a container image. The image is pulled with imagePullSecrets.
                         required:
                           - reference
                           - path
                         properties:
                           reference:
                             type: string
-                            description: The image, with tag or digest. It must have `cp`.
+                            description: Image reference with a tag or digest. The image must contain `cp`.
                             pattern: ^[a-z0-9][-\w.:/@]*$
                             minLength: 1
                             maxLength: 512
                           path:
                             type: string
-                            description: The directory in it, such as /jars.
+                            description: Directory in the image, such as /jars.
                             pattern: ^\/[-+\w][-+.\w]*(\/[-+\w][-+.\w]*)*\/?$
                             minLength: 1
                             maxLength: 512
                       configMap:
                         type: object
-                        description: "The keys of a ConfigMap, 1 MiB at most. Give new content a new name: an edit restarts no member."
+                        description: Uses the keys of a ConfigMap (at most 1 MiB) as files. Editing the ConfigMap does not restart members, so use a new name for new content.
                         required:
                           - name
                         properties:
@@ -4181,43 +4181,43 @@ spec:
                             maxLength: 253
                       persistentVolumeClaim:
                         type: object
-                        description: A volume that the nodes of all members can mount at once (ReadOnlyMany or ReadWriteMany).
+                        description: Uses a PVC that all members can mount at once (ReadOnlyMany or ReadWriteMany).
                         required:
                           - claimName
                         properties:
                           claimName:
                             type: string
-                            description: Name of the claim.
+                            description: Name of the PVC.
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             minLength: 1
                             maxLength: 253
                           path:
                             type: string
-                            description: "A directory on it, such as jars/v2. Absent: its top."
+                            description: Directory on the volume, such as jars/v2. Defaults to the root.
                             pattern: ^[-+\w][-+.\w]*(\/[-+\w][-+.\w]*)*\/?$
                             minLength: 1
                             maxLength: 512
                       url:
                         type: string
-                        description: Address of one jar, without a login. Each new pod downloads it, so that none starts while it cannot be had.
+                        description: URL of a jar that needs no authentication. Every new pod downloads it and cannot start while it is unavailable.
                         pattern: ^https?:\/\/[^\s/@]+\/\S+$
                         minLength: 1
                         maxLength: 2048
                       sha256:
                         type: string
-                        description: Checksum of the jar at url, as `sha256sum` prints it.
+                        description: SHA-256 checksum of the jar at url, as printed by `sha256sum`.
                         pattern: ^[0-9a-fA-F]{64}$
                         minLength: 1
                         maxLength: 64
                 service:
                   type: object
-                  description: The client Service, which has the name of the cluster and port 5701. A change takes effect at once.
+                  description: The Service that clients connect to. It has the name of the JetCluster and uses port 5701. Changes take effect immediately.
                   default:
                     type: ClusterIP
                   properties:
                     type:
                       type: string
-                      description: Type of the client Service. Clients outside Kubernetes also need their addresses in network.clients.
+                      description: Type of the client Service. Clients outside Kubernetes must also be listed in network.clients.
                       default: ClusterIP
                       enum:
                         - ClusterIP
@@ -4225,13 +4225,13 @@ spec:
                         - LoadBalancer
                     externalTrafficPolicy:
                       type: string
-                      description: "With NodePort or LoadBalancer, as in a Service. Local: members see a client's own address, so that network.clients can admit it, and only nodes with a member take connections. Cluster, or absent: they may see a node's address instead."
+                      description: Traffic policy for types NodePort and LoadBalancer. Local preserves the client's source address, so that network.clients can match it, and only nodes that run a member accept connections. With Cluster, the default, members may see a node's address instead.
                       enum:
                         - Cluster
                         - Local
                     annotations:
                       type: object
-                      description: Annotations of the client Service, for load balancers.
+                      description: Annotations for the client Service, for example to configure a load balancer.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -4241,7 +4241,7 @@ spec:
                         maxLength: 16384
                 externalAccess:
                   type: object
-                  description: A Service for each member, `<name>-<number>-external`, whose address the member gives to clients outside Kubernetes; clients inside keep using the addresses of pods. Clients outside set the property hazelcast.discovery.public.ip.enabled. network.clients admits them by `ipBlock`. Needs rbac.externalAccess in the operator's Helm values. Adding or removing it restarts members one by one, once every Service has its address.
+                  description: Exposes each member through its own Service, `<name>-<ordinal>-external`. Clients outside Kubernetes must set the property hazelcast.discovery.public.ip.enabled and be allowed by an `ipBlock` in network.clients. Clients inside Kubernetes keep using pod addresses. Requires the Helm value rbac.externalAccess. Adding or removing it triggers a rolling update, which waits until every Service has an address.
                   required:
                     - type
                   x-kubernetes-validations:
@@ -4250,25 +4250,25 @@ spec:
                   properties:
                     type:
                       type: string
-                      description: "Type of each member's Service. A change gives members other addresses, and restarts them one by one. From LoadBalancer to NodePort the old addresses go at once: clients outside are cut off until the members have restarted."
+                      description: Type of each member's Service. Changing it gives the members new addresses and triggers a rolling update. A change from LoadBalancer to NodePort removes the old addresses immediately, so external clients are disconnected until the members have restarted.
                       enum:
                         - NodePort
                         - LoadBalancer
                     nodeAddress:
                       type: string
-                      description: "With NodePort: the address of its node that a member gives to clients. Absent: InternalIP. ExternalIP needs rbac.nodes in the operator's Helm values. A change restarts members one by one."
+                      description: Node address that a member advertises to clients with type NodePort. Defaults to InternalIP. ExternalIP requires the Helm value rbac.nodes. Changing it triggers a rolling update.
                       enum:
                         - InternalIP
                         - ExternalIP
                     loadBalancerClass:
                       type: string
-                      description: "With LoadBalancer: who provides it, as in a Service."
+                      description: Load balancer implementation to use with type LoadBalancer, as in a Service.
                       pattern: ^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                       minLength: 1
                       maxLength: 317
                     annotations:
                       type: object
-                      description: Annotations of each member's Service, for load balancers.
+                      description: Annotations for each member's Service, for example to configure load balancers.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
@@ -4278,13 +4278,13 @@ spec:
                         maxLength: 16384
                 monitoring:
                   type: object
-                  description: Metrics of the engine.
+                  description: Settings for Hazelcast's metrics.
                   default:
                     engineMetricsPort: 8080
                   properties:
                     engineMetricsPort:
                       type: integer
-                      description: Port on which each member serves its metrics to Prometheus. A change restarts members one by one.
+                      description: Port on which each member serves Prometheus metrics. Changing it triggers a rolling update.
                       default: 8080
                       minimum: 1024
                       maximum: 65535
@@ -4294,46 +4294,46 @@ spec:
                       format: int32
                 resourceUpload:
                   type: boolean
-                  description: Whether a client may upload the classes of its job. A change restarts members one by one.
+                  description: Whether clients may upload the classes of their jobs. Changing it triggers a rolling update.
                   default: true
             status:
               type: object
-              description: What the operator observed. At rest nothing in it moves.
+              description: Observed state of the cluster. It does not change while the cluster is in a steady state.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status speaks of; -1 before the operator has seen it.
+                  description: The metadata.generation that this status is based on, or -1 until the operator has seen the JetCluster.
                   minimum: -1
                   format: int64
                 replicas:
                   type: integer
-                  description: Number of pods that the StatefulSet is asked for now.
+                  description: Current replica count of the StatefulSet.
                   minimum: 0
                   maximum: 2147483647
                   format: int32
                 selector:
                   type: string
-                  description: Label selector of the members' pods, for the scale subresource.
+                  description: Label selector for the member pods, used by the scale subresource.
                   maxLength: 1024
                 version:
                   type: string
-                  description: Version of the engine that the cluster runs or is moving to.
+                  description: Hazelcast version that the cluster runs or is changing to.
                   maxLength: 128
                 readyMembers:
                   type: integer
-                  description: Members whose pod is ready.
+                  description: Number of members whose pod is ready.
                   minimum: 0
                   maximum: 2147483647
                   format: int32
                 updatedMembers:
                   type: integer
-                  description: Members whose pod was made from the applied template.
+                  description: Number of members whose pod uses the StatefulSet's current template.
                   minimum: 0
                   maximum: 2147483647
                   format: int32
                 members:
                   type: array
-                  description: Each member as it was last seen.
+                  description: Last observed state of each member.
                   maxItems: 99
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -4350,33 +4350,33 @@ spec:
                         maxLength: 1024
                       uuid:
                         type: string
-                        description: The engine's id of the member.
+                        description: Hazelcast member UUID.
                         maxLength: 128
                       address:
                         type: string
-                        description: Address of the pod.
+                        description: IP address of the pod.
                         maxLength: 1024
                       zone:
                         type: string
-                        description: "With spec.zoneAware: the zone that the engine knows it in."
+                        description: Zone that Hazelcast has recorded for the member. Set only with spec.zoneAware.
                         maxLength: 1024
                       publicAddress:
                         type: string
-                        description: "With spec.externalAccess: what it gives to clients outside Kubernetes."
+                        description: Address that the member advertises to clients outside Kubernetes. Set only with spec.externalAccess.
                         maxLength: 1024
                       state:
                         type: string
-                        description: Joined, Joining, Leaving or Unknown (does not answer).
+                        description: Joined, Joining, Leaving, or Unknown if the member does not respond.
                         maxLength: 128
                       master:
                         type: boolean
-                        description: Whether it is the oldest member of its view.
+                        description: Whether the member is the master, which is the oldest member in its member list.
                       safe:
                         type: boolean
-                        description: Whether it says that all backups are in place and nothing migrates.
+                        description: Whether the member reports that all partition backups are in place and no partition is migrating.
                 views:
                   type: array
-                  description: "Only when members disagree: each view and who holds it."
+                  description: The different member lists (views) that members report. Set only when members disagree, as in a split brain.
                   maxItems: 99
                   x-kubernetes-list-type: atomic
                   items:
@@ -4395,7 +4395,7 @@ spec:
                           maxLength: 1024
                       heldBy:
                         type: array
-                        description: Who sees it.
+                        description: Pods that report this view.
                         maxItems: 99
                         x-kubernetes-list-type: atomic
                         items:
@@ -4403,15 +4403,15 @@ spec:
                           maxLength: 1024
                 clusterId:
                   type: string
-                  description: "Identity of the engine's cluster as last seen whole. Another one without a stop: all state was lost."
+                  description: Hazelcast cluster ID when all members were last seen together. If it changes without a stop, all state was lost.
                   maxLength: 128
                 clusterState:
                   type: string
-                  description: The engine's cluster state; several when members disagree.
+                  description: Hazelcast cluster state, such as ACTIVE. Lists several states if members disagree.
                   maxLength: 1024
                 quorum:
                   type: object
-                  description: Whether the cluster is larger than half of what it was.
+                  description: Shows whether the cluster has a majority of its members.
                   required:
                     - base
                     - needed
@@ -4419,25 +4419,25 @@ spec:
                   properties:
                     base:
                       type: integer
-                      description: "Size that the quorum is counted from: the largest since scaling down last ended."
+                      description: "Cluster size that the quorum is based on: the largest size since the last completed scale-down."
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     needed:
                       type: integer
-                      description: "Members needed: more than half of base."
+                      description: "Number of members needed for a quorum: more than half of base."
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     live:
                       type: integer
-                      description: Members in the largest view.
+                      description: Number of members in the largest view.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                 quorumSummary:
                   type: string
-                  description: "`3 of 3`: live members of base."
+                  description: Live members and quorum base, such as `3 of 3`.
                   maxLength: 128
                 jobs:
                   type: array
@@ -4454,7 +4454,7 @@ spec:
                     properties:
                       id:
                         type: string
-                        description: The engine's id of the job.
+                        description: Hazelcast job ID.
                         maxLength: 128
                       name:
                         type: string
@@ -4462,57 +4462,57 @@ spec:
                         maxLength: 1024
                       status:
                         type: string
-                        description: The engine's word, such as RUNNING.
+                        description: Job status as Hazelcast reports it, such as RUNNING. The operator adds UNKNOWN (the job list cannot be read) and VANISHED (the job disappeared without ending).
                         maxLength: 128
                       protected:
                         type: boolean
                         description: Whether the job has split-brain protection.
                       quorum:
                         type: integer
-                        description: Members that a protected job needs to run.
+                        description: Number of members that a protected job needs in order to run.
                         minimum: 0
                         maximum: 2147483647
                         format: int32
                       reason:
                         type: string
-                        description: Why it does not run.
+                        description: Why the job is not running.
                         maxLength: 4096
                       suspendedBy:
                         type: string
-                        description: "Of a suspended job: `Request` (a person's or the operator's) or `Engine` (after a failure)."
+                        description: "What suspended the job: `Request` (a user or the operator) or `Engine` (Hazelcast, after a failure)."
                         maxLength: 128
                       snapshot:
                         type: object
-                        description: "Only of large state: whether its snapshots hold all of it."
+                        description: Whether the job's snapshots contain all of its state. Set only for jobs with large state.
                         required:
                           - state
                         properties:
                           state:
                             type: string
-                            description: Complete, Incomplete (the engine loses entries of them) or Unchecked.
+                            description: Complete, Incomplete (Hazelcast is losing snapshot entries) or Unchecked.
                             maxLength: 128
                           emitted:
                             type: integer
-                            description: "Incomplete: entries that the job gave to the snapshots compared."
+                            description: Number of entries that the job wrote to the checked snapshots. Set when Incomplete.
                             minimum: 0
                             format: int64
                           stored:
                             type: integer
-                            description: "Incomplete: entries that were stored of them."
+                            description: Number of those entries that Hazelcast stored. Set when Incomplete.
                             minimum: 0
                             format: int64
                 jobsListedAt:
                   type: string
-                  description: Since then, or up to a day longer ago, the engine has last listed them. It forgets ended ones after a week.
+                  description: When the job list was last read from Hazelcast, to within a day. Hazelcast forgets finished jobs after a week, so an older list is not used to detect lost jobs.
                   format: date-time
                   maxLength: 64
                 jobsSummary:
                   type: string
-                  description: "`4/4`: running of active streaming jobs."
+                  description: Running and active streaming jobs, such as `4/4`.
                   maxLength: 128
                 jobsToSubmit:
                   type: array
-                  description: Jobs that wait to be submitted again after a change of the engine's minor version, at most 100. Each goes from the list when a job of its name runs.
+                  description: Jobs that you must resubmit after a change of the Hazelcast minor version, at most 100. An entry is removed when a job with its name is running.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:
@@ -4522,19 +4522,19 @@ spec:
                     properties:
                       name:
                         type: string
-                        description: Name of the job, or its id where it had none.
+                        description: Name of the job, or its ID if it had no name.
                         maxLength: 1024
                       snapshot:
                         type: string
-                        description: "The exported snapshot with its state, its `initialSnapshotName`. Absent: it has no state, as without a processing guarantee."
+                        description: Exported snapshot that holds the job's state; use it as `initialSnapshotName`. Omitted if the job has no saved state, for example because it has no processing guarantee.
                         maxLength: 1024
                       command:
                         type: string
-                        description: Submits it from a pod that may reach the cluster. JAR stands for your jar and its arguments.
+                        description: Command that submits the job. Run it in a pod that can reach the cluster, and replace JAR with your jar and its arguments.
                         maxLength: 4096
                 operation:
                   type: object
-                  description: What the operator is doing.
+                  description: The operation in progress.
                   required:
                     - kind
                     - step
@@ -4542,41 +4542,41 @@ spec:
                   properties:
                     kind:
                       type: string
-                      description: Such as Form, Grow, Shrink, Roll, Stop, Start.
+                      description: Type of operation, such as Form, Grow, Shrink, Roll, Stop or Start.
                       maxLength: 128
                     from:
                       type: integer
-                      description: Number of members at its begin.
+                      description: Number of members before the operation.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     to:
                       type: integer
-                      description: Number of members at its end.
+                      description: Number of members after the operation.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     step:
                       type: string
-                      description: Where it stands.
+                      description: Current step.
                       maxLength: 128
                     startedAt:
                       type: string
-                      description: When it began.
+                      description: When the operation started.
                       format: date-time
                       maxLength: 64
                     stepStartedAt:
                       type: string
-                      description: When its present step began.
+                      description: When the current step started.
                       format: date-time
                       maxLength: 64
                     waitingFor:
                       type: string
-                      description: What the next step waits for.
+                      description: What the operation is waiting for.
                       maxLength: 4096
                     progress:
                       type: object
-                      description: How far an archive that is saved or restored is; written every ten seconds at most.
+                      description: Progress of saving or restoring an archive. Updated at most every ten seconds.
                       required:
                         - step
                         - entries
@@ -4586,36 +4586,36 @@ spec:
                       properties:
                         step:
                           type: string
-                          description: "What is done now: copying, reading back, restoring."
+                          description: "Current phase: copying, reading back or restoring."
                           maxLength: 128
                         entries:
                           type: integer
-                          description: Entries so far.
+                          description: Number of entries processed so far.
                           minimum: 0
                           format: int64
                         entriesTotal:
                           type: integer
-                          description: Entries in all.
+                          description: Total number of entries.
                           minimum: 0
                           format: int64
                         bytes:
                           type: integer
-                          description: Bytes of their keys and values so far.
+                          description: Bytes of keys and values processed so far.
                           minimum: 0
                           format: int64
                         bytesPerSecond:
                           type: integer
-                          description: How fast this step went so far.
+                          description: Average throughput of this phase.
                           minimum: 0
                           format: int64
                         secondsLeft:
                           type: integer
-                          description: Until this step is done, by the entries that are left.
+                          description: Estimated time until this phase ends, based on the remaining entries.
                           minimum: 0
                           format: int64
                 lastOperation:
                   type: object
-                  description: What the operator did last.
+                  description: The most recent operation that ended.
                   required:
                     - kind
                     - result
@@ -4623,24 +4623,24 @@ spec:
                   properties:
                     kind:
                       type: string
-                      description: Kind of the operation.
+                      description: Type of operation.
                       maxLength: 128
                     result:
                       type: string
-                      description: How it ended.
+                      description: Result of the operation, such as Succeeded.
                       maxLength: 128
                     finishedAt:
                       type: string
-                      description: When it ended.
+                      description: When the operation ended.
                       format: date-time
                       maxLength: 64
                     message:
                       type: string
-                      description: Why it was aborted; after a stop that succeeded, the jobs that could not be suspended.
+                      description: Why the operation was aborted. After a successful stop, lists the jobs that could not be suspended.
                       maxLength: 4096
                 blockedBy:
                   type: array
-                  description: What stands in the way of the next step.
+                  description: Failed checks that block the operator's next step.
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   items:
@@ -4654,32 +4654,32 @@ spec:
                     properties:
                       check:
                         type: string
-                        description: Name of the check that is not met.
+                        description: Name of the check that failed.
                         maxLength: 128
                       observed:
                         type: string
-                        description: What was seen.
+                        description: What the operator observed.
                         maxLength: 4096
                       needed:
                         type: string
-                        description: What is needed.
+                        description: What the check requires.
                         maxLength: 4096
                       remedy:
                         type: string
-                        description: What the user can do.
+                        description: What you can do to resolve it.
                         maxLength: 4096
                       command:
                         type: string
-                        description: "The command that the remedy names, to be run as it stands. Read the remedy first: it says when, and what it costs."
+                        description: "Complete command for the remedy. Read the remedy first: it explains when to run the command and what may be lost."
                         maxLength: 4096
                       since:
                         type: string
-                        description: Since when.
+                        description: When the check first failed.
                         format: date-time
                         maxLength: 64
                 notKept:
                   type: array
-                  description: "What a stop of all members would lose, at most 100 of it, without what spec.losslessRestart.mayLose accepts. Of a stopped cluster: what it lost."
+                  description: Data that a stop would lose, or that was lost if the cluster is stopped. Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:
@@ -4690,19 +4690,19 @@ spec:
                     properties:
                       kind:
                         type: string
-                        description: "`job`, `queue`, `cache` and so on."
+                        description: Kind of item, such as `job`, `queue` or `cache`.
                         maxLength: 128
                       name:
                         type: string
-                        description: Its name, or the id of a job without one.
+                        description: Name of the item, or the ID of an unnamed job.
                         maxLength: 1024
                       amount:
                         type: integer
-                        description: "About how many entries, items or tasks are in it, or the value of a counter. Absent: not known."
+                        description: Approximate number of entries, items or tasks, or the value of a counter. Omitted if unknown.
                         format: int64
                 archive:
                   type: object
-                  description: The newest verified archive (mode Archive).
+                  description: The newest verified archive or backup, which is what a restore uses. Set only in Archive mode.
                   required:
                     - generation
                     - digest
@@ -4714,82 +4714,82 @@ spec:
                   properties:
                     generation:
                       type: integer
-                      description: Number of the archive on the volume.
+                      description: Sequence number of the archive on the volume.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     digest:
                       type: string
-                      description: Digest of its manifest, SHA-256.
+                      description: SHA-256 digest of the manifest.
                       maxLength: 1024
                     verifiedAt:
                       type: string
-                      description: When everything had been read back and found as it was written.
+                      description: When the archive was read back and verified.
                       format: date-time
                       maxLength: 64
                     copiedSince:
                       type: string
-                      description: "Of a backup: when the copy of the running cluster began. Jobs and maps are as they were then, or some time of the copy later. Absent: a stop saved it."
+                      description: When the backup started. Jobs and maps are as they were at that time or at a later point during the copy. Omitted for an archive that a stop saved.
                       format: date-time
                       maxLength: 64
                     location:
                       type: string
-                      description: "Where it is beside the volume: `s3://bucket/prefix/generation-…`."
+                      description: URL of the copy in object storage, such as `s3://bucket/prefix/generation-…`.
                       maxLength: 4096
                     version:
                       type: string
-                      description: Version of the engine that wrote it; jobs are bound to its minor version.
+                      description: Hazelcast version that the data came from. With another minor version, jobs must be resubmitted.
                       maxLength: 128
                     entries:
                       type: integer
-                      description: Entries of all maps.
+                      description: Total number of map entries.
                       minimum: 0
                       format: int64
                     bytes:
                       type: integer
-                      description: Bytes of their keys and values.
+                      description: Total bytes of keys and values.
                       minimum: 0
                       format: int64
                     jobs:
                       type: integer
-                      description: Streaming jobs in it.
+                      description: Number of streaming jobs.
                       minimum: 0
                       maximum: 2147483647
                       format: int32
                     storedBytes:
                       type: integer
-                      description: Bytes of its files on the volume.
+                      description: Size of the files on the volume.
                       minimum: 0
                       format: int64
                     seconds:
                       type: integer
-                      description: How long it took to copy it and to read it back.
+                      description: Time taken to copy and verify the data.
                       minimum: 0
                       format: int64
                     bytesPerSecond:
                       type: integer
-                      description: Bytes of keys and values a second, copied and read back.
+                      description: Bytes of keys and values per second, including verification.
                       minimum: 0
                       format: int64
                 backupInBucket:
                   type: object
-                  description: The newest backup that has reached object storage. It is older than `archive` after a stop, or while uploads fail.
+                  description: The newest backup that was uploaded to object storage. It is older than `archive` after a stop or while uploads are failing.
                   required:
                     - copiedSince
                     - location
                   properties:
                     copiedSince:
                       type: string
-                      description: The time that its state is of.
+                      description: When the backup started.
                       format: date-time
                       maxLength: 64
                     location:
                       type: string
-                      description: "`s3://bucket/prefix/generation-…`."
+                      description: URL of the backup, such as `s3://bucket/prefix/generation-…`.
                       maxLength: 4096
                 pendingTemplate:
                   type: object
-                  description: A pod template that is not applied yet, or that not every pod has.
+                  description: A pod template that has not been applied yet, or not to every pod.
                   required:
                     - hash
                     - reason
@@ -4800,11 +4800,11 @@ spec:
                       maxLength: 128
                     reason:
                       type: string
-                      description: Why it is not applied yet or which pods lack it, and what would apply it.
+                      description: Why the template is pending or which pods lack it, and how to apply it.
                       maxLength: 4096
                 conditions:
                   type: array
-                  description: Ready, Reconciling, Stalled and others, as Kubernetes has them.
+                  description: Standard Kubernetes conditions, including Ready, Reconciling and Stalled.
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -4820,19 +4820,19 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What the condition is about, for example Ready.
+                        description: Type of the condition, for example Ready.
                         pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that the condition speaks of.
+                        description: The metadata.generation that the condition is based on.
                         minimum: 0
                         format: int64
                       lastTransitionTime:
@@ -4842,13 +4842,13 @@ spec:
                         maxLength: 64
                       reason:
                         type: string
-                        description: One word for programs.
+                        description: Machine-readable reason for the status, in CamelCase.
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
                         minLength: 1
                         maxLength: 1024
                       message:
                         type: string
-                        description: A sentence for people.
+                        description: Human-readable explanation of the status.
                         maxLength: 32768
               default:
                 observedGeneration: -1
@@ -4905,7 +4905,7 @@ metadata:
 automountServiceAccountToken: false
 ---
 # Source: jet-operator/templates/aggregate-roles.yaml
-# For people: users who may view, edit or administer a namespace may do so with its JetClusters.
+# Users with the view, edit or admin role in a namespace get the same access to its JetClusters.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -4970,7 +4970,7 @@ rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters/status]
     verbs: [patch]
-  # Owner references with blockOwnerDeletion are checked against this (OwnerReferencesPermissionEnforcement).
+  # OwnerReferencesPermissionEnforcement requires this for owner references with blockOwnerDeletion.
   - apiGroups: [jet-operator.io]
     resources: [jetclusters/finalizers]
     verbs: [update]
@@ -4983,32 +4983,33 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]
-  # Deleted when spec.network.policy becomes None.
+  # The operator deletes the NetworkPolicy when spec.network.policy changes to None.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
-  # Deleted one by one, gracefully, to be made again from a new template.
+  # A rolling update deletes pods one at a time so that they are recreated from the new template.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch, delete]
-  # The archive's is created here, the members' by their StatefulSet. Patched with the ledger's stamp, a larger size and, for
-  # whenDeleted: Delete, with an owner.
+  # The operator creates the archive PVC, and the StatefulSet creates the members' PVCs. The operator patches PVCs to
+  # record cluster state in an annotation, to expand them, and to set their owner for whenDeleted: Delete.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list, watch, create, patch]
-  # Those that save to the archive's volume and restore from it.
+  # Jobs save and restore archives.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, watch, create, delete]
-  # Those that back up running clusters. Deleted when spec.backup goes.
+  # A CronJob takes scheduled backups. The operator deletes it when spec.backup is removed.
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [get, list, watch, create, patch, delete]
-  # Whether it is being deleted: then no graceful stop is tried.
+  # The operator skips the graceful stop if the namespace is being deleted.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
-  # Written; listed only while pods or volumes have been wanting for a while: why stands nowhere else.
+  # The operator records events. It lists them only when a pod or volume has been missing for a while, because the cause
+  # is reported nowhere else.
   - apiGroups: [""]
     resources: [events]
     verbs: [list, create, patch]
@@ -5036,7 +5037,7 @@ subjects:
     namespace: "jet-operator"
 ---
 # Source: jet-operator/templates/rbac.yaml
-# The Lease of the leader election, in the operator's own namespace; only creation cannot be limited to its name.
+# Access to the leader election Lease in the operator's namespace. RBAC cannot restrict create to one name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -5123,7 +5124,7 @@ metadata:
     helm.sh/chart: jet-operator-0.2.0
 spec:
   replicas: 1
-  # The new pod waits as a follower until the old one gives the Lease back.
+  # The new pod waits on standby until the old one releases the Lease.
   strategy:
     type: RollingUpdate
     rollingUpdate:
@@ -5190,7 +5191,7 @@ spec:
                   fieldPath: metadata.namespace
             - name: NODE_OPTIONS
               value: --max-old-space-size=153
-            # Threads that allocate little share one arena: 6 MB less.
+            # The threads allocate little, so they can share one malloc arena. This saves 6 MB.
             - name: MALLOC_ARENA_MAX
               value: "1"
           ports:
@@ -5207,7 +5208,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 30
-          # Half a minute without an answer: the event loop is stuck.
+          # No response for 30 seconds means that the event loop is stuck.
           livenessProbe:
             httpGet:
               path: /healthz

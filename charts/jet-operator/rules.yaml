@@ -7,19 +7,21 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No jet-operator leads.
+          summary: jet-operator has no leader.
           description: >-
-            For 5 minutes no operator has held its Lease, or none is scraped. Jet clusters go on running, but nothing
-            manages them: members that come back do not get their jobs resumed. Look at the operator's pods and logs.
+            No operator pod has held the leader Lease for 5 minutes, or Prometheus is not scraping the operator.
+            Clusters keep running, but they are not managed. For example, jobs are not resumed after a member failure.
+            Check the operator's pods and logs.
       - alert: JetOperatorReconcileErrors
         expr: sum by (controller) (increase(controller_runtime_reconcile_errors_total{controller="jetcluster"}[15m])) > 3
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: jet-operator keeps failing.
+          summary: jet-operator reconciles are failing.
           description: >-
-            {{ $value | humanize }} passes failed in 15 minutes. The log names the JetCluster and the cause.
+            {{ $value | humanize }} reconciles failed in the last 15 minutes. The operator's log shows the JetCluster
+            and the cause.
       - alert: JetOperatorCannotRead
         expr: sum by (resource) (increase(reflector_failures_total[10m])) > 20
         for: 10m
@@ -28,9 +30,9 @@ groups:
         annotations:
           summary: jet-operator cannot read {{ $labels.resource }}.
           description: >-
-            Listing or watching {{ $labels.resource }} has failed for 20 minutes. Jet clusters go on running, but nothing
-            is decided about them, and their status stays as it was. The log has the API server's answer: mostly a right
-            that was taken away.
+            Listing or watching {{ $labels.resource }} keeps failing. Clusters keep running, but the operator does not
+            manage them or update their status. The operator's log shows the API server's response. The usual cause is a
+            missing RBAC permission.
   - name: jet-clusters
     rules:
       - alert: JetClusterNotReady
@@ -44,20 +46,22 @@ groups:
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} is not ready.
           description: >-
-            Its Ready condition has not been True for 15 minutes; `kubectl describe jetcluster` says what it waits for.
+            The Ready condition has not been True for 15 minutes. Run `kubectl describe jetcluster` to see what the
+            cluster is waiting for.
       - alert: JetClusterSplit
         expr: jetcluster_views > 1
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: Members of JetCluster {{ $labels.namespace }}/{{ $labels.name }} do not see each other.
+          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has a split brain.
           description: >-
-            They hold {{ $value }} different member lists. Jobs may run twice. Status names the views; look at the
-            network between the nodes.
+            The members report {{ $value }} different member lists, so jobs may be running twice. `status.views` shows
+            the sides. Check the network between the nodes.
       - alert: JetClusterQuorumLost
-        # The base is set before the first member is there. While members are added or taken away, a step may take its time.
-        # No view although members are ready: the operator cannot ask them, so it is not known.
+        # The quorum base is set before the first member exists, so forming and starting clusters are excluded. A
+        # scaling step gets ten minutes. Ready members without any view mean that the operator cannot reach them, so the
+        # quorum is unknown.
         expr: >-
           jetcluster_quorum_margin < 0 and on (namespace, name) jetcluster_members_wanted > 0
           unless on (namespace, name) jetcluster_operation_age_seconds{operation=~"Form|Start"}
@@ -69,8 +73,8 @@ groups:
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has lost its quorum.
           description: >-
-            {{ $value }} members away from more than half of what it was: protected jobs stay suspended until enough
-            members are back.
+            The cluster no longer has a majority of its members (quorum margin {{ $value }}). Jobs with split-brain
+            protection do not run until enough members return.
       - alert: JetClusterNoMargin
         expr: >-
           jetcluster_quorum_margin == 0 and on (namespace, name) jetcluster_quorum_base > 1
@@ -81,62 +85,68 @@ groups:
           severity: warning
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} cannot lose another member.
-          description: With one member less, its protected jobs stop until it is back.
+          description: >-
+            If one more member fails, jobs with split-brain protection stop until it returns.
       - alert: JetClusterSnapshotsIncomplete
         expr: jetcluster_job_snapshots{state="Incomplete"} > 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: The engine loses entries of snapshots in JetCluster {{ $labels.namespace }}/{{ $labels.name }}.
+          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has incomplete job snapshots.
           description: >-
-            {{ $value }} jobs with large state would come back from their snapshots without a part of it. Status names
-            them. More members end it, or less state per job.
+            Hazelcast is losing snapshot entries of {{ $value }} jobs with large state. These jobs would lose part of
+            their state on a restart. `status.jobs` identifies them. Add members or reduce the state per job.
       - alert: JetClusterJobsUnhealthy
         expr: jetcluster_condition{condition="JobsHealthy",status="False"} == 1
         for: 15m
         labels:
           severity: critical
         annotations:
-          summary: Jobs of JetCluster {{ $labels.namespace }}/{{ $labels.name }} do not run as they should.
+          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has unhealthy jobs.
           description: >-
-            The cluster may be ready all the same. Its condition JobsHealthy names the jobs, and what helps.
+            The JobsHealthy condition has been False for 15 minutes, although the cluster may still be Ready. The
+            condition's message lists the jobs and what to do.
       - alert: JetClusterDataNotKept
-        # Jobs without a processing guarantee, queries and configuration are as their users want them, and maps, queues and
-        # ringbuffers are named only where a store has their content.
+        # Jobs, queries and configuration are excluded because users choose not to persist them. Maps, queues and
+        # ringbuffers are excluded because they are listed only if an external store holds their contents.
         expr: >-
           sum by (namespace, name) (jetcluster_not_kept{kind!~"job|light job|event journal|map configuration|map|queue|ringbuffer"}) > 0
         for: 1h
         labels:
           severity: info
         annotations:
-          summary: A stop of JetCluster {{ $labels.namespace }}/{{ $labels.name }} would lose data.
+          summary: Stopping JetCluster {{ $labels.namespace }}/{{ $labels.name }} would lose data.
           description: >-
-            {{ $value }} data structures are not saved when all members stop. `status.notKept` names them; what may be lost
-            is accepted in `spec.losslessRestart.mayLose`.
+            {{ $value }} data structures are not saved when the cluster stops. `status.notKept` lists them. If the loss
+            is acceptable, add them to `spec.losslessRestart.mayLose`.
       - alert: JetClusterNotBackedUp
         expr: jetcluster_condition{condition="BackedUp",status="False"} == 1
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: Backups of JetCluster {{ $labels.namespace }}/{{ $labels.name }} fail.
+          summary: Backups of JetCluster {{ $labels.namespace }}/{{ $labels.name }} are failing.
           description: >-
-            For an hour the last one has not been good. The condition BackedUp says why, and what time the newest good one is of.
+            The BackedUp condition has been False for an hour. Its message shows the cause and the time of the newest
+            successful backup.
       - alert: JetClusterBlocked
-        # Copying an archive ends by itself, at the latest with its deadlineSeconds.
+        # Saves and restores are excluded because they end on their own, at the latest after deadlineSeconds.
         expr: max by (namespace, name, check) (jetcluster_blocked{check!~"Archiving|Restoring"}) == 1
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} is held up by {{ $labels.check }}.
+          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} is blocked by {{ $labels.check }}.
           description: >-
-            For 30 minutes; `status.blockedBy` says what was seen, what is needed and what helps.
+            The check has been failing for 30 minutes. `status.blockedBy` shows what the operator observed, what it
+            needs and what you can do.
       - alert: JetClusterOperationSlow
         expr: jetcluster_operation_step_age_seconds > 3600
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.operation }} of JetCluster {{ $labels.namespace }}/{{ $labels.name }} takes long."
-          description: Its present step began {{ $value | humanizeDuration }} ago; `status.operation` says what it waits for.
+          summary: The {{ $labels.operation }} operation of JetCluster {{ $labels.namespace }}/{{ $labels.name }} is slow.
+          description: >-
+            The current step started {{ $value | humanizeDuration }} ago. `status.operation` shows what it is waiting
+            for.

@@ -1,11 +1,11 @@
-# What each value means is said here; values.schema.json says what is accepted, and refuses everything else.
+# Default values for the jet-operator chart. values.schema.json validates them and rejects unknown keys.
 
 image:
-  # Where you pushed the operator's image (see docs/install.md); without a tag. Required.
+  # Required. The repository that you pushed the operator image to, without a tag. See docs/install.md.
   repository: ""
-  # The chart's appVersion when empty.
+  # Defaults to the chart's appVersion.
   tag: ""
-  # sha256:…; wins over the tag.
+  # Image digest (sha256:…). Takes precedence over the tag.
   digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -14,19 +14,20 @@ nameOverride: ""
 fullnameOverride: ""
 
 scope:
-  # Namespaces whose JetClusters are managed. Empty = all, with a ClusterRole; otherwise with a Role in each of
-  # them, and no right anywhere else. The namespaces must exist.
+  # Namespaces in which the operator manages JetClusters. An empty list means all namespaces and creates a ClusterRole.
+  # Otherwise the chart creates a Role in each listed namespace, and the operator has no access to other namespaces. The
+  # namespaces must already exist.
   namespaces: []
 
-# One is enough: a second only shortens the time without an operator when a node fails. Leader election is always on.
+# One replica is enough. A second one only shortens failover when a node fails. Leader election is always enabled.
 replicas: 1
 
-# Concurrent reconciles.
+# Maximum number of concurrent reconciles.
 workers: 8
 
 log:
   level: info
-  # json or text
+  # Either json or text.
   format: json
 
 leaderElection:
@@ -34,7 +35,8 @@ leaderElection:
   renewDeadline: 10s
   retryPeriod: 2s
 
-# Repositories of the engines' images, for mirrors. The tag is the engine's version; spec.image of a JetCluster wins.
+# Repositories of the Hazelcast images. Change them to use a mirror. The tag is the Hazelcast version, and spec.image in
+# a JetCluster takes precedence.
 engineImages:
   hazelcast: docker.io/hazelcast/hazelcast
   hazelcastEnterprise: docker.io/hazelcast/hazelcast-enterprise
@@ -42,8 +44,8 @@ engineImages:
   hazelcastJetEnterprise: docker.io/hazelcast/hazelcast-jet-enterprise
 
 metrics:
-  # Who may scrape the operator and the engines: pods as a NetworkPolicy names them. Empty = none. Always give
-  # namespaceSelector: without it an entry means the operator's namespace for the operator, and for engines their own.
+  # NetworkPolicy peers that may scrape the operator and the Hazelcast members. An empty list allows none. Always set
+  # namespaceSelector. Without it, an entry only matches pods in the same namespace as the pod being scraped.
   clients:
     - podSelector:
         matchLabels:
@@ -53,7 +55,7 @@ metrics:
     enabled: true
     annotations: {}
 
-# For prometheus-operator: its custom resources must be installed.
+# podMonitor and prometheusRule require the prometheus-operator CRDs.
 podMonitor:
   enabled: false
   labels: {}
@@ -62,57 +64,64 @@ prometheusRule:
   enabled: false
   labels: {}
 
-# A ConfigMap with a dashboard, for Grafana's sidecar (kube-prometheus-stack has it), which finds it by its labels.
+# Creates a ConfigMap with a Grafana dashboard. Grafana's dashboard sidecar, which kube-prometheus-stack includes, finds
+# the ConfigMap by its labels.
 dashboard:
   enabled: false
   labels:
     grafana_dashboard: "1"
-  # Such as the folder that the sidecar puts it in.
+  # Annotations for the ConfigMap, for example to choose the Grafana folder.
   annotations: {}
 
 networkPolicy:
-  # Only metrics.clients reach the operator's metrics port, and nothing reaches any other (the kubelet's probes always pass).
+  # Creates a NetworkPolicy that allows only metrics.clients to reach the operator's metrics port and blocks all other
+  # ingress. Kubelet probes are not affected.
   enabled: true
   egress:
-    # Also restrict what the operator may connect to: DNS, the API server, port 5701 of engines, and port 8081 of the pods
-    # that save and restore.
+    # Also limits the operator's egress to DNS, the API server, port 5701 of members and port 8081 of archive pods.
     enabled: false
-    # Addresses of the API server as a NetworkPolicy sees them: the nodes it runs on, not the Service.
+    # Addresses of the API server. Use those of the nodes that it runs on, because a NetworkPolicy does not see the
+    # Service address.
     apiServerCIDRs: ["0.0.0.0/0", "::/0"]
     apiServerPorts: [443, 6443]
 
 serviceAccount:
   create: true
-  # The full name when empty.
+  # Defaults to the full name of the release.
   name: ""
   annotations: {}
 
 rbac:
-  # Roles and bindings for the operator. False = you create them.
+  # Creates the operator's roles and bindings. If false, create them yourself from templates/_rules.tpl and
+  # templates/rbac.yaml.
   create: true
-  # Adds JetClusters to the cluster's own view, edit and admin roles. Needs the right to make ClusterRoles.
+  # Adds JetClusters to the built-in view, edit and admin roles. You need permission to create ClusterRoles.
   aggregate: true
-  # Lets the operator read a member's node and label its pod with the zone: for spec.zoneAware before Kubernetes 1.35, and for
-  # spec.externalAccess.nodeAddress: ExternalIP. Makes a ClusterRole, also with scope.namespaces.
+  # Allows the operator to read a member's node and label the pod with its zone. Required for spec.zoneAware before
+  # Kubernetes 1.35, and for spec.externalAccess.nodeAddress: ExternalIP. Creates a ClusterRole, even if
+  # scope.namespaces is set.
   nodes: false
-  # For spec.externalAccess: lets it annotate a member's pod with its address, and delete the Service of a member that has left.
+  # Required for spec.externalAccess. Allows the operator to annotate a member's pod with its public address and to
+  # delete the Service of a member that was removed.
   externalAccess: false
 
 admissionPolicy:
-  # Refuses to delete a JetCluster in the foreground while its state is to be saved: the garbage collector would end all its
-  # pods at once, without asking the operator. Needs the right to make ValidatingAdmissionPolicies, which have no namespace.
+  # Creates a ValidatingAdmissionPolicy that rejects foreground deletion of a JetCluster whose state must be saved
+  # first. With foreground deletion, the garbage collector removes all pods without waiting for the operator. You need
+  # permission to create this cluster-scoped resource.
   create: true
 
 persistentVolumeClaims:
-  # Lets the operator delete claims of members that a finished scale-down took away, where a JetCluster has
-  # persistentVolumeClaimRetentionPolicy.whenScaled: Delete. Without it the API server refuses any deletion of a claim by
-  # the operator, whatever fault it may have; the status of such JetClusters then names this value (ChildRefused).
-  # whenDeleted: Delete needs it too where the API server runs the plug-in OwnerReferencesPermissionEnforcement, as OpenShift
-  # does by default: there only who may delete a claim may tie it to its JetCluster.
+  # Allows the operator to delete PVCs. It is off by default so that the API server rejects any PVC deletion by the
+  # operator, even one caused by a bug. Enable it for JetClusters that set persistentVolumeClaimRetentionPolicy to:
+  # - whenScaled: Delete. Otherwise their status reports ChildRefused and names this value.
+  # - whenDeleted: Delete, if the API server runs the OwnerReferencesPermissionEnforcement admission plugin, as
+  #   OpenShift does by default. That plugin requires delete permission to set a PVC's owner.
   allowDelete: false
 
-# The heap is given 60 % of the memory limit. 256Mi are enough for about 1,000 JetClusters of three members, 512Mi for 5,000. Each
-# namespace of scope.namespaces has watches of its own, which take another 1.2Mi, mostly beside the heap: with 100 of them set 512Mi.
+# The heap is limited to 60% of the memory limit. 256Mi is enough for about 1,000 JetClusters of three members, and
+# 512Mi for 5,000. Each namespace in scope.namespaces has its own watches, which add 1.2Mi, mostly outside the heap. For
+# 100 namespaces, set 512Mi.
 resources:
   requests:
     cpu: 50m
@@ -135,7 +144,7 @@ securityContext:
 
 podLabels: {}
 podAnnotations: {}
-# Further variables of the container: [{name: KUBERNETES_SERVICE_HOST, value: …}]. Proxy variables have no effect.
+# Additional environment variables, such as [{name: KUBERNETES_SERVICE_HOST, value: …}]. Proxy variables have no effect.
 extraEnv: []
 nodeSelector: {}
 tolerations: []

@@ -1,3 +1,3 @@
-# What manifests/install.yaml is rendered with.
+# Values used to render manifests/install.yaml.
 image:
   repository: registry.example.com/jet-operator

@@ -1,4 +1,4 @@
-# Every value that changes what is rendered.
+# Test values that exercise the optional parts of the templates.
 image:
   repository: registry.example.com:5000/team/jet-operator
   digest: sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef

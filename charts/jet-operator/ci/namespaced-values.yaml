@@ -1,4 +1,5 @@
-# What manifests/install-namespaced.yaml is rendered with: an operator for its own namespace, without any ClusterRole.
+# Values used to render manifests/install-namespaced.yaml. The operator manages only its own namespace and needs no
+# ClusterRole.
 image:
   repository: registry.example.com/jet-operator
 scope:

@@ -2,7 +2,7 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* Release and chart name, or only one of them where one contains the other. */}}
+{{/* The release name and the chart name, or only the release name if it contains the chart name. */}}
 {{- define "jet-operator.fullname" -}}
 {{- $name := include "jet-operator.name" . -}}
 {{- if .Values.fullnameOverride -}}
@@ -18,7 +18,7 @@
 {{- .Values.serviceAccount.name | default (ternary (include "jet-operator.fullname" .) "default" .Values.serviceAccount.create) -}}
 {{- end -}}
 
-{{/* Never changed: a Deployment's selector is immutable, and the engines' NetworkPolicies admit pods by these. */}}
+{{/* Do not change these. A Deployment's selector is immutable, and the members' NetworkPolicies select the operator by them. */}}
 {{- define "jet-operator.selectorLabels" -}}
 app.kubernetes.io/name: {{ include "jet-operator.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -44,10 +44,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 {{- end -}}
 
-{{/* 60 % of the memory limit in MiB: below it, what Node needs beside the heap is most of the rest. */}}
+{{/* The heap limit in MiB, which is 60% of the memory limit. Node.js needs most of the rest outside the heap. */}}
 {{- define "jet-operator.heapMiB" -}}
 {{- $memory := .Values.resources.limits.memory -}}
-{{- /* A number of a values file is a float to Helm, which would print it as 2.7e+08. */ -}}
+{{- /* Helm reads numbers in a values file as floats and would print them as 2.7e+08. */ -}}
 {{- $limit := ternary $memory (printf "%d" (int64 $memory)) (kindIs "string" $memory) -}}
 {{- $number := regexFind "^[0-9]+" $limit | int64 -}}
 {{- $unit := regexFind "[A-Za-z]*$" $limit -}}
@@ -55,7 +55,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- div (mul $number (get $bytes $unit) 60) (mul 100 1048576) -}}
 {{- end -}}
 
-{{/* Namespaces that the operator has rights in, and that its engines may run in. */}}
+{{/* Selects the namespaces that the operator manages, which is where members can run. */}}
 {{- define "jet-operator.namespaceSelector" -}}
 {{- if .Values.scope.namespaces -}}
 matchNames:

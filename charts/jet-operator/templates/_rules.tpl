@@ -1,7 +1,7 @@
 {{/*
-What the operator may do with JetClusters and their children. Not among it, on purpose: anything of Secrets; deleting
-StatefulSets, or claims unless persistentVolumeClaims.allowDelete says so (what was tied to a JetCluster goes through the
-garbage collector); exec; roles.
+The operator's permissions on JetClusters and the objects it creates for them. By design it cannot access Secrets, exec
+into pods, manage roles or delete StatefulSets. It can delete PVCs only with persistentVolumeClaims.allowDelete.
+When a JetCluster is deleted, the garbage collector removes the objects that it owns.
 */}}
 {{- define "jet-operator.rules" -}}
 - apiGroups: [jet-operator.io]
@@ -10,7 +10,7 @@ garbage collector); exec; roles.
 - apiGroups: [jet-operator.io]
   resources: [jetclusters/status]
   verbs: [patch]
-# Owner references with blockOwnerDeletion are checked against this (OwnerReferencesPermissionEnforcement).
+# OwnerReferencesPermissionEnforcement requires this for owner references with blockOwnerDeletion.
 - apiGroups: [jet-operator.io]
   resources: [jetclusters/finalizers]
   verbs: [update]
@@ -23,44 +23,45 @@ garbage collector); exec; roles.
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch]
-# Deleted when spec.network.policy becomes None.
+# The operator deletes the NetworkPolicy when spec.network.policy changes to None.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
-# Deleted one by one, gracefully, to be made again from a new template.
+# A rolling update deletes pods one at a time so that they are recreated from the new template.
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch, delete]
 {{- if or .Values.rbac.nodes .Values.rbac.externalAccess }}
-# A member's pod is told its zone and its public address.
+# The operator records a member's zone and public address on its pod.
 - apiGroups: [""]
   resources: [pods]
   verbs: [patch]
 {{- end }}
 {{- if .Values.rbac.externalAccess }}
-# Of members that have left: a load balancer costs money.
+# The operator deletes the Services of removed members, because load balancers cost money.
 - apiGroups: [""]
   resources: [services]
   verbs: [delete]
 {{- end }}
-# The archive's is created here, the members' by their StatefulSet. Patched with the ledger's stamp, a larger size and, for
-# whenDeleted: Delete, with an owner.
+# The operator creates the archive PVC, and the StatefulSet creates the members' PVCs. The operator patches PVCs to
+# record cluster state in an annotation, to expand them, and to set their owner for whenDeleted: Delete.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [list, watch, create, patch{{ if .Values.persistentVolumeClaims.allowDelete }}, delete{{ end }}]
-# Those that save to the archive's volume and restore from it.
+# Jobs save and restore archives.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch, create, delete]
-# Those that back up running clusters. Deleted when spec.backup goes.
+# A CronJob takes scheduled backups. The operator deletes it when spec.backup is removed.
 - apiGroups: [batch]
   resources: [cronjobs]
   verbs: [get, list, watch, create, patch, delete]
-# Whether it is being deleted: then no graceful stop is tried.
+# The operator skips the graceful stop if the namespace is being deleted.
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get]
-# Written; listed only while pods or volumes have been wanting for a while: why stands nowhere else.
+# The operator records events. It lists them only when a pod or volume has been missing for a while, because the cause
+# is reported nowhere else.
 - apiGroups: [""]
   resources: [events]
   verbs: [list, create, patch]

@@ -10,7 +10,7 @@ metadata:
     {{- include "jet-operator.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
-  # The new pod waits as a follower until the old one gives the Lease back.
+  # The new pod waits on standby until the old one releases the Lease.
   strategy:
     type: RollingUpdate
     rollingUpdate:
@@ -76,7 +76,7 @@ spec:
                   fieldPath: metadata.namespace
             - name: NODE_OPTIONS
               value: --max-old-space-size={{ include "jet-operator.heapMiB" . }}
-            # Threads that allocate little share one arena: 6 MB less.
+            # The threads allocate little, so they can share one malloc arena. This saves 6 MB.
             - name: MALLOC_ARENA_MAX
               value: "1"
             {{- with .Values.extraEnv }}
@@ -96,7 +96,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 30
-          # Half a minute without an answer: the event loop is stuck.
+          # No response for 30 seconds means that the event loop is stuck.
           livenessProbe:
             httpGet:
               path: /healthz

@@ -17,7 +17,7 @@ spec:
     - port: metrics
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
-      # jetcluster_* has the JetCluster's namespace as a label of its own, which the pod's must not replace.
+      # Keeps the JetCluster's namespace label on jetcluster_* metrics instead of replacing it with the pod's.
       honorLabels: true
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -10,7 +10,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- /* The Lease has the release's name, which an alert must know, and there may be one of that name in each namespace. */}}
+  {{- /* The leader alert must match this release's Lease. Another namespace may have a Lease with the same name. */}}
   {{- $lease := printf "name=%q,namespace=%q" (include "jet-operator.fullname" .) .Release.Namespace }}
   {{- .Files.Get "rules.yaml" | replace "name=\"jet-operator\"" $lease | nindent 2 }}
 {{- end }}

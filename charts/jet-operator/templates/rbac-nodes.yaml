@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "jet-operator.labels" . | nindent 4 }}
 rules:
-  # The zone and the external address of a member's node, once for each pod.
+  # The operator reads the zone and external address of a member's node, once for each pod.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get]

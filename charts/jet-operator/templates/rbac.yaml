@@ -57,7 +57,7 @@ subjects:
     namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 ---
-# The Lease of the leader election, in the operator's own namespace; only creation cannot be limited to its name.
+# Access to the leader election Lease in the operator's namespace. RBAC cannot restrict create to one name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
