@@ -8,7 +8,7 @@ import { recordsOf, type SavedJob } from "./saved-jobs.ts";
 /**
  * A busy job is one that did not come to rest, because one of its steps blocks, or that cannot start. It is saved as of the last snapshot
  * that it finished, which nothing changes until the next one is finished: the engine writes snapshots to two maps in turn
- * (docs/decisions/0042-a-job-that-does-not-come-to-rest.md).
+ * (docs/decisions/0042-save-despite-stuck-jobs.md).
  */
 
 /** Without the maps in which a busy job's next snapshot may be under way: a part of one would pass for a damaged one. */

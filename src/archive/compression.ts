@@ -1,7 +1,7 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { releaseMemory } from "../engine/release-memory.ts";
 
-/** Of zstd, the quickest first. What others gain and cost is in docs/decisions/0020-archive-format.md. */
+/** Of zstd, the quickest first. What others gain and cost is in docs/performance.md. */
 const levels = [-50, -5, 1] as const;
 /** What does not get smaller by a fifth is not worth twice the work. */
 const worthwhile = 0.8;

@@ -42,7 +42,7 @@ export interface Restored {
 /**
  * Writes an archive into a cluster that has no jobs, or only those of this archive, all still suspended: it may be repeated
  * after a failure at any point, also with other members. Starts no job: the caller resumes those that ran, after this has
- * resolved and not before. The order is the only safe one; docs/decisions/0021-archive-engine.md says why.
+ * resolved and not before. The order is the only safe one; docs/decisions/0065-restore-order.md says why.
  * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function restoreCluster(request: RestoreRequest, generation: VerifiedGeneration): Promise<Restored> {

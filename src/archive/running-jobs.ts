@@ -14,7 +14,7 @@ import { watched } from "./watched.ts";
 
 /**
  * Jobs that run while they are copied. What was copied of a job's last snapshot is whole if its record names the same one afterwards
- * (docs/decisions/0045-a-copy-of-a-running-cluster.md).
+ * (docs/decisions/0045-back-up-a-running-cluster.md).
  */
 
 /** A job with all that it goes on from. */

@@ -1,6 +1,6 @@
 /**
  * Measures how often members that start together form more than one cluster, by join configuration: the numbers of
- * docs/decisions/0003-join.md. `node test/e2e/join-measurement.ts IMAGE SIZES STARTS [VARIANTS]`, on a running test
+ * docs/performance.md. `node test/e2e/join-measurement.ts IMAGE SIZES STARTS [VARIANTS]`, on a running test
  * cluster, e.g. `docker.io/hazelcast/hazelcast:5.7.0 3,5 8`. One JSON line for each start.
  */
 import { mkdtempSync, writeFileSync } from "node:fs";

@@ -12,7 +12,7 @@ import { type Step, waitFor } from "./step.ts";
  * A job that does not come to rest: one of its steps blocks, so that its last snapshot never ends, or it cannot start. The engine
  * neither suspends nor cancels it, and no cluster with such a job becomes PASSIVE. It must not cost the others: after some time they
  * are saved without waiting for it, and it goes on from the last snapshot that it had finished
- * (docs/decisions/0042-a-job-that-does-not-come-to-rest.md).
+ * (docs/decisions/0042-save-despite-stuck-jobs.md).
  */
 
 /** Where `losslessRestart.archive.jobTimeoutSeconds` is absent. Clients are let in meanwhile, so that nothing hurries. */

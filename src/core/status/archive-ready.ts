@@ -122,7 +122,7 @@ function notKept(a: Assessment): string[] {
   return lossAtStop(a).lost.length === 0 ? [] : ["Some things are not kept: see the condition AllStateKept."];
 }
 
-/** Bytes of keys and values a second, copied and read back: what `npm run bench -- archive` measured (docs/decisions/0021). */
+/** Bytes of keys and values a second, copied and read back: what `npm run bench -- archive` measured (docs/performance.md). */
 const usualRates = { least: 25e6, most: 200e6 } as const;
 
 /** Of a smaller archive the time says nothing of the volume: a second or two go by whatever is in it. */
