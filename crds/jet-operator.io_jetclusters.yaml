@@ -24,11 +24,11 @@ spec:
         - name: Replicas
           type: integer
           jsonPath: .spec.replicas
-          description: Members asked for.
+          description: The desired number of members.
         - name: Ready
           type: integer
           jsonPath: .status.readyMembers
-          description: Members that are ready.
+          description: The number of ready members.
         - name: State
           type: string
           jsonPath: .status.clusterState
@@ -36,15 +36,15 @@ spec:
         - name: Quorum
           type: string
           jsonPath: .status.quorumSummary
-          description: Live members of the size that the quorum is counted from.
+          description: The number of live members, out of the cluster size on which the quorum is based.
         - name: Jobs
           type: string
           jsonPath: .status.jobsSummary
-          description: Running of active streaming jobs.
+          description: The number of running jobs, out of all active jobs.
         - name: Status
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
-          description: Why the cluster is ready or not.
+          description: The reason of the Ready condition.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -58,7 +58,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A cluster of Hazelcast Jet members that keeps its size odd and its streaming jobs' state.
+          description: A Hazelcast Jet cluster. The operator keeps the number of members odd and preserves the state of streaming jobs.
           required:
             - spec
           properties:

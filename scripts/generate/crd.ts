@@ -19,7 +19,8 @@ const nameRule = {
 export function jetClusterSchema(): Structural {
   return {
     type: "object",
-    description: "A cluster of Hazelcast Jet members that keeps its size odd and its streaming jobs' state.",
+    description:
+      "A Hazelcast Jet cluster. The operator keeps the number of members odd and preserves the state of streaming jobs.",
     required: ["spec"],
     properties: {
       apiVersion: { type: "string", description: `Always ${group}/${version}.` },
@@ -35,21 +36,26 @@ export function jetClusterSchema(): Structural {
 
 /** What `kubectl get jet` prints. */
 export const printerColumns = [
-  { name: "Replicas", type: "integer", jsonPath: ".spec.replicas", description: "Members asked for." },
-  { name: "Ready", type: "integer", jsonPath: ".status.readyMembers", description: "Members that are ready." },
+  { name: "Replicas", type: "integer", jsonPath: ".spec.replicas", description: "The desired number of members." },
+  { name: "Ready", type: "integer", jsonPath: ".status.readyMembers", description: "The number of ready members." },
   { name: "State", type: "string", jsonPath: ".status.clusterState", description: "The engine's cluster state." },
   {
     name: "Quorum",
     type: "string",
     jsonPath: ".status.quorumSummary",
-    description: "Live members of the size that the quorum is counted from.",
+    description: "The number of live members, out of the cluster size on which the quorum is based.",
   },
-  { name: "Jobs", type: "string", jsonPath: ".status.jobsSummary", description: "Running of active streaming jobs." },
+  {
+    name: "Jobs",
+    type: "string",
+    jsonPath: ".status.jobsSummary",
+    description: "The number of running jobs, out of all active jobs.",
+  },
   {
     name: "Status",
     type: "string",
     jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
-    description: "Why the cluster is ready or not.",
+    description: "The reason of the Ready condition.",
   },
   { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp", description: "Time since creation." },
 ];

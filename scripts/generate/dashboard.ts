@@ -43,27 +43,27 @@ const overview: readonly Chart[] = [
   },
   {
     title: "Not Ready",
-    about: "Their condition Ready is not True; kubectl get jetclusters shows the reason.",
+    about: "Clusters whose Ready condition is not True. Run kubectl get jetclusters to see the reason.",
     queries: [{ expr: `count(jetcluster_condition{condition="Ready",status!="True",${clusters}} == 1) or vector(0)` }],
   },
   {
     title: "Split or without quorum",
-    about: "More than one view of the members, or fewer than needed in the largest.",
+    about: "Clusters whose members disagree about the member list, or whose largest group has no quorum.",
     queries: [
       { expr: `count(jetcluster_views{${clusters}} > 1 or jetcluster_quorum_margin{${clusters}} < 0) or vector(0)` },
     ],
   },
   {
-    title: "Jobs that do not run",
-    about: "Active streaming jobs in another status than RUNNING.",
+    title: "Jobs not running",
+    about: "Active streaming jobs whose status is not RUNNING.",
     queries: [{ expr: `sum(jetcluster_jobs{status!="RUNNING",${clusters}}) or vector(0)` }],
   },
 ];
 
 const ofClusters: readonly Chart[] = [
   {
-    title: "Members ready and wanted",
-    about: "Apart for long: see status.blockedBy.",
+    title: "Ready and desired members",
+    about: "If the two differ for long, check status.blockedBy.",
     queries: [
       { expr: `jetcluster_members_ready{${clusters}}`, legend: `${cluster} ready` },
       { expr: `jetcluster_members_wanted{${clusters}}`, legend: `${cluster} wanted` },
@@ -71,7 +71,7 @@ const ofClusters: readonly Chart[] = [
   },
   {
     title: "Quorum margin",
-    about: "Members that may be lost before jobs may no longer go on. Below 0 the quorum is lost.",
+    about: "How many members can fail before jobs can no longer be resumed. Below 0, the quorum is lost.",
     queries: [{ expr: `jetcluster_quorum_margin{${clusters}}`, legend: cluster }],
   },
   {
@@ -81,7 +81,7 @@ const ofClusters: readonly Chart[] = [
   },
   {
     title: "Size of the last snapshots",
-    about: "What the jobs of each cluster stored last, from the engine's own metrics.",
+    about: "The size of the latest job snapshots in each cluster, from the engine's own metrics.",
     unit: "bytes",
     queries: [
       {
@@ -92,13 +92,13 @@ const ofClusters: readonly Chart[] = [
   },
   {
     title: "Age of the newest archive",
-    about: "Only stops and restarts of all members save one.",
+    about: "An archive is saved only when all members stop or restart together.",
     unit: "s",
     queries: [{ expr: `time() - jetcluster_archive_saved_timestamp_seconds{${clusters}}`, legend: cluster }],
   },
   {
     title: "Heap used by members",
-    about: "Of what the JVM may take.",
+    about: "The share of the maximum JVM heap that is in use.",
     unit: "percentunit",
     queries: [
       {
@@ -112,7 +112,7 @@ const ofClusters: readonly Chart[] = [
 const ofOperator: readonly Chart[] = [
   {
     title: "Reconciles",
-    about: "By result; error should stay at 0.",
+    about: "Reconciles by result. The error rate should stay at 0.",
     unit: "ops",
     queries: [
       {
@@ -122,7 +122,7 @@ const ofOperator: readonly Chart[] = [
     ],
   },
   {
-    title: "Time of a reconcile, 99th percentile",
+    title: "Reconcile duration, 99th percentile",
     about: "Growing: the API server or members answer slowly.",
     unit: "s",
     queries: [
@@ -138,7 +138,7 @@ const ofOperator: readonly Chart[] = [
   },
   {
     title: "Requests to the API server",
-    about: "By answer.",
+    about: "Requests by response code.",
     unit: "reqps",
     queries: [{ expr: "sum by (code) (rate(rest_client_requests_total[$__rate_interval]))", legend: "{{code}}" }],
   },
