@@ -55,6 +55,12 @@ export const annotation = {
   stamp: `${group}/stamp`,
   /** On the Job that saves or restores: the attempt that it was made for. */
   archiveRun: `${group}/archive-run`,
+  /** On the Job that saves or restores: hash of the admission and scheduling settings that it was created with. */
+  admissionHash: `${group}/admission-hash`,
+  /** On the backup CronJob: hash of its spec, so that a field removed from the JetCluster is detected as a change. */
+  backupHash: `${group}/backup-hash`,
+  /** On the archive PVC: the pods that write to it run with the identity that the spec gives the members. */
+  sharedIdentity: `${group}/shared-identity`,
   /** On Services and the ServiceAccount: hash of the annotations that the spec gives it, by which one that was taken out is missed. */
   givenAnnotations: `${group}/given-annotations`,
   /** For people. */

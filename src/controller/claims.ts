@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { usesArchive } from "../api/lossless-restart.ts";
-import { annotation, apiVersion, fieldManager, kind } from "../api/names.ts";
+import { annotation, apiVersion, childNames, fieldManager, kind } from "../api/names.ts";
 import { archiveClaim } from "../core/desired/archive-claim.ts";
 import { clusterNameOf, type DesiredContext } from "../core/desired/context.ts";
 import { numberOf } from "../core/desired/quantity.ts";
@@ -67,12 +67,15 @@ async function makeArchiveClaim(
   const { name = "", namespace = "" } = claim.metadata ?? {};
   const ref = { resource: resources.persistentVolumeClaims, namespace, name };
   const stamp = ledger && stampOf({ ...ledger, uid: context.cluster.metadata.uid }, clusterNameOf(context));
-  const annotations = stamp && { [annotation.stamp]: JSON.stringify(stamp) };
+  const annotations = stamp && { [annotation.stamp]: JSON.stringify(stamp), ...sharedIdentity };
   const stamped = { ...claim, metadata: { ...claim.metadata, ...(annotations && { annotations }) } };
   return writes.attempt({ object: `PersistentVolumeClaim/${name}` }, () =>
     client.create<KubeObject>(ref, stamped, { fieldManager }, { signal }),
   );
 }
+
+/** Written together with the stamp, so that an archive from this operator version is never mistaken for a legacy one. */
+const sharedIdentity = { [annotation.sharedIdentity]: "true" };
 
 function isNothingExpected({ stopped, operation }: Ledger): boolean {
   return stopped === undefined && operation?.kind !== "Stop" && operation?.kind !== "Start";
@@ -122,10 +125,11 @@ function wantedSizeOf(context: DesiredContext): string | undefined {
 function claimPatch(
   claim: AnyClaim,
   stamp: Stamp,
-  { cluster }: DesiredContext,
+  { cluster, archiveHasLegacyOwner }: DesiredContext,
   { tied, requested }: Pick<AnyClaim, "tied" | "requested">,
 ): V1PersistentVolumeClaim {
   const { name, namespace, uid } = cluster.metadata;
+  const sharesIdentity = claim.name === childNames(name).archiveClaim && !archiveHasLegacyOwner;
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -133,7 +137,7 @@ function claimPatch(
       name: claim.name,
       namespace,
       uid: claim.uid,
-      annotations: { [annotation.stamp]: JSON.stringify(stamp) },
+      annotations: { [annotation.stamp]: JSON.stringify(stamp), ...(sharesIdentity && sharedIdentity) },
       ...(tied && { ownerReferences: [{ apiVersion, kind, name, uid, controller: false, blockOwnerDeletion: false }] }),
     },
     ...(requested !== undefined && { spec: { resources: { requests: { storage: requested } } } }),

@@ -77,7 +77,9 @@ export async function execute(effect: Effect, because: Evidence, execution: Exec
     case "CreateArchiveJob": {
       const ref = { ...statefulSet(now), resource: resources.jobs };
       const call = { signal: execution.signal };
-      const body = execution.newArchiveJob(effect.task);
+      const job = execution.newArchiveJob(effect.task);
+      // A download may need its ServiceAccount as the bucket's credential.
+      const body = effect.task.does === "fetch" ? job : await withoutMissingServiceAccount(job, execution);
       return { written: await execution.client.create<KubeObject>(ref, body, { fieldManager }, call) };
     }
     case "DeleteArchiveJob":
@@ -257,4 +259,17 @@ function ledgerText({ cluster }: Observation, ledger: Ledger): string {
 /** A typing mistake in `podTemplate` must not be dropped without a word. Other specs may have had one for long, in `affinity`. */
 function templateWrite({ cluster }: Observation) {
   return { fieldManager, ...(cluster.spec.podTemplate && { fieldValidation: "Strict" as const }) };
+}
+
+/**
+ * `kubectl delete -f` and `helm uninstall` delete the members' ServiceAccount together with the JetCluster. Kubernetes
+ * rejects new pods that refer to it, so the last save falls back to the namespace's default ServiceAccount.
+ */
+async function withoutMissingServiceAccount(job: V1Job, { client, signal }: Execution): Promise<V1Job> {
+  if (!job.spec?.template.spec) return job;
+  const { serviceAccountName: name, ...spec } = job.spec.template.spec;
+  if (name === undefined) return job;
+  const ref = { resource: resources.serviceAccounts, namespace: job.metadata?.namespace ?? "", name };
+  if (await lookUp(client, ref, signal)) return job;
+  return { ...job, spec: { ...job.spec, template: { ...job.spec.template, spec } } };
 }

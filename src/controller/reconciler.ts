@@ -180,6 +180,7 @@ function contextOf(parts: ReconcilerParts, { observation }: Pass, step: Step): D
     runningFamily: runningFamily(observation),
     clientAccess: clientAccess(ledger),
     worksOnArchive: ledger?.operation?.archive !== undefined,
+    archiveHasLegacyOwner: observation.archive?.claim?.hasLegacyOwner,
     disruptionsAllowed: disruptionsOf(observation, quiet, ledger?.quorumBase),
     hasUnreadySidecar: observation.pods.some((pod) => pod.readyButForSidecar),
     memberServices: memberServicesWanted(observation),

@@ -4,8 +4,9 @@ import { annotation, archiveContainerName, childNames, port } from "../../api/na
 import { type ArchiveWorkKind, runOf } from "../evidence/archive.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
 import type { DesiredContext } from "./context.ts";
-import { childMetadata, foreignOnly } from "./metadata.ts";
+import { childMetadata } from "./metadata.ts";
 import { storageArguments } from "./object-storage.ts";
+import { podAdmission, podAdmissionHash } from "./pod-admission.ts";
 
 export interface ArchiveTask {
   readonly does: ArchiveWorkKind;
@@ -44,8 +45,7 @@ const idleSeconds = 86_400;
  */
 export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
   const { cluster } = context;
-  const { podMetadata, losslessRestart } = cluster.spec;
-  const { archive } = losslessRestart;
+  const { archive } = cluster.spec.losslessRestart;
   const names = childNames(cluster.metadata.name);
   const metadata = childMetadata(context, names.archiveJob);
   return {
@@ -54,8 +54,11 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
     metadata: {
       ...metadata,
       // A queue for Jobs knows by such a label which ones are its own.
-      labels: { ...foreignOnly(podMetadata?.labels), ...metadata.labels },
-      annotations: { [annotation.archiveRun]: runOf(task.does, task.nonce) },
+      labels: { ...podAdmission(cluster.spec).labels, ...metadata.labels },
+      annotations: {
+        [annotation.archiveRun]: runOf(task.does, task.nonce),
+        [annotation.admissionHash]: podAdmissionHash(cluster.spec),
+      },
     },
     spec: {
       backoffLimit: 0,

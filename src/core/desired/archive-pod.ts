@@ -2,8 +2,8 @@ import type { V1Container, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/clie
 import { childNames, label, managedBy, port } from "../../api/names.ts";
 import type { ObjectStorage } from "../../api/object-storage.ts";
 import type { DesiredContext } from "./context.ts";
-import { foreignOnly } from "./metadata.ts";
-import { storageFiles, storageIdentity } from "./object-storage.ts";
+import { storageFiles } from "./object-storage.ts";
+import { type PodIdentity, podAdmission } from "./pod-admission.ts";
 
 /** Where the volume is mounted. */
 export const archiveDirectory = "/archive";
@@ -26,14 +26,13 @@ export function archivePod(
   ...steps: readonly [...ArchiveStep[], ArchiveStep]
 ): V1PodTemplateSpec {
   const { cluster } = context;
-  const { podMetadata } = cluster.spec;
+  const { labels, annotations } = podAdmission(cluster.spec);
   return {
     metadata: {
-      // What a policy of the namespace asks of pods it asks of this one, too.
-      annotations: { ...ofAnyPod(foreignOnly(podMetadata?.annotations)), ...undisturbed },
+      annotations: { ...withoutContainerNames(annotations), ...undisturbed },
       // Not the label of members: every selector takes those for members.
       labels: {
-        ...foreignOnly(podMetadata?.labels),
+        ...labels,
         [label.name]: "hazelcast-jet",
         [label.component]: "archive",
         [label.managedBy]: managedBy,
@@ -50,17 +49,34 @@ const undisturbed = {
   "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
 };
 
-/** Such an annotation names a container of members, and Kubernetes refuses a pod that has none of that name. */
-const appArmor = "container.apparmor.security.beta.kubernetes.io/";
+/** These annotations name containers of member pods. Kubernetes rejects an AppArmor profile for a container that does not exist. */
+const namesContainer =
+  /^(container\.apparmor\.security\.beta\.kubernetes\.io\/|kubectl\.kubernetes\.io\/default-container$)/;
 
-function ofAnyPod(annotations: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(annotations).filter(([key]) => !key.startsWith(appArmor)));
+function withoutContainerNames(annotations: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(annotations).filter(([key]) => !namesContainer.test(key)));
+}
+
+/**
+ * Helper pods run with the members' identity, unless the PVC holds archives that were written with the legacy one. That
+ * identity is evidently admitted, and another user could not read its files on volumes that ignore `fsGroup`, such as NFS.
+ */
+function identityOf({ cluster: { spec }, archiveHasLegacyOwner }: DesiredContext): PodIdentity {
+  if (!archiveHasLegacyOwner) return podAdmission(spec).identity;
+  return { podSecurityContext: { ...spec.podSecurityContext }, containerSecurityContext: {} };
+}
+
+/** Without a credentials Secret, the ServiceAccount is the bucket's credential, even if that is the namespace's default one. */
+function serviceAccountOf(identity: PodIdentity, storage: ObjectStorage | undefined): string | undefined {
+  if (storage && !storage.credentialsSecretRef) return storage.serviceAccountName;
+  return storage?.serviceAccountName ?? identity.serviceAccountName;
 }
 
 function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodSpec {
   const { spec, metadata } = context.cluster;
-  const { nodeSelector, affinity, tolerations, priorityClassName } = spec.scheduling ?? {};
   const storage = steps.find((step) => step.storage)?.storage;
+  const identity = identityOf(context);
+  const serviceAccountName = serviceAccountOf(identity, storage);
   const before = steps.slice(0, -1).map((step) => container(context, step));
   return {
     restartPolicy: "Never",
@@ -68,13 +84,9 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
     enableServiceLinks: false,
     // An entry that is being written is lost with the generation it belongs to: nothing is gained by waiting.
     terminationGracePeriodSeconds: 10,
-    ...(storage && storageIdentity(storage)),
-    ...(spec.imagePullSecrets && { imagePullSecrets: spec.imagePullSecrets }),
-    ...(nodeSelector && { nodeSelector }),
-    // Which nodes, not beside whom: it is alone.
-    ...(affinity?.nodeAffinity && { affinity: { nodeAffinity: affinity.nodeAffinity } }),
-    ...(tolerations && { tolerations }),
-    ...(priorityClassName !== undefined && { priorityClassName }),
+    ...podAdmission(spec).podSpec,
+    ...(serviceAccountName !== undefined && { serviceAccountName }),
+    ...(identity.hostUsers !== undefined && { hostUsers: identity.hostUsers }),
     securityContext: {
       runAsNonRoot: true,
       runAsUser: 65_532,
@@ -82,8 +94,7 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
       fsGroup: 65_532,
       fsGroupChangePolicy: "OnRootMismatch",
       seccompProfile: { type: "RuntimeDefault" },
-      // Where the namespace allows certain ids only, these are the ones that members have.
-      ...spec.podSecurityContext,
+      ...identity.podSecurityContext,
     },
     ...(before.length > 0 && { initContainers: before }),
     containers: steps.slice(-1).map((step) => ({ ...container(context, step), ...readiness })),
@@ -127,6 +138,7 @@ function container(context: DesiredContext, { name, args, storage }: ArchiveStep
     resources: { ...archive.resources } as NonNullable<V1Container["resources"]>,
     ports: [{ name: "health", containerPort: port.archiveHealth, protocol: "TCP" }],
     securityContext: {
+      ...identityOf(context).containerSecurityContext,
       allowPrivilegeEscalation: false,
       readOnlyRootFilesystem: true,
       capabilities: { drop: ["ALL"] },

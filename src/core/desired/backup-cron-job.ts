@@ -1,11 +1,13 @@
-import type { V1CronJob, V1PodFailurePolicyRule } from "@kubernetes/client-node";
-import { archiveContainerName, childNames, port, uploadContainerName } from "../../api/names.ts";
+import type { V1CronJob, V1CronJobSpec, V1PodFailurePolicyRule } from "@kubernetes/client-node";
+import { annotation, archiveContainerName, childNames, port, uploadContainerName } from "../../api/names.ts";
 import { kubernetesSchedule } from "../evidence/cron.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
 import type { BackupSource, DesiredContext } from "./context.ts";
+import { hashOf } from "./hash.ts";
 import { memberService } from "./join.ts";
-import { childMetadata, foreignOnly } from "./metadata.ts";
+import { childMetadata } from "./metadata.ts";
 import { storageArguments } from "./object-storage.ts";
+import { podAdmission } from "./pod-admission.ts";
 import { numberOf } from "./quantity.ts";
 
 /** It never comes: Kubernetes wants a schedule also of a CronJob that only people start. */
@@ -22,30 +24,37 @@ const mostBytes = 999_999_999;
  */
 export function backupCronJob(context: DesiredContext, source: BackupSource): V1CronJob {
   const { metadata, spec } = context.cluster;
-  const { schedule, timeZone = "UTC" } = spec.backup ?? {};
   const own = childMetadata(context, childNames(metadata.name).backupCronJob);
   // A queue for Jobs knows by such a label which ones are its own.
-  const labels = { ...foreignOnly(spec.podMetadata?.labels), ...own.labels };
-  const steps = stepsOf(context, source);
+  const labels = { ...podAdmission(spec).labels, ...own.labels };
+  const cronJob = cronJobSpec(context, source, labels);
   return {
     apiVersion: "batch/v1",
     kind: "CronJob",
-    metadata: { ...own, labels },
-    spec: {
-      schedule: schedule === undefined ? never : kubernetesSchedule(schedule),
-      timeZone,
-      suspend: schedule === undefined || source.clusterId === undefined,
-      concurrencyPolicy: "Forbid",
-      successfulJobsHistoryLimit: 3,
-      failedJobsHistoryLimit: 1,
-      jobTemplate: {
-        metadata: { labels },
-        spec: {
-          backoffLimit: retries,
-          podFailurePolicy: { rules: lasting(steps) },
-          activeDeadlineSeconds: spec.losslessRestart.archive.deadlineSeconds,
-          template: archivePod(context, ...steps),
-        },
+    // Drift detection compares only the fields that we set, so without the hash a removed node selector would stay.
+    metadata: { ...own, labels, annotations: { [annotation.backupHash]: hashOf(cronJob) } },
+    spec: cronJob,
+  };
+}
+
+function cronJobSpec(context: DesiredContext, source: BackupSource, labels: Record<string, string>): V1CronJobSpec {
+  const { spec } = context.cluster;
+  const { schedule, timeZone = "UTC" } = spec.backup ?? {};
+  const steps = stepsOf(context, source);
+  return {
+    schedule: schedule === undefined ? never : kubernetesSchedule(schedule),
+    timeZone,
+    suspend: schedule === undefined || source.clusterId === undefined,
+    concurrencyPolicy: "Forbid",
+    successfulJobsHistoryLimit: 3,
+    failedJobsHistoryLimit: 1,
+    jobTemplate: {
+      metadata: { labels },
+      spec: {
+        backoffLimit: retries,
+        podFailurePolicy: { rules: lasting(steps) },
+        activeDeadlineSeconds: spec.losslessRestart.archive.deadlineSeconds,
+        template: archivePod(context, ...steps),
       },
     },
   };

@@ -28,6 +28,8 @@ export interface DesiredContext {
   readonly clientAccess: "open" | "closed";
   /** The operation that is under way saves an archive or restores one. */
   readonly worksOnArchive: boolean;
+  /** See `hasLegacyOwner` of the archive PVC. */
+  readonly archiveHasLegacyOwner?: boolean | undefined;
   /** Pods that an eviction may take away now, one after the other. */
   readonly disruptionsAllowed: number;
   /** A member works in a pod that is not ready. */

@@ -1,4 +1,4 @@
-import type { V1PodSpec, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
+import type { V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 import type { ObjectStorage } from "../../api/object-storage.ts";
 import type { DesiredContext } from "./context.ts";
 
@@ -37,9 +37,4 @@ export function storageFiles({ credentialsSecretRef, authorityConfigMapRef }: Ob
     volumeMounts.push({ name: "authorities", mountPath: authorities, readOnly: true });
   }
   return { volumes, volumeMounts };
-}
-
-/** Clouds give a pod its access by its ServiceAccount, and bring the token themselves. */
-export function storageIdentity({ serviceAccountName }: ObjectStorage): Pick<V1PodSpec, "serviceAccountName"> {
-  return serviceAccountName === undefined ? {} : { serviceAccountName };
 }

@@ -11,6 +11,7 @@ import { ipFamilyAnnotations } from "./ip-family.ts";
 import { memberClassesPart } from "./member-classes.ts";
 import { podAnnotations, podLabels, selectorLabels } from "./metadata.ts";
 import { placementPart } from "./placement.ts";
+import { podAdmission } from "./pod-admission.ts";
 import type { PodPart } from "./pod-part.ts";
 import { identityPart } from "./service-account.ts";
 import { terminationGraceOf } from "./timeouts.ts";
@@ -72,7 +73,7 @@ function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec 
     // A Service called HZ would otherwise put variables into the environment that the engine takes for configuration.
     enableServiceLinks: false,
     terminationGracePeriodSeconds: terminationGraceOf(spec),
-    ...(spec.imagePullSecrets && { imagePullSecrets: spec.imagePullSecrets }),
+    ...podAdmission(spec).podSpec,
     securityContext: {
       runAsNonRoot: true,
       runAsUser: 1000,
@@ -116,13 +117,10 @@ function containers(
 function scheduling(context: DesiredContext): Partial<V1PodSpec> {
   const { spec } = context.cluster;
   const given = givenPod(spec);
-  const { nodeSelector, affinity, tolerations, topologySpreadConstraints, priorityClassName } = spec.scheduling ?? {};
+  const { affinity, topologySpreadConstraints } = spec.scheduling ?? {};
   const spread = topologySpreadConstraints ??
     given.topologySpreadConstraints ?? [spec.zoneAware ? evenlyOverZones : overZones];
   return {
-    ...(nodeSelector && { nodeSelector: { ...given.nodeSelector, ...nodeSelector } }),
-    ...(tolerations && { tolerations }),
-    ...(priorityClassName !== undefined && { priorityClassName }),
     // To choose nodes says nothing of who else is there.
     affinity: { ...apart(context), ...given.affinity, ...affinity },
     topologySpreadConstraints: spread.map((constraint) => ({

@@ -5,6 +5,8 @@ import { isNodeLost, stampOn } from "./objects.ts";
 
 /** The claim that archives lie on. */
 export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: string): ArchiveFacts["claim"] {
+  const stamp = stampOn(claim);
+  const sharesIdentity = claim.metadata?.annotations?.[annotation.sharedIdentity] !== undefined;
   return {
     name: claim.metadata?.name ?? "",
     uid: claim.metadata?.uid ?? "",
@@ -15,7 +17,8 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     deleting: claim.metadata?.deletionTimestamp !== undefined,
     capacity: claim.status?.capacity?.["storage"],
     requested: claim.spec?.resources?.requests?.["storage"],
-    stamp: stampOn(claim),
+    stamp,
+    ...(stamp?.archive && !sharesIdentity && { hasLegacyOwner: true }),
     tied: (claim.metadata?.ownerReferences ?? []).some((owner) => owner.uid === clusterUid),
   };
 }
@@ -37,6 +40,7 @@ export function archiveWorkFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWor
     name: job.metadata?.name ?? "",
     uid: job.metadata?.uid ?? "",
     run: job.metadata?.annotations?.[annotation.archiveRun],
+    admissionHash: job.metadata?.annotations?.[annotation.admissionHash],
     // Its pod may have gone with its node before the operator read its last words.
     phase: !pod && isComplete(job) ? "Succeeded" : phaseOf(pod, failed !== undefined),
     deleting,

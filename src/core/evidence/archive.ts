@@ -21,6 +21,8 @@ export interface ArchiveFacts {
         readonly capacity?: string | undefined;
         readonly stamp: Stamp | undefined;
         readonly tied: boolean;
+        /** It holds archives from an operator version whose helper pods took their identity from `spec.podSecurityContext` only. */
+        readonly hasLegacyOwner?: boolean;
       }
     | undefined;
   /** At most one at a time: its object has a fixed name. */
@@ -38,6 +40,8 @@ export interface ArchiveWork {
   readonly uid: string;
   /** What it was made for, see `runOf`: another one is of an earlier operation. */
   readonly run: string | undefined;
+  /** The `podAdmissionHash` that it was created with. Jobs of earlier operator versions have none. */
+  readonly admissionHash?: string | undefined;
   /** Ready: it has mounted the volume, found room and reached the members. */
   readonly phase: "Starting" | "Ready" | "Succeeded" | "Failed";
   readonly deleting: boolean;

@@ -1,6 +1,7 @@
 import { mapStoresOf } from "../../api/map-stores.ts";
 import { childNames } from "../../api/names.ts";
 import type { ArchiveTask } from "../desired/archive-job.ts";
+import { podAdmissionHash } from "../desired/pod-admission.ts";
 import { userAccepted } from "../evidence/accept.ts";
 import { type ArchiveWork, runOf } from "../evidence/archive.ts";
 import { progressText } from "../evidence/archive-progress.ts";
@@ -78,6 +79,8 @@ export function endUnwantedWork(observation: Observation, { operation }: Ledger)
   // A user may start a backup at any time, also after the volume was cleared for this work.
   const late = phase === "Starting" || phase === "Ready" ? endBackup(observation) : undefined;
   if (late?.kind === "effect") return late;
+  const outdated = endOutdatedWork(observation);
+  if (outdated) return outdated;
   if (isBeingChecked(observation)) {
     const stillWanted = userAccepted(observation, "restore-archive");
     return stillWanted
@@ -87,6 +90,17 @@ export function endUnwantedWork(observation: Observation, { operation }: Ledger)
   const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
   if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;
   return endWork(observation, "ending a restore that the spec no longer asks for");
+}
+
+/**
+ * Deletes a Job whose pod has not started after the user changed the admission or scheduling settings, for example to
+ * add a missing toleration. A Job's pod template is immutable, so only a new Job can pick up the correction.
+ */
+export function endOutdatedWork(observation: Observation): Step | undefined {
+  const { phase, address, admissionHash } = observation.archive?.work ?? {};
+  if (phase !== "Starting" || address !== undefined || admissionHash === undefined) return undefined;
+  if (admissionHash === podAdmissionHash(observation.cluster.spec)) return undefined;
+  return endWork(observation, "recreating the archive Job, because the pod settings changed before its pod started");
 }
 
 /** Somebody has accepted to go back to the archive, and all of it is read first, or has been. */

@@ -5,7 +5,16 @@ import { desiredReplicas } from "../evidence/sizes.ts";
 import type { Archive } from "../ledger.ts";
 import { type Reopening, reopenStopped } from "../ledger-transitions.ts";
 import { archiveImageKnown } from "./archive-volume.ts";
-import { endWork, mayRetry, nonceOf, preparing, startWork, type Work, workOf } from "./archive-work.ts";
+import {
+  endOutdatedWork,
+  endWork,
+  mayRetry,
+  nonceOf,
+  preparing,
+  startWork,
+  type Work,
+  workOf,
+} from "./archive-work.ts";
 import { planEffect } from "./evidence.ts";
 import { blocked, type Step, type Unmet, waitFor } from "./step.ts";
 
@@ -37,7 +46,7 @@ export function beginFromBackup(
         "it is tried again every minute: repair what the message names; or delete this JetCluster, of which nothing is there yet, and create it with another restoreFrom",
     });
   }
-  if (work.phase !== "Succeeded") return waitFor(preparing(observation));
+  if (work.phase !== "Succeeded") return endOutdatedWork(observation) ?? waitFor(preparing(observation));
   const { result } = work;
   // The pod went with its node before anybody heard from it which one it is. What is there already is not brought again.
   if (!result) return endWork(observation, "the backup is asked for again") ?? waitFor(preparing(observation));

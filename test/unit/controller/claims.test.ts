@@ -1,9 +1,11 @@
+import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import { annotation } from "../../../src/api/names.ts";
 import { ensureClaims } from "../../../src/controller/claims.ts";
 import { createRefusals } from "../../../src/controller/refusals.ts";
 import type { DesiredContext } from "../../../src/core/desired/context.ts";
 import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
+import { archiveClaimFacts } from "../../../src/core/evidence/archive-objects.ts";
 import { readStamp, type Stamp, stampOf } from "../../../src/core/stamp.ts";
 import type { KubeClient } from "../../../src/kube/client.ts";
 import { ForbiddenError } from "../../../src/kube/errors.ts";
@@ -128,4 +130,27 @@ test("a stamp that says the same is not written again, whatever the order of its
   const turned = Object.fromEntries(Object.entries(made).reverse()) as Stamp;
   expect(await stampedWith(read ?? made, { ...archiving, ledger })).toEqual([]);
   expect(await stampedWith(turned, { ...archiving, ledger })).toEqual([]);
+});
+
+test.each([
+  { holds: "no archive", found: empty, expected: undefined },
+  { holds: "an archive from an earlier operator version", found: before, expected: true },
+])("after a save, a PVC that held $holds has hasLegacyOwner $expected", async ({ found, expected }) => {
+  let live: V1PersistentVolumeClaim = {
+    metadata: { name: "orders-archive", annotations: { [annotation.stamp]: JSON.stringify(found) } },
+  };
+  const facts = () => archiveClaimFacts(live, "cluster-uid");
+  const ledger = formed(3, { archive: { ...saved, generation: 5 } });
+  const observation = observe({ ...archiving, ledger, archive: { claim: facts(), work: undefined } });
+  const client = {
+    async apply(_: unknown, patch: V1PersistentVolumeClaim) {
+      live = patch;
+      return patch;
+    },
+  } as unknown as KubeClient;
+  const context = { cluster: observation.cluster, archiveHasLegacyOwner: facts()?.hasLegacyOwner } as DesiredContext;
+  const writes = createRefusals(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  await ensureClaims(client, context, observation, writes, signal);
+  expect(facts()?.stamp?.archive?.generation).toBe(5);
+  expect(facts()?.hasLegacyOwner).toBe(expected);
 });

@@ -1,3 +1,4 @@
+import type { V1Job } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import type { EngineCommands } from "../../../src/controller/engine-commands.ts";
 import { EvidenceChanged, type Execution, execute } from "../../../src/controller/execute.ts";
@@ -113,3 +114,28 @@ test("files of a template that the API server would refuse are not written: memb
   const untried = { reason: "BadRequest", message: 'admission webhook "w" does not support dry run' } as const;
   expect(await writtenWith(apiError("PATCH", 400, untried))).toEqual(["files", "template"]);
 });
+
+test.each([
+  { does: "save", existing: ["members"], expected: "members" },
+  { does: "save", existing: [], expected: undefined },
+  { does: "fetch", existing: [], expected: "members" },
+] as const)(
+  "a $does Job uses the ServiceAccount $expected when $existing exist",
+  async ({ does, existing, expected }) => {
+    const created: V1Job[] = [];
+    const execution = {
+      client: {
+        async get({ name }: ObjectRef) {
+          if (!existing.some((each) => each === name)) throw apiError("GET", 404, { reason: "NotFound" });
+          return { kind: "ServiceAccount", metadata: { name } };
+        },
+        create: async (_: unknown, job: V1Job) => void created.push(job),
+      },
+      newArchiveJob: () => ({ spec: { template: { spec: { serviceAccountName: "members", containers: [] } } } }),
+      observeAgain: () => observation,
+    } as unknown as Execution;
+    const task = { does, nonce: "n", size: 3, members: [], clusterName: "orders", mapStores: {} };
+    await execute({ kind: "CreateArchiveJob", task }, evidenceOf(observation), execution);
+    expect(created.map((job) => job.spec?.template.spec?.serviceAccountName)).toEqual([expected]);
+  },
+);
