@@ -526,20 +526,20 @@ spec:
                         maxLength: 1024
                 backup:
                   type: object
-                  description: "Backups of the running cluster, on the archive's volume (mode Archive). Each is as large as an archive, and fails where it would take the room of the next stop. Members that come or go end one: it is tried again five times within minutes, then by schedule. A stop ends it, too. Absent: a backup is made only when the cluster stops."
+                  description: "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. If members join or leave during a backup, it is retried up to five times. A stop cancels a running backup. If unset, state is only saved when the cluster stops."
                   properties:
                     schedule:
                       type: string
-                      description: "When a backup is made: a cron expression of minute, hour, day of month, month, day of week. Absent: only when somebody asks for one."
+                      description: When to take backups, in CronJob syntax, such as `0 */6 * * *` or `@daily`. If unset, backups are only taken on request.
                       minLength: 1
                       maxLength: 256
                       x-kubernetes-validations:
-                        - rule: self.matches(r'^(\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,(\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* (\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,(\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* (\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,(\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* (\*|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?(,(\*|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?)* (\*|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?(,(\*|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?)*$')
-                          message: must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI
-                          messageExpression: "'must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI; it is \"' + self + '\"'"
+                        - rule: "self.matches(r'^(@(yearly|annually|monthly|weekly|daily|midnight|hourly|every [1-9][0-9]{0,3}(m|h([0-9]{1,2}m)?))|(?i: *([*?]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,([*?]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* +([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* +([*?]|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?(,([*?]|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?)* +([*?]|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?(,([*?]|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?)* *))$')"
+                          message: must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI, or a macro such as @daily or @every 6h
+                          messageExpression: "'must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI, or a macro such as @daily or @every 6h; it is \"' + self + '\"'"
                     timeZone:
                       type: string
-                      description: Time zone of the schedule, a name of the IANA database.
+                      description: The time zone of the schedule, as an IANA name such as `Europe/Berlin`.
                       default: UTC
                       pattern: ^[A-Za-z][A-Za-z0-9_+-]*(\/[A-Za-z0-9_+-]+){0,2}$
                       minLength: 1
@@ -550,19 +550,19 @@ spec:
                           optionalOldSelf: true
                     keep:
                       type: integer
-                      description: How many backups are kept beside the archives of stops, on the volume and in the bucket; the oldest is deleted first. In a bucket those of an earlier JetCluster of this name stay until you delete them.
+                      description: The number of backups to keep on the archive volume and in the bucket. The oldest is deleted first. Archives saved by a stop do not count. Backups of an earlier JetCluster with the same name stay in the bucket until you delete them.
                       default: 7
                       minimum: 1
                       maximum: 100
                       format: int32
                     keepDays:
                       type: integer
-                      description: "Each good backup deletes those that are older than so many days, even where `keep` has room for them, but not the one before it. Absent: no limit by age."
+                      description: The maximum age of a backup in days. Each successful backup deletes older ones, even if `keep` would allow them, but never the previous backup. If unset, there is no age limit.
                       minimum: 1
                       maximum: 36500
                       format: int32
                     bytesPerSecond:
-                      description: "How much is copied from the members in a second at most, such as 50Mi. Absent: as much as there is."
+                      description: The maximum number of bytes per second to read from the members, such as `50Mi`. If unset, the rate is unlimited.
                       pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$
                       maxLength: 40
                       x-kubernetes-validations:
@@ -571,31 +571,38 @@ spec:
                       x-kubernetes-int-or-string: true
                     to:
                       type: object
-                      description: "Where each backup is copied to when it is good. Absent: it stays on the archive's volume alone."
+                      description: Where to upload each verified backup. If unset, backups are only kept on the archive volume.
                       required:
                         - s3
                       properties:
                         s3:
                           type: object
-                          description: A bucket of Amazon S3, or of a store that speaks its protocol. Backups need the rights s3:ListBucket, s3:ListBucketMultipartUploads, s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload.
+                          description: A bucket in Amazon S3 or an S3-compatible store. docs/object-storage.md lists the required permissions.
                           required:
                             - bucket
                           properties:
                             bucket:
                               type: string
-                              description: Name of the bucket.
-                              pattern: ^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$
+                              description: The name of an existing bucket.
                               minLength: 1
-                              maxLength: 63
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^(s3://)?[a-z0-9][-._a-z0-9]{1,61}[a-z0-9]/?$")
+                                  message: must be a bucket name
+                                  messageExpression: "'must be a bucket name of 3 to 63 lowercase letters, digits, dots, hyphens or underscores (a path belongs in prefix); it is \"' + self + '\"'"
                             prefix:
                               type: string
-                              description: "What the names of this cluster's objects begin with, and no other cluster's. Absent: its namespace and name, `shop/orders`."
-                              pattern: ^[A-Za-z0-9!_.*'()-]+(\/[A-Za-z0-9!_.*'()-]+)*$
+                              description: The path in the bucket. Each cluster needs its own. Defaults to `NAMESPACE/NAME` of this JetCluster.
                               minLength: 1
                               maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: oldSelf.hasValue() && oldSelf.value() == self || self.matches(r"^/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+$") && !self.matches(r'(^|/)[.][.]?(/|$)')
+                                  message: must be a relative path
+                                  messageExpression: "'must be a relative path such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments; it is \"' + self + '\"'"
+                                  optionalOldSelf: true
                             endpoint:
                               type: string
-                              description: URL of a store other than Amazon's.
+                              description: The URL of an S3-compatible store. Omit it for Amazon S3.
                               minLength: 1
                               maxLength: 512
                               x-kubernetes-validations:
@@ -603,81 +610,143 @@ spec:
                                   message: must be a URL with http or https, without a user, such as https://minio.example.com:9000
                             region:
                               type: string
-                              description: Region of the bucket, where the store has any.
-                              pattern: ^[a-z0-9-]+$
+                              description: The bucket's region. If unset, the store is asked for it.
                               minLength: 1
                               maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[-A-Za-z0-9]+$")
+                                  message: must be a region code
+                                  messageExpression: "'must be a region code such as eu-central-1; it is \"' + self + '\"'"
                             pathStyle:
                               type: boolean
-                              description: Whether the bucket is part of the URL's path and not of the host's name, as many other stores want it.
+                              description: Puts the bucket name in the URL path instead of the host name. Most self-hosted stores need this.
                               default: false
                             credentialsSecretRef:
                               type: object
-                              description: "Keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN where there is one. Only the pod that copies reads them. Absent: the identity of `serviceAccountName`."
+                              description: A Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN. If unset, the cloud identity of `serviceAccountName` is used.
                               required:
                                 - name
                               properties:
                                 name:
                                   type: string
-                                  description: Name of a Secret in the cluster's namespace.
+                                  description: The name of a Secret in the cluster's namespace.
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   minLength: 1
                                   maxLength: 253
                             serviceAccountName:
                               type: string
-                              description: ServiceAccount to which the cloud gives access to the bucket.
+                              description: A ServiceAccount whose cloud identity has access to the bucket.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253
                             authorityConfigMapRef:
                               type: object
-                              description: Authorities that signed the store's certificate, where they are not the usual ones.
+                              description: The CA certificates to trust instead of the public ones.
                               required:
                                 - name
                               properties:
                                 name:
                                   type: string
-                                  description: Name of a ConfigMap in the cluster's namespace.
+                                  description: The name of a ConfigMap in the cluster's namespace.
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   minLength: 1
                                   maxLength: 253
                                 key:
                                   type: string
-                                  description: Key in it with certificates in PEM.
+                                  description: The key that holds the PEM certificates.
                                   default: ca.crt
                                   pattern: ^[-._a-zA-Z0-9]+$
                                   minLength: 1
                                   maxLength: 253
+                            env:
+                              type: array
+                              description: Environment variables for the container that accesses the bucket, such as HTTPS_PROXY.
+                              maxItems: 16
+                              x-kubernetes-list-type: map
+                              x-kubernetes-list-map-keys:
+                                - name
+                              items:
+                                type: object
+                                required:
+                                  - name
+                                x-kubernetes-validations:
+                                  - rule: "!(has(self.value) && has(self.valueFrom))"
+                                    message: set either value or valueFrom, not both
+                                properties:
+                                  name:
+                                    type: string
+                                    description: The name of the variable.
+                                    pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                                    minLength: 1
+                                    maxLength: 253
+                                  value:
+                                    type: string
+                                    description: The value of the variable.
+                                    maxLength: 4096
+                                  valueFrom:
+                                    type: object
+                                    description: The source of the value.
+                                    required:
+                                      - secretKeyRef
+                                    properties:
+                                      secretKeyRef:
+                                        type: object
+                                        description: A key of a Secret.
+                                        required:
+                                          - name
+                                          - key
+                                        properties:
+                                          name:
+                                            type: string
+                                            description: The name of a Secret in the cluster's namespace.
+                                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                            minLength: 1
+                                            maxLength: 253
+                                          key:
+                                            type: string
+                                            description: The key in the Secret.
+                                            pattern: ^[-._a-zA-Z0-9]+$
+                                            minLength: 1
+                                            maxLength: 253
                 restoreFrom:
                   type: object
-                  description: The backup that a new cluster begins with, of whatever cluster, with any name, namespace and size. Without `version` the engine is that of the backup. It counts only at creation, and may be removed later.
+                  description: The backup that a new cluster starts from. It may come from a cluster with any name, namespace and size. If `version` is unset, the backup's engine version is used. This field only applies at creation and can be removed later.
                   required:
                     - s3
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: "restoreFrom cannot be changed: a cluster is restored only when it is created; create another one instead"
+                    - rule: "!(has(self.name) && has(self.ifNoBackup) && self.ifNoBackup == 'StartEmpty')"
+                      message: "ifNoBackup: StartEmpty cannot be combined with name, because a named backup must exist; remove one of them"
                   properties:
                     s3:
                       type: object
-                      description: A bucket of Amazon S3, or of a store that speaks its protocol. Backups need the rights s3:ListBucket, s3:ListBucketMultipartUploads, s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload.
+                      description: A bucket in Amazon S3 or an S3-compatible store. docs/object-storage.md lists the required permissions.
                       required:
                         - bucket
                       properties:
                         bucket:
                           type: string
-                          description: Name of the bucket.
-                          pattern: ^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$
+                          description: The name of an existing bucket.
                           minLength: 1
-                          maxLength: 63
+                          maxLength: 128
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^(s3://)?[a-z0-9][-._a-z0-9]{1,61}[a-z0-9]/?$")
+                              message: must be a bucket name
+                              messageExpression: "'must be a bucket name of 3 to 63 lowercase letters, digits, dots, hyphens or underscores (a path belongs in prefix); it is \"' + self + '\"'"
                         prefix:
                           type: string
-                          description: "What the names of this cluster's objects begin with, and no other cluster's. Absent: its namespace and name, `shop/orders`."
-                          pattern: ^[A-Za-z0-9!_.*'()-]+(\/[A-Za-z0-9!_.*'()-]+)*$
+                          description: The path in the bucket. Each cluster needs its own. Defaults to `NAMESPACE/NAME` of this JetCluster.
                           minLength: 1
                           maxLength: 512
+                          x-kubernetes-validations:
+                            - rule: oldSelf.hasValue() && oldSelf.value() == self || self.matches(r"^/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+$") && !self.matches(r'(^|/)[.][.]?(/|$)')
+                              message: must be a relative path
+                              messageExpression: "'must be a relative path such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments; it is \"' + self + '\"'"
+                              optionalOldSelf: true
                         endpoint:
                           type: string
-                          description: URL of a store other than Amazon's.
+                          description: The URL of an S3-compatible store. Omit it for Amazon S3.
                           minLength: 1
                           maxLength: 512
                           x-kubernetes-validations:
@@ -685,57 +754,119 @@ spec:
                               message: must be a URL with http or https, without a user, such as https://minio.example.com:9000
                         region:
                           type: string
-                          description: Region of the bucket, where the store has any.
-                          pattern: ^[a-z0-9-]+$
+                          description: The bucket's region. If unset, the store is asked for it.
                           minLength: 1
                           maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^[-A-Za-z0-9]+$")
+                              message: must be a region code
+                              messageExpression: "'must be a region code such as eu-central-1; it is \"' + self + '\"'"
                         pathStyle:
                           type: boolean
-                          description: Whether the bucket is part of the URL's path and not of the host's name, as many other stores want it.
+                          description: Puts the bucket name in the URL path instead of the host name. Most self-hosted stores need this.
                           default: false
                         credentialsSecretRef:
                           type: object
-                          description: "Keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN where there is one. Only the pod that copies reads them. Absent: the identity of `serviceAccountName`."
+                          description: A Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN. If unset, the cloud identity of `serviceAccountName` is used.
                           required:
                             - name
                           properties:
                             name:
                               type: string
-                              description: Name of a Secret in the cluster's namespace.
+                              description: The name of a Secret in the cluster's namespace.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253
                         serviceAccountName:
                           type: string
-                          description: ServiceAccount to which the cloud gives access to the bucket.
+                          description: A ServiceAccount whose cloud identity has access to the bucket.
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           minLength: 1
                           maxLength: 253
                         authorityConfigMapRef:
                           type: object
-                          description: Authorities that signed the store's certificate, where they are not the usual ones.
+                          description: The CA certificates to trust instead of the public ones.
                           required:
                             - name
                           properties:
                             name:
                               type: string
-                              description: Name of a ConfigMap in the cluster's namespace.
+                              description: The name of a ConfigMap in the cluster's namespace.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253
                             key:
                               type: string
-                              description: Key in it with certificates in PEM.
+                              description: The key that holds the PEM certificates.
                               default: ca.crt
                               pattern: ^[-._a-zA-Z0-9]+$
                               minLength: 1
                               maxLength: 253
+                        env:
+                          type: array
+                          description: Environment variables for the container that accesses the bucket, such as HTTPS_PROXY.
+                          maxItems: 16
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            x-kubernetes-validations:
+                              - rule: "!(has(self.value) && has(self.valueFrom))"
+                                message: set either value or valueFrom, not both
+                            properties:
+                              name:
+                                type: string
+                                description: The name of the variable.
+                                pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                                minLength: 1
+                                maxLength: 253
+                              value:
+                                type: string
+                                description: The value of the variable.
+                                maxLength: 4096
+                              valueFrom:
+                                type: object
+                                description: The source of the value.
+                                required:
+                                  - secretKeyRef
+                                properties:
+                                  secretKeyRef:
+                                    type: object
+                                    description: A key of a Secret.
+                                    required:
+                                      - name
+                                      - key
+                                    properties:
+                                      name:
+                                        type: string
+                                        description: The name of a Secret in the cluster's namespace.
+                                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                        minLength: 1
+                                        maxLength: 253
+                                      key:
+                                        type: string
+                                        description: The key in the Secret.
+                                        pattern: ^[-._a-zA-Z0-9]+$
+                                        minLength: 1
+                                        maxLength: 253
                     name:
                       type: string
-                      description: "Which backup, as `archive list` shows it: `7`. Absent: the newest good one."
-                      pattern: ^(generation-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?$
+                      description: The number or directory name of the backup, such as `7`. Defaults to the newest complete backup.
                       minLength: 1
                       maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches(r"^(generation-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?$")
+                          message: must be a backup number
+                          messageExpression: "'must be a backup number such as 7, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
+                    ifNoBackup:
+                      type: string
+                      description: What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.
+                      enum:
+                        - Wait
+                        - StartEmpty
                 jobs:
                   type: object
                   description: What happens to streaming jobs.
@@ -1017,7 +1148,7 @@ spec:
                         format: int32
                       timeZone:
                         type: string
-                        description: Time zone of the schedule, a name of the IANA database.
+                        description: The time zone of the schedule, as an IANA name such as `Europe/Berlin`.
                         default: UTC
                         pattern: ^[A-Za-z][A-Za-z0-9_+-]*(\/[A-Za-z0-9_+-]+){0,2}$
                         minLength: 1

@@ -1,13 +1,13 @@
 import * as z from "zod";
 import { quantity, rules } from "./fields.ts";
 import { backupTarget } from "./object-storage.ts";
-import { schedule, timeZone } from "./schedule.ts";
+import { cronJobSchedule, timeZone } from "./schedule.ts";
 
-/** Copies of the running cluster. A change of any of it restarts nothing. */
+/** Backups of the running cluster. Changing these fields does not restart members. */
 export const backup = z
   .object({
-    schedule: schedule(
-      "When a backup is made: a cron expression of minute, hour, day of month, month, day of week. Absent: only when somebody asks for one.",
+    schedule: cronJobSchedule(
+      "When to take backups, in CronJob syntax, such as `0 */6 * * *` or `@daily`. If unset, backups are only taken on request.",
     ).exactOptional(),
     timeZone,
     keep: z
@@ -16,20 +16,20 @@ export const backup = z
       .max(100)
       .default(7)
       .describe(
-        "How many backups are kept beside the archives of stops, on the volume and in the bucket; the oldest is deleted first. In a bucket those of an earlier JetCluster of this name stay until you delete them.",
+        "The number of backups to keep on the archive volume and in the bucket. The oldest is deleted first. Archives saved by a stop do not count. Backups of an earlier JetCluster with the same name stay in the bucket until you delete them.",
       ),
     keepDays: z
       .int()
       .min(1)
       .max(36_500)
       .describe(
-        "Each good backup deletes those that are older than so many days, even where `keep` has room for them, but not the one before it. Absent: no limit by age.",
+        "The maximum age of a backup in days. Each successful backup deletes older ones, even if `keep` would allow them, but never the previous backup. If unset, there is no age limit.",
       )
       .exactOptional(),
     bytesPerSecond: quantity()
       .meta({
         description:
-          "How much is copied from the members in a second at most, such as 50Mi. Absent: as much as there is.",
+          "The maximum number of bytes per second to read from the members, such as `50Mi`. If unset, the rate is unlimited.",
         ...rules({
           rule: "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100k')) >= 0",
           message: "must be 100k or more, and be written as 50Mi (not 50MB)",
@@ -39,5 +39,5 @@ export const backup = z
     to: backupTarget.exactOptional(),
   })
   .describe(
-    "Backups of the running cluster, on the archive's volume (mode Archive). Each is as large as an archive, and fails where it would take the room of the next stop. Members that come or go end one: it is tried again five times within minutes, then by schedule. A stop ends it, too. Absent: a backup is made only when the cluster stops.",
+    "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. If members join or leave during a backup, it is retried up to five times. A stop cancels a running backup. If unset, state is only saved when the cluster stops.",
   );

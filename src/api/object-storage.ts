@@ -1,70 +1,145 @@
 import * as z from "zod";
-import { dataKey, objectName, rules, text } from "./fields.ts";
+import { dataKey, listMap, objectName, type Rule, rules, text } from "./fields.ts";
 
 const endpointAccepted = {
   rule: "isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@')",
   message: "must be a URL with http or https, without a user, such as https://minio.example.com:9000",
 };
 
+/** A rule instead of a schema pattern, which the API server would report as a bare regular expression. */
+const matching = (pattern: string, what: string, details: string): Rule => ({
+  rule: `self.matches(r"^${pattern}$")`,
+  message: `must be ${what}`,
+  messageExpression: `'must be ${what} ${details}; it is "' + self + '"'`,
+});
+
+const bucketAccepted = matching(
+  "(s3://)?[a-z0-9][-._a-z0-9]{1,61}[a-z0-9]/?",
+  "a bucket name",
+  "of 3 to 63 lowercase letters, digits, dots, hyphens or underscores (a path belongs in prefix)",
+);
+
+const prefixSyntax = matching(
+  "/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+",
+  "a relative path",
+  "such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments",
+);
+
+/** Earlier versions accepted `.` and `..`, and before Kubernetes 1.33 an object that violates a rule cannot get status updates. */
+const prefixAccepted: Rule = {
+  ...prefixSyntax,
+  rule: `oldSelf.hasValue() && oldSelf.value() == self || ${prefixSyntax.rule} && !self.matches(r'(^|/)[.][.]?(/|$)')`,
+  optionalOldSelf: true,
+};
+
+const regionAccepted = matching("[-A-Za-z0-9]+", "a region code", "such as eu-central-1");
+
+const secretName = objectName().describe("The name of a Secret in the cluster's namespace.");
+
+const variable = z
+  .object({
+    name: text(253, "^[-._a-zA-Z][-._a-zA-Z0-9]*$").describe("The name of the variable."),
+    value: z.string().max(4_096).describe("The value of the variable.").exactOptional(),
+    valueFrom: z
+      .object({
+        secretKeyRef: z
+          .object({ name: secretName, key: dataKey().describe("The key in the Secret.") })
+          .describe("A key of a Secret."),
+      })
+      .describe("The source of the value.")
+      .exactOptional(),
+  })
+  .meta(
+    rules({ rule: "!(has(self.value) && has(self.valueFrom))", message: "set either value or valueFrom, not both" }),
+  );
+
 const s3 = z
   .object({
-    bucket: text(63, "^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$").describe("Name of the bucket."),
-    prefix: text(512, "^[A-Za-z0-9!_.*'()-]+(/[A-Za-z0-9!_.*'()-]+)*$")
-      .describe(
-        "What the names of this cluster's objects begin with, and no other cluster's. Absent: its namespace and name, `shop/orders`.",
-      )
+    bucket: text(128).meta({ description: "The name of an existing bucket.", ...rules(bucketAccepted) }),
+    prefix: text(512)
+      .meta({
+        description:
+          "The path in the bucket. Each cluster needs its own. Defaults to `NAMESPACE/NAME` of this JetCluster.",
+        ...rules(prefixAccepted),
+      })
       .exactOptional(),
     endpoint: text(512)
-      .meta({ description: "URL of a store other than Amazon's.", ...rules(endpointAccepted) })
+      .meta({ description: "The URL of an S3-compatible store. Omit it for Amazon S3.", ...rules(endpointAccepted) })
       .exactOptional(),
-    region: text(63, "^[a-z0-9-]+$").describe("Region of the bucket, where the store has any.").exactOptional(),
+    region: text(63)
+      .meta({ description: "The bucket's region. If unset, the store is asked for it.", ...rules(regionAccepted) })
+      .exactOptional(),
     pathStyle: z
       .boolean()
       .default(false)
-      .describe(
-        "Whether the bucket is part of the URL's path and not of the host's name, as many other stores want it.",
-      ),
+      .describe("Puts the bucket name in the URL path instead of the host name. Most self-hosted stores need this."),
     credentialsSecretRef: z
-      .object({ name: objectName().describe("Name of a Secret in the cluster's namespace.") })
+      .object({ name: secretName })
       .describe(
-        "Keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN where there is one. Only the pod that copies reads them. Absent: the identity of `serviceAccountName`.",
+        "A Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN. If unset, the cloud identity of `serviceAccountName` is used.",
       )
       .exactOptional(),
     serviceAccountName: objectName()
-      .describe("ServiceAccount to which the cloud gives access to the bucket.")
+      .describe("A ServiceAccount whose cloud identity has access to the bucket.")
       .exactOptional(),
     authorityConfigMapRef: z
       .object({
-        name: objectName().describe("Name of a ConfigMap in the cluster's namespace."),
-        key: dataKey().default("ca.crt").describe("Key in it with certificates in PEM."),
+        name: objectName().describe("The name of a ConfigMap in the cluster's namespace."),
+        key: dataKey().default("ca.crt").describe("The key that holds the PEM certificates."),
       })
-      .describe("Authorities that signed the store's certificate, where they are not the usual ones.")
+      .describe("The CA certificates to trust instead of the public ones.")
+      .exactOptional(),
+    env: z
+      .array(variable)
+      .max(16)
+      .meta({
+        ...listMap("name"),
+        description: "Environment variables for the container that accesses the bucket, such as HTTPS_PROXY.",
+      })
       .exactOptional(),
   })
-  .describe(
-    "A bucket of Amazon S3, or of a store that speaks its protocol. Backups need the rights s3:ListBucket, s3:ListBucketMultipartUploads, s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload.",
-  );
+  .describe("A bucket in Amazon S3 or an S3-compatible store. docs/object-storage.md lists the required permissions.");
 
 export const backupTarget = z
   .object({ s3 })
-  .describe("Where each backup is copied to when it is good. Absent: it stays on the archive's volume alone.");
+  .describe("Where to upload each verified backup. If unset, backups are only kept on the archive volume.");
 
 const restoreStays = {
   rule: "self == oldSelf",
   message: "restoreFrom cannot be changed: a cluster is restored only when it is created; create another one instead",
 };
 
+const namedBackupRequired = {
+  rule: "!(has(self.name) && has(self.ifNoBackup) && self.ifNoBackup == 'StartEmpty')",
+  message: "ifNoBackup: StartEmpty cannot be combined with name, because a named backup must exist; remove one of them",
+};
+
 export const restoreFrom = z
   .object({
     s3,
-    name: text(64, "^(generation-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?$")
-      .describe("Which backup, as `archive list` shows it: `7`. Absent: the newest good one.")
+    name: text(64)
+      .meta({
+        description: "The number or directory name of the backup, such as `7`. Defaults to the newest complete backup.",
+        ...rules(
+          matching(
+            "(generation-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?",
+            "a backup number",
+            "such as 7, or a directory name such as generation-7-0123456789abcdef",
+          ),
+        ),
+      })
+      .exactOptional(),
+    ifNoBackup: z
+      .enum(["Wait", "StartEmpty"])
+      .describe(
+        "What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.",
+      )
       .exactOptional(),
   })
   .meta({
     description:
-      "The backup that a new cluster begins with, of whatever cluster, with any name, namespace and size. Without `version` the engine is that of the backup. It counts only at creation, and may be removed later.",
-    ...rules(restoreStays),
+      "The backup that a new cluster starts from. It may come from a cluster with any name, namespace and size. If `version` is unset, the backup's engine version is used. This field only applies at creation and can be removed later.",
+    ...rules(restoreStays, namedBackupRequired),
   });
 
 export type ObjectStorage = z.output<typeof s3>;

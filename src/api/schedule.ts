@@ -1,36 +1,47 @@
 import { rules, text } from "./fields.ts";
 
-/** One field of a cron expression: `*`, a number or a range, each with a step, separated by commas. */
-function cronField(unit: string): string {
-  const item = `(\\*|${unit}(-${unit})?)(/[1-9][0-9]?)?`;
+/** The pattern of one cron field: a comma-separated list of wildcards, values and ranges, each with an optional step. */
+function cronField(wildcard: string, unit: string): string {
+  const item = `(${wildcard}|${unit}(-${unit})?)(/[1-9][0-9]?)?`;
   return `${item}(,${item})*`;
 }
 
-const fields = [
+const units = [
   "[0-5]?[0-9]",
   "([01]?[0-9]|2[0-3])",
   "(0?[1-9]|[12][0-9]|3[01])",
   "(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)",
   "([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)",
-].map(cronField);
+];
 
-const accepted =
+const fiveFields =
   "must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI";
 
-export const schedule = (description: string) =>
+const scheduleMatching = (pattern: string, accepted: string) => (description: string) =>
   text(256).meta({
     description,
     ...rules({
-      rule: `self.matches(r'^${fields.join(" ")}$')`,
+      rule: `self.matches(r'^${pattern}$')`,
       message: accepted,
       messageExpression: `'${accepted}; it is "' + self + '"'`,
     }),
   });
 
+/** A schedule that the operator evaluates itself. It has no macros, because an earlier version would misread them after a rollback. */
+export const schedule = scheduleMatching(units.map((unit) => cronField("\\*", unit)).join(" "), fiveFields);
+
+const macros = "@(yearly|annually|monthly|weekly|daily|midnight|hourly|every [1-9][0-9]{0,3}(m|h([0-9]{1,2}m)?))";
+
+/** A schedule for a CronJob, in the spellings that Kubernetes accepts. */
+export const cronJobSchedule = scheduleMatching(
+  `(${macros}|(?i: *${units.map((unit) => cronField("[*?]", unit)).join(" +")} *))`,
+  `${fiveFields}, or a macro such as @daily or @every 6h`,
+);
+
 export const timeZone = text(64, "^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+){0,2}$")
   .default("UTC")
   .meta({
-    description: "Time zone of the schedule, a name of the IANA database.",
+    description: "The time zone of the schedule, as an IANA name such as `Europe/Berlin`.",
     // The API server itself fails to evaluate the rule for a name that it does not know, and says which.
     ...rules({
       rule: "oldSelf.hasValue() && oldSelf.value() == self || self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0",

@@ -30,9 +30,11 @@ export function readSchedule(expression: string): Schedule {
   };
 }
 
-/** The same for a CronJob: Kubernetes refuses ranges over the end (FRI-MON), and 7 for Sunday. */
+/** Rewrites a backup schedule for a CronJob, which rejects ranges that wrap around (FRI-MON) and 7 for Sunday. */
 export function kubernetesSchedule(expression: string): string {
-  const [minute = "", hour = "", day = "", month = "", weekday = ""] = expression.split(" ");
+  if (expression.startsWith("@")) return expression;
+  const fields = expression.trim().toUpperCase().replaceAll("?", "*").split(/ +/);
+  const [minute = "", hour = "", day = "", month = "", weekday = ""] = fields;
   const listed = (field: string, ...bounds: [first: number, last: number, names?: readonly string[]]) =>
     isAny(field) ? "*" : valuesOf(field, ...bounds).join(",");
   return [

@@ -43,6 +43,25 @@ const spread = (labelSelector: Json) => ({
 
 const s3 = (more: Json = {}): Json => ({ s3: { bucket: "backups", ...more } });
 
+const refusedBuckets = [
+  ...["s3://backups/team", "gs://backups", "Backups", "b"].map((value) => ({
+    field: "bucket",
+    says: "must be a bucket name",
+    value,
+  })),
+  ...["team//orders", "team/../orders", "my team", "/", "$(HOME)"].map((value) => ({
+    field: "prefix",
+    says: "must be a relative path",
+    value,
+  })),
+  { field: "region", says: "must be a region code", value: "EU (Frankfurt)" },
+  {
+    field: "env[]",
+    says: "set either value or valueFrom",
+    value: { name: "HTTPS_PROXY", value: "x", valueFrom: { secretKeyRef: { name: "proxy", key: "url" } } },
+  },
+];
+
 const window = (more: Json): Json => ({
   maintenanceWindows: [{ name: "nightly", schedule: "0 2 * * 6", durationSeconds: 7_200, ...more }],
 });
@@ -190,7 +209,21 @@ const single: readonly RefusedCase[] = [
       spec: { restoreFrom: s3({ endpoint }) },
     },
   ]),
-  { at: "spec.backup.schedule", says: "must be minute, hour, day of month", spec: { backup: { schedule: "@daily" } } },
+  ...refusedBuckets.flatMap(({ field, says, value }) => [
+    { at: `spec.backup.to.s3.${field}`, says, spec: { backup: { to: s3(specWith(field, value)) } } },
+    { at: `spec.restoreFrom.s3.${field}`, says, spec: { restoreFrom: s3(specWith(field, value)) } },
+  ]),
+  { at: "spec.restoreFrom.name", says: "must be a backup number", spec: { restoreFrom: { ...s3(), name: "latest" } } },
+  {
+    at: "spec.restoreFrom",
+    says: "ifNoBackup: StartEmpty cannot be combined with name",
+    spec: { restoreFrom: { ...s3(), name: "7", ifNoBackup: "StartEmpty" } },
+  },
+  ...["daily", "@reboot", "@every 0m", "0 0 2 * * *", "TZ=UTC 0 2 * * *"].map((schedule) => ({
+    at: "spec.backup.schedule",
+    says: "must be minute, hour, day of month",
+    spec: { backup: { schedule } },
+  })),
   { at: "spec.backup.timeZone", says: "must be a name of the IANA", spec: { backup: { timeZone: "Local" } } },
   ...["99k", 0, "-1Gi", "50MB"].map((bytesPerSecond) => ({
     at: "spec.backup.bytesPerSecond",
@@ -423,6 +456,15 @@ export const acceptedSpecs: readonly Json[] = [
   { network: { clients: [{ ipBlock: { cidr: "10.20.128.0/17", except: ["10.20.255.0/24"] } }, { podSelector: {} }] } },
   window({ schedule: "*/30 22-4 * JAN-MAR FRI-MON", timeZone: "America/New_York" }),
   { backup: {} },
+  ...["@daily", "@every 6h", "0 2 ? * mon-fri", "0  2 * * *"].map((schedule) => ({ backup: { schedule } })),
+  ...[
+    { bucket: "s3://backups" },
+    { bucket: "team_backups" },
+    { prefix: "team/" },
+    { prefix: "/env=prod/it's.(1)/" },
+    { region: "RegionOne" },
+    { env: [{ name: "HTTPS_PROXY", valueFrom: { secretKeyRef: { name: "proxy", key: "url" } } }] },
+  ].map((more) => ({ backup: { to: s3(more) }, restoreFrom: { ...s3(more), ifNoBackup: "StartEmpty" } })),
   { backup: { schedule: "*/30 22-4 * JAN-MAR FRI-MON", timeZone: "Europe/Berlin", keep: 1, bytesPerSecond: 100_000 } },
   ...Object.values(keyed).map((within) => within({ "example.com/my-key_1.x": "Value-1" })),
   ...Object.values(amounts).map((within) => within({ cpu: 0, memory: "1.5Gi", "example.com/gpu": 1 })),

@@ -33,6 +33,13 @@ describe("the API server accepts", () => {
   });
 });
 
+test("a refused bucket name is quoted in a sentence instead of being compared with a pattern", async () => {
+  const { causes } = await api.judge({ backup: { to: { s3: { bucket: "s3://backups/team" } } } });
+  expect(causes).toMatchObject([
+    { field: "spec.backup.to.s3.bucket", message: expect.stringMatching(/belongs in prefix.*"s3:\/\/backups\/team"/) },
+  ]);
+});
+
 describe("the name of a JetCluster", () => {
   test.each(["a", "orders", "orders-2", "a--b", "a".repeat(40)])("may be %s", async (name) => {
     expect((await api.judge({}, name)).status).toBe(201);
