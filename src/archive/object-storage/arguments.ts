@@ -9,6 +9,8 @@ interface Common {
   readonly location: StorageLocation;
   readonly access: StorageAccess;
   readonly json: boolean;
+  /** The JetCluster field that the access options came from, for error messages. */
+  readonly specField: string | undefined;
 }
 
 interface Transfer extends Common {
@@ -25,10 +27,12 @@ export type StorageTask =
       readonly does: "download";
       /** Whose volume it is. Absent: that of the archives. */
       readonly owner: VolumeOwner | undefined;
+      /** An empty prefix is a result and not an error. */
+      readonly allowEmpty: boolean;
     });
 
 export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--keep N] [--keep-days N]
-       archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME]
+       archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME] [--allow-empty]
        archive list s3://BUCKET/PREFIX
 
   --directory DIRECTORY   the archive volume, or its directory of backups
@@ -38,29 +42,41 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
   --noted NONCE           this one stays beside them, as do all of an earlier JetCluster of the same name
   --bytes-per-second N    sends no more than these
   --owner NAMESPACE/NAME  the JetCluster whose volume it is, if it is another one than that of the archives
+  --allow-empty           succeed without a download if the bucket exists and has no objects under the prefix
 
   --endpoint URL          of a store other than Amazon's
-  --region NAME           default: AWS_REGION
+  --region NAME           default: the region that the store reports, starting with AWS_REGION or us-east-1
   --path-style            the bucket is part of the path, not of the host's name
   --ca FILE               authorities that signed the store's certificate, in PEM
   --credentials DIRECTORY with files AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and perhaps AWS_SESSION_TOKEN
                           (default: variables of these names, or the pod's identity)
+  --env-proxy             use the proxy in HTTPS_PROXY or HTTP_PROXY, except for the hosts in NO_PROXY
+  --spec-field PATH       name the fields under this JetCluster path in errors, instead of flags
   --json                  for programs
 
 A download is read back on the volume. A generation without manifest.json is an upload that did not end.
-A store that does not know checksums wants the variable AWS_REQUEST_CHECKSUM_CALCULATION=WHEN_REQUIRED.
 
-Ends with 0, with 1 when it failed, with 2 for arguments that are not accepted. In a pod the result, or why it failed, is its termination message.
+The exit code is 0 on success, 1 on failure, 2 for invalid arguments, and 143 after a signal.
+In a pod the result, or why it failed, is its termination message.
 `;
 
 const text = { type: "string" } as const;
 const yes = { type: "boolean" } as const;
-const shared = { endpoint: text, region: text, "path-style": yes, ca: text, credentials: text, json: yes };
+const shared = {
+  endpoint: text,
+  region: text,
+  "path-style": yes,
+  ca: text,
+  credentials: text,
+  "env-proxy": yes,
+  "spec-field": text,
+  json: yes,
+};
 const transferred = { ...shared, directory: text, name: text };
 const accepted = {
   list: shared,
   upload: { ...transferred, keep: text, "keep-days": text, noted: text, "bytes-per-second": text },
-  download: { ...transferred, owner: text },
+  download: { ...transferred, owner: text, "allow-empty": yes },
 };
 
 /** @throws UsageError that names what was given and what is accepted */
@@ -74,14 +90,17 @@ export function parseStorageTask([command = "", ...argv]: readonly string[]): St
   if (more.length > 0) throw new UsageError(`argument "${more[0]}": one too many`);
   const common = {
     location: locationOf(location),
-    access: accessOf(given, values["path-style"] === true),
+    access: { ...accessOf(given), pathStyle: values["path-style"] === true, envProxy: values["env-proxy"] === true },
+    specField: given("spec-field"),
     json: values["json"] === true,
   };
   if (command === "list") return { does: command, ...common };
   const directory = given("directory");
   if (!directory) throw new UsageError(`${command}: the volume's directory is missing (--directory)`);
   const transfer = { ...common, directory, name: nameOf(given("name")) };
-  if (command === "download") return { does: command, ...transfer, owner: ownerOf(given("owner")) };
+  if (command === "download") {
+    return { does: command, ...transfer, owner: ownerOf(given("owner")), allowEmpty: values["allow-empty"] === true };
+  }
   const [keep, days] = [countOf("keep", given("keep")), countOf("keep-days", given("keep-days"))];
   const retention = {
     ...(keep !== undefined && { keep }),
@@ -105,7 +124,7 @@ function locationOf(given = ""): StorageLocation {
   return location;
 }
 
-function accessOf(given: (name: string) => string | undefined, pathStyle: boolean): StorageAccess {
+function accessOf(given: (name: string) => string | undefined): StorageAccess {
   const [endpoint, region] = [given("endpoint"), given("region")];
   const [authorities, credentials] = [given("ca"), given("credentials")];
   if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) {
@@ -116,7 +135,6 @@ function accessOf(given: (name: string) => string | undefined, pathStyle: boolea
     ...(region !== undefined && { region }),
     ...(authorities !== undefined && { authorities }),
     ...(credentials !== undefined && { credentials }),
-    pathStyle,
   };
 }
 

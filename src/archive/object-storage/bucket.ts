@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import type { Readable } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
 import {
@@ -11,13 +12,14 @@ import {
   type ListMultipartUploadsCommandInput,
   type ListMultipartUploadsCommandOutput,
   ListObjectsV2Command,
+  type ListObjectsV2CommandOutput,
   PutObjectCommand,
   type S3Client,
   UploadPartCommand,
 } from "@aws-sdk/client-s3";
 import type { Pace } from "../pace.ts";
 import { usualSilenceMillis } from "./patience.ts";
-import { type StorageError, storageError } from "./storage-error.ts";
+import { StorageError, storageError } from "./storage-error.ts";
 
 export interface StoredObject {
   readonly key: string;
@@ -68,6 +70,7 @@ export class Bucket {
       const page = await this.#ask(prefix, signal, (options) =>
         this.#client.send(new ListObjectsV2Command(wanted), options),
       );
+      requireListing(page, this.placeOf(prefix));
       for (const { Key: key = "", Size: bytes = 0, LastModified: changedAt = new Date(0) } of page.Contents ?? []) {
         yield { key, bytes, changedAt };
       }
@@ -94,7 +97,7 @@ export class Bucket {
   /** The store checks the bytes against the checksum that goes with them. @throws StorageError */
   async put(key: string, bytes: Buffer | string, signal: AbortSignal): Promise<void> {
     await this.#pace?.(bytes.length, signal);
-    const object = { Bucket: this.name, Key: key, Body: bytes };
+    const object = { Bucket: this.name, Key: key, ...checkedBody(bytes) };
     await this.#ask(key, signal, (options) => this.#client.send(new PutObjectCommand(object), options));
   }
 
@@ -109,11 +112,11 @@ export class Bucket {
       const done: CompletedPart[] = [];
       for await (const bytes of parts) {
         await this.#pace?.(bytes.length, signal);
-        const part = { Bucket: this.name, Key: key, UploadId: id, PartNumber: done.length + 1, Body: bytes };
-        const { ETag, ChecksumCRC32 } = await this.#ask(key, signal, (options) =>
+        const part = { Bucket: this.name, Key: key, UploadId: id, PartNumber: done.length + 1, ...checkedBody(bytes) };
+        const { ETag } = await this.#ask(key, signal, (options) =>
           this.#client.send(new UploadPartCommand(part), options),
         );
-        done.push({ PartNumber: part.PartNumber, ETag, ChecksumCRC32 });
+        done.push({ PartNumber: part.PartNumber, ETag });
       }
       await this.#complete(key, id, done, signal);
     } catch (error) {
@@ -126,7 +129,9 @@ export class Bucket {
   /** @throws StorageError */
   async abort({ key, id }: Pick<UnfinishedUpload, "key" | "id">, signal: AbortSignal): Promise<void> {
     const upload = { Bucket: this.name, Key: key, UploadId: id };
-    await this.#ask(key, signal, (options) => this.#client.send(new AbortMultipartUploadCommand(upload), options));
+    await this.#ask(key, signal, (options) =>
+      this.#client.send(new AbortMultipartUploadCommand(upload), options),
+    ).catch(ignoreMissing);
   }
 
   /**
@@ -162,13 +167,13 @@ export class Bucket {
   /** One by one: some stores cannot remove several at once. It is no error if there is none. @throws StorageError */
   async remove(key: string, signal: AbortSignal): Promise<void> {
     const object = { Bucket: this.name, Key: key };
-    await this.#ask(key, signal, (options) => this.#client.send(new DeleteObjectCommand(object), options));
+    await this.#ask(key, signal, (options) => this.#client.send(new DeleteObjectCommand(object), options)).catch(
+      ignoreMissing,
+    );
   }
 
   async #begin(key: string, signal: AbortSignal): Promise<string> {
-    // Each part has the checksum that is announced here, unless the user's settings leave them out.
-    const isChecked = (await this.#client.config.requestChecksumCalculation()) === "WHEN_SUPPORTED";
-    const upload = { Bucket: this.name, Key: key, ...(isChecked && { ChecksumAlgorithm: "CRC32" as const }) };
+    const upload = { Bucket: this.name, Key: key };
     const { UploadId: id = "" } = await this.#ask(key, signal, (options) =>
       this.#client.send(new CreateMultipartUploadCommand(upload), options),
     );
@@ -204,6 +209,24 @@ export class Bucket {
     const secrets = [accessKeyId, secretAccessKey, sessionToken].filter((secret) => secret);
     return storageError(this.placeOf(key), error, secrets as string[]);
   }
+}
+
+/** Every S3-compatible store verifies Content-MD5, and buckets with Object Lock require a checksum. */
+function checkedBody(bytes: Buffer | string) {
+  return { Body: bytes, ContentMD5: hash("md5", bytes, "base64") };
+}
+
+/** Amazon S3 answers 204 to the deletion of a missing key, but Google Cloud Storage answers 404. */
+function ignoreMissing(error: unknown): void {
+  if (error instanceof StorageError && error.status === 404 && error.code !== "NoSuchBucket") return;
+  throw error;
+}
+
+/** The SDK parses any successful response as a listing, so a web page or a list of buckets would look like an empty bucket. */
+function requireListing({ Name, KeyCount, IsTruncated, Contents }: ListObjectsV2CommandOutput, place: string): void {
+  if ([Name, KeyCount, IsTruncated, Contents].some((field) => field !== undefined)) return;
+  const problem = "the response is not an S3 object listing; check --endpoint and --path-style";
+  throw new StorageError(place, "NotAListing", problem);
 }
 
 /** The library's own limit does not hold for the body of an answer that began at once. */

@@ -1,12 +1,16 @@
 import { readFile } from "node:fs/promises";
+import { Agent as HttpAgent } from "node:http";
+import { Agent as HttpsAgent } from "node:https";
 import { join } from "node:path";
 import { S3Client } from "@aws-sdk/client-s3";
 import { ioError } from "../errors.ts";
 import { type Patience, retriesOf, usualPatience, usualSilenceMillis } from "./patience.ts";
+import { proxyVariables } from "./proxy.ts";
 
 export interface StorageAccess {
   /** Absent: Amazon's, for the region. */
   readonly endpoint?: string;
+  /** Absent: the store is asked for it. */
   readonly region?: string;
   /** The bucket is the first part of the path, not of the host's name. */
   readonly pathStyle?: boolean;
@@ -17,6 +21,8 @@ export interface StorageAccess {
    * Absent: what the library finds by itself, in variables, or by the identity of the pod.
    */
   readonly credentials?: string;
+  /** Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those variables into every pod. */
+  readonly envProxy?: boolean;
   readonly patience?: Patience;
 }
 
@@ -24,25 +30,71 @@ const connectionTimeout = 10_000;
 /** The library asks again five minutes before credentials end, so for each request: the old ones of a renewed Secret may be revoked. */
 const credentialsMillis = 60_000;
 
-/** @throws ArchiveError when a file of it cannot be read */
+/**
+ * The rule: backups work with the stores and bucket settings that people have, without tuning. The client therefore
+ * uses only the part of the S3 protocol that compatible stores share, and applies every transport option to every
+ * request, whatever its size.
+ * @throws ArchiveError when the CA file cannot be read, UsageError for an invalid proxy URL
+ */
 export async function openClient(access: StorageAccess): Promise<S3Client> {
-  const { endpoint, region, pathStyle = false, authorities, credentials: directory, patience = usualPatience } = access;
-  const ca = authorities === undefined ? undefined : await textOf(authorities);
-  // Stores other than Amazon's have no regions, but each signature names one.
-  const signed = region ?? (endpoint === undefined ? undefined : (process.env["AWS_REGION"] ?? "us-east-1"));
-  return new S3Client({
+  const { endpoint, pathStyle = false, credentials: directory, patience = usualPatience } = access;
+  // Every signature names a region, even for stores that have none.
+  const region = { current: access.region ?? (process.env["AWS_REGION"] || "us-east-1") };
+  const client = new S3Client({
     ...(endpoint !== undefined && { endpoint }),
-    ...(signed !== undefined && { region: signed }),
     ...(directory !== undefined && { credentials: () => credentialsIn(directory) }),
+    region: async () => region.current,
     forcePathStyle: pathStyle,
     maxAttempts: patience.attempts,
     retryStrategy: retriesOf(patience),
+    // Many stores reject the SDK's x-amz-checksum headers. `Bucket` sends Content-MD5 instead.
+    requestChecksumCalculation: "WHEN_REQUIRED",
+    responseChecksumValidation: "WHEN_REQUIRED",
+    // With our own agents the SDK does not wait for "100 Continue", and some proxies reject the header.
+    expectContinueHeader: false,
     requestHandler: {
       connectionTimeout,
       socketTimeout: patience.silenceMillis ?? usualSilenceMillis,
-      httpsAgent: { keepAlive: true, ...(ca !== undefined && { ca }) },
+      ...(await agentsFor(access)),
     },
   });
+  if (access.region === undefined) followBucketRegion(client, region);
+  return client;
+}
+
+/** These must be instances. Given plain options, the SDK sends some requests on a new agent without our CA and proxy. */
+async function agentsFor({ authorities, envProxy }: StorageAccess) {
+  const options = { keepAlive: true, ...(envProxy && { proxyEnv: proxyVariables(process.env) }) };
+  const ca = authorities === undefined ? undefined : await textOf(authorities);
+  return {
+    httpAgent: new HttpAgent(options),
+    httpsAgent: new HttpsAgent({ ...options, ...(ca !== undefined && { ca }) }),
+  };
+}
+
+interface ErrorWithResponse {
+  readonly $response?: { readonly headers?: Readonly<Record<string, string>> };
+}
+
+/**
+ * Switches to the region that the store names when it rejects a request. The SDK's `followRegionRedirects` forgets
+ * the answer, so it would send every part of an upload twice.
+ */
+function followBucketRegion(client: S3Client, region: { current: string }): void {
+  client.middlewareStack.add(
+    (next) => async (args) => {
+      const signedFor = region.current;
+      try {
+        return await next(args);
+      } catch (error) {
+        const actual = (error as ErrorWithResponse | undefined)?.$response?.headers?.["x-amz-bucket-region"];
+        if (!actual || actual === signedFor) throw error;
+        region.current = actual;
+        return next(args);
+      }
+    },
+    { step: "initialize", name: "followBucketRegion" },
+  );
 }
 
 async function credentialsIn(directory: string) {

@@ -18,6 +18,7 @@ import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts
 import { Bucket } from "./bucket.ts";
 import { openClient } from "./client.ts";
 import { download } from "./download.ts";
+import { withFieldNames } from "./field-names.ts";
 import { listStored, type Storage, storageOwner } from "./stored-generations.ts";
 import { problemIn, removeSuperseded, upload } from "./upload.ts";
 
@@ -31,6 +32,15 @@ interface Transferred extends Saved {
   readonly notRemoved?: string;
 }
 
+/** The result of a download from an empty prefix. `reportsNoBackup` in src/core/evidence/archive.ts parses it. */
+interface NoBackup {
+  readonly noBackup: true;
+  readonly location: string;
+}
+
+/** The conventional exit code after SIGTERM. It must differ from 1, on which the backup Job gives up without a retry. */
+const interruptedExitCode = 143;
+
 export interface StorageOptions {
   readonly output: Output;
   readonly signal: AbortSignal;
@@ -41,7 +51,7 @@ export interface StorageOptions {
 /**
  * Brings archives to object storage and back, and lists what is there.
  * @param argv after the program's name
- * @returns the exit code: 0, 1 when it failed, 2 for arguments that are not accepted
+ * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments, 143 if `signal` interrupted it
  */
 export async function runStorageCommand(argv: readonly string[], options: StorageOptions): Promise<number> {
   const { output, signal, lastWords } = options;
@@ -52,21 +62,28 @@ export async function runStorageCommand(argv: readonly string[], options: Storag
     output.print(storageUsage);
     return 0;
   }
+  let task: StorageTask | undefined;
   try {
-    const result = await perform(parseStorageTask(argv), output, signal);
+    task = parseStorageTask(argv);
+    const result = await perform(task, output, signal);
     if (result) await say(JSON.stringify(result));
     return 0;
   } catch (error) {
     const isUsage = error instanceof UsageError;
-    const problem = lastWordsOf(error);
+    const problem = task?.specField ? withFieldNames(lastWordsOf(error), task.specField) : lastWordsOf(error);
     output.complain(isUsage ? `${problem}\n\n${storageUsage}` : `${problem}\n`);
     await say(problem);
+    if (signal.aborted) return interruptedExitCode;
     return isUsage ? 2 : 1;
   }
 }
 
 /** @returns undefined for a list. */
-async function perform(task: StorageTask, output: Output, signal: AbortSignal): Promise<Transferred | undefined> {
+async function perform(
+  task: StorageTask,
+  output: Output,
+  signal: AbortSignal,
+): Promise<Transferred | NoBackup | undefined> {
   const { location, json } = task;
   const client = await openClient(task.access);
   try {
@@ -115,11 +132,28 @@ async function downloadTo(storage: Storage, task: StorageTask & { does: "downloa
   const { directory, name } = task;
   const place = storage.bucket.placeOf(storage.prefix);
   const found = await listStored(storage, signal);
+  if (task.allowEmpty && name === undefined && found.length === 0) return confirmEmpty(storage, signal);
   const chosen = name === undefined ? newestComplete(place, found) : named(place, found, name, "--name");
   const owner = task.owner ?? (await storageOwner(storage, signal));
   if (!owner) throw new ArchiveError(place, `has no ${identityName}: name the volume's JetCluster (--owner)`);
   await claimDirectory(directory, owner);
   return transferred(storage, await download(storage, chosen, directory, signal), began);
+}
+
+/**
+ * A cluster may start empty only if the store has answered and lists nothing under the prefix. Any other object suggests
+ * that the backups have expired or that the prefix is wrong, and the user must decide about that.
+ * @throws ArchiveError
+ */
+async function confirmEmpty({ bucket, prefix }: Storage, signal: AbortSignal): Promise<NoBackup> {
+  const location = bucket.placeOf(prefix);
+  for await (const { key } of bucket.objects(prefix, signal)) {
+    // Web consoles create such objects to represent folders.
+    if (key.endsWith("/")) continue;
+    const remedy = "check the prefix, recover the backups, or delete the objects under the prefix to start empty";
+    throw new ArchiveError(location, `holds no backup, but is not empty because it contains ${key}; ${remedy}`);
+  }
+  return { noBackup: true, location };
 }
 
 function transferred(
@@ -132,7 +166,8 @@ function transferred(
   return { ...resultOf({ ...name, manifest }, began), location };
 }
 
-function textOf(does: "upload" | "download", result: Transferred): string {
+function textOf(does: "upload" | "download", result: Transferred | NoBackup): string {
+  if ("noBackup" in result) return `There is no backup in ${result.location} yet.\n`;
   const { generation, entries, storedBytes, location, removed = 0, notRemoved } = result;
   const what = `Generation ${generation}: ${entries} entries, ${sizeText(storedBytes)}`;
   const lines = [

@@ -4,22 +4,32 @@ import { ArchiveError } from "../errors.ts";
 export class StorageError extends ArchiveError {
   /** As S3 names it, e.g. `NoSuchKey`; of the operating system where there was no answer. */
   readonly code: string;
+  /** The HTTP status, if the store responded. */
+  readonly status: number | undefined;
 
-  constructor(place: string, code: string, problem: string, options: { cause?: unknown } = {}) {
+  constructor(
+    place: string,
+    code: string,
+    problem: string,
+    options: { cause?: unknown; status?: number | undefined } = {},
+  ) {
     super(place, problem, options);
     this.code = code;
+    this.status = options.status;
   }
 }
 
 const rights =
   "the credentials need s3:ListBucket and s3:ListBucketMultipartUploads for the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload for what is below the prefix";
 const renew = "the credentials are not valid any more: renew them";
-const correct = "correct the credentials";
-const region = "name the bucket's region (--region)";
+const correct = "correct the credentials (--credentials)";
+const region = "set --region to the bucket's region";
 const later = "the store went on refusing when it was asked again: try later, or with fewer uploads at once";
-const reach = "look at the endpoint (--endpoint), and at what keeps this pod from reaching it";
+const reach =
+  "check --endpoint, and whether a NetworkPolicy or firewall blocks this pod or a proxy is required (--env-proxy)";
 const full = "the store is full: give it room, or remove backups that are not needed and keep fewer";
-const trust = "name the authority that signed the store's certificate (--ca)";
+const trust = "set --ca to the CA that signed the store's certificate";
+const bucketInHost = "check --endpoint, and set --path-style if the store does not have a host name for each bucket";
 
 /** What helps, by the code of S3 or of the operating system. */
 const remedies: Readonly<Record<string, string>> = {
@@ -32,12 +42,15 @@ const remedies: Readonly<Record<string, string>> = {
   InvalidAccessKeyId: correct,
   SignatureDoesNotMatch: correct,
   CredentialsProviderError:
-    "there are no credentials: name a directory with them (--credentials), set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the pod's ServiceAccount an identity",
+    "no credentials were found: provide AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY with --credentials, or give the pod's ServiceAccount a cloud identity",
+  // The only files that a request reads are the credentials.
+  ENOENT: "--credentials must provide the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
   InvalidObjectState:
     "a lifecycle rule of the bucket has put the object away: restore it there, and let the rule spare what is below the prefix",
   NoSuchBucket: "create the bucket, or correct its name",
   PermanentRedirect: region,
   AuthorizationHeaderMalformed: region,
+  IllegalLocationConstraintException: region,
   RequestTimeTooSkewed: "the clock of this node is wrong: correct it",
   QuotaExceeded: full,
   InsufficientStorage: full,
@@ -50,7 +63,9 @@ const remedies: Readonly<Record<string, string>> = {
   TimeoutError: reach,
   ECONNREFUSED: reach,
   ECONNRESET: reach,
-  ENOTFOUND: reach,
+  ENOTFOUND: bucketInHost,
+  ERR_TLS_CERT_ALTNAME_INVALID: bucketInHost,
+  ERR_PROXY_TUNNEL: "check the proxy's URL, credentials and access rules (--env-proxy)",
   EAI_AGAIN: reach,
   EHOSTUNREACH: reach,
   ENETUNREACH: reach,
@@ -84,5 +99,5 @@ export function storageError(place: string, error: unknown, secrets: readonly st
   const asked = attempts > 1 ? `, asked ${attempts} times` : "";
   const remedy = remedies[code];
   const problem = `${says === "" ? "no reason given" : says} (${answer}${asked})${remedy === undefined ? "" : `; ${remedy}`}`;
-  return new StorageError(place, code, problem);
+  return new StorageError(place, code, problem, { status });
 }

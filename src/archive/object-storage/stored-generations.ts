@@ -33,32 +33,52 @@ const ofOneObject = ["InvalidObjectState", "NoSuchKey"];
 /** An owner has a line of text, but the store may have anything. */
 const maxIdentityBytes = 64 * 1024;
 
-/** @returns undefined where nothing was archived yet. @throws ArchiveError */
+/** @returns undefined if the owner file was never written, or if a lifecycle rule has expired or archived it. @throws ArchiveError */
 export async function storageOwner({ bucket, prefix }: Storage, signal: AbortSignal): Promise<VolumeOwner | undefined> {
   const key = `${prefix}${identityName}`;
   for await (const object of bucket.objects(key, signal)) {
     if (object.key !== key) continue;
-    return decodeIdentity(bucket.placeOf(key), await textOf(bucket, key, maxIdentityBytes, signal));
+    try {
+      return decodeIdentity(bucket.placeOf(key), await textOf(bucket, key, maxIdentityBytes, signal));
+    } catch (error) {
+      if (!(error instanceof StorageError && ofOneObject.includes(error.code))) throw error;
+    }
   }
   return undefined;
 }
 
-/** As `claimVolume`. @throws ArchiveError */
-export async function claimStorage(storage: Storage, owner: VolumeOwner, signal: AbortSignal): Promise<void> {
-  const { bucket, prefix } = storage;
+/**
+ * Checks that the prefix does not belong to another JetCluster. No single object may be essential for later backups,
+ * because lifecycle rules expire objects by age. Without the owner file, the manifests in the bucket decide.
+ * @param cluster from the manifest of the backup that is about to be uploaded
+ * @returns whether the owner file exists
+ * @throws ArchiveError
+ */
+export async function checkOwner(
+  storage: Storage,
+  owner: VolumeOwner,
+  cluster: Manifest["cluster"],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const place = storage.bucket.placeOf(`${storage.prefix}${identityName}`);
+  const remedy = "give each JetCluster a prefix of its own";
   const found = await storageOwner(storage, signal);
-  const key = `${prefix}${identityName}`;
-  if (found && encodeIdentity(found) !== encodeIdentity(owner)) {
+  if (found) {
+    if (encodeIdentity(found) === encodeIdentity(owner)) return true;
     const [theirs, ours] = [found, owner].map(({ namespace, name }) => `${namespace}/${name}`);
-    const problem = `the archives here are of ${theirs}, not of ${ours}: give each JetCluster a prefix of its own`;
-    throw new ArchiveError(bucket.placeOf(key), problem);
+    throw new ArchiveError(place, `the archives here are of ${theirs}, not of ${ours}: ${remedy}`);
   }
-  if (found) return;
-  for await (const object of bucket.objects(`${prefix}generation-`, signal)) {
-    const problem = `missing, although there is ${object.key}: it is not known whose archives these are`;
-    throw new ArchiveError(bucket.placeOf(key), problem);
-  }
-  await bucket.put(key, encodeIdentity(owner), signal);
+  const stored = await listStored(storage, signal);
+  const sources = stored.flatMap(({ content }) => (content.kind === "complete" ? [content.manifest.cluster] : []));
+  const [newest] = sources;
+  if (!newest || sources.some(({ uid, name }) => uid === cluster.uid || name === cluster.name)) return false;
+  const problem = `missing, and the backups here belong to the cluster ${newest.name}, not to ${cluster.name}`;
+  throw new ArchiveError(place, `${problem}: ${remedy}`);
+}
+
+/** @throws StorageError */
+export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, signal: AbortSignal): Promise<void> {
+  return bucket.put(`${prefix}${identityName}`, encodeIdentity(owner), signal);
 }
 
 /**

@@ -14,7 +14,15 @@ import type { StoredObject } from "./bucket.ts";
 import { putFile } from "./put-file.ts";
 import { abandonedMillis, type Retention, superseded } from "./retention.ts";
 import { StorageError } from "./storage-error.ts";
-import { claimStorage, keyOf, listStored, missingIn, removeStored, type Storage } from "./stored-generations.ts";
+import {
+  checkOwner,
+  keyOf,
+  listStored,
+  missingIn,
+  removeStored,
+  type Storage,
+  writeOwner,
+} from "./stored-generations.ts";
 
 /** Of each a part is in memory. */
 export const filesAtOnce = 4;
@@ -40,11 +48,12 @@ export async function upload(
   if (content.kind === "interrupted") throw new ArchiveError(directory, "has no manifest: its save did not end");
   if (!content.verified) throw new ArchiveError(directory, "was not read back after it was written: it is no backup");
   const { manifest, digest } = content;
-  await claimStorage(storage, owner, signal);
-  const notAborted = await problemIn(async () => {
-    await abortUnfinished(storage, generation, signal);
-    await removeAbandoned(storage, signal);
-  });
+  const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
+  if (!hasOwnerFile) await writeOwner(storage, owner, signal);
+  // These are independent, because some stores cannot list multipart uploads.
+  const abortProblem = await problemIn(() => abortUnfinished(storage, generation, signal));
+  const removalProblem = await problemIn(() => removeAbandoned(storage, signal));
+  const notAborted = abortProblem ?? removalProblem;
   const uploaded = { manifest, digest, ...(notAborted && { notAborted }) };
   if (await isThere(storage, generation, digest, signal)) return uploaded;
   const files = archivedIn(manifest).flatMap((each) => each.files);
@@ -58,6 +67,8 @@ export async function upload(
   const text = await readText(file);
   if (manifestDigest(text) !== digest) throw new ArchiveError(file, "has changed since the upload began");
   await storage.bucket.put(keyOf(storage, generation, manifestName), text, signal);
+  // Rewriting the owner file makes it expire after the newest backup. A bucket that forbids overwrites may refuse that.
+  if (hasOwnerFile) await problemIn(() => writeOwner(storage, owner, signal));
   return uploaded;
 }
 

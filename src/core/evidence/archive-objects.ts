@@ -1,6 +1,6 @@
 import type { V1ContainerStatus, V1Job, V1PersistentVolumeClaim, V1Pod } from "@kubernetes/client-node";
 import { annotation, archiveContainerName, uploadContainerName } from "../../api/names.ts";
-import { type ArchiveFacts, type ArchiveWork, readArchiveResult, readRefusal } from "./archive.ts";
+import { type ArchiveFacts, type ArchiveWork, readArchiveResult, readRefusal, reportsNoBackup } from "./archive.ts";
 import { isNodeLost, stampOn } from "./objects.ts";
 
 /** The claim that archives lie on. */
@@ -50,6 +50,7 @@ export function archiveWorkFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWor
     trouble:
       ended && ended.exitCode !== 0 ? told(ended.reason, ended.message) : (failed?.message ?? keptBack(job, pod)),
     ...(ended && ended.exitCode !== 0 && readRefusal(ended.message)),
+    ...(ended?.exitCode === 0 && reportsNoBackup(ended.message) && { noBackup: true }),
     result,
   };
 }

@@ -56,6 +56,8 @@ export interface ArchiveWork {
   readonly refusal?: string | undefined;
   readonly refusedJob?: string | undefined;
   readonly result: ArchiveResult | undefined;
+  /** Set when a download found that the bucket has no backup yet. */
+  readonly noBackup?: true;
   /** Of a backup: none of its containers has run yet, and why, where its pod says so. */
   readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
 }
@@ -108,6 +110,15 @@ export function readArchiveResult(text: string | undefined): ArchiveResult | und
     return result.safeParse(JSON.parse(text)).data;
   } catch {
     return undefined;
+  }
+}
+
+/** Whether the termination message of a successful download says that the bucket has no backup yet. */
+export function reportsNoBackup(text: string | undefined): boolean {
+  try {
+    return z.object({ noBackup: z.literal(true) }).safeParse(JSON.parse(text ?? "")).success;
+  } catch {
+    return false;
   }
 }
 

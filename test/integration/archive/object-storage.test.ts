@@ -1,18 +1,11 @@
-import { createHash, randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CreateBucketCommand, CreateMultipartUploadCommand, type S3Client } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createMapFileWriter } from "../../../src/archive/block-writer.ts";
 import type { Output } from "../../../src/archive/command/command.ts";
-import {
-  completeGeneration,
-  createGeneration,
-  type Generation,
-  listGenerations,
-  markVerified,
-} from "../../../src/archive/generations.ts";
+import { listGenerations } from "../../../src/archive/generations.ts";
 import { Bucket } from "../../../src/archive/object-storage/bucket.ts";
 import { openClient } from "../../../src/archive/object-storage/client.ts";
 import { runStorageCommand } from "../../../src/archive/object-storage/command.ts";
@@ -20,7 +13,8 @@ import { claimVolume } from "../../../src/archive/volume.ts";
 import { canInstallPackages } from "../../cluster/packages.ts";
 import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
-import { manifestOf } from "../../unit/archive/manifest-fixture.ts";
+import { saveRandom } from "../../unit/archive/object-storage/random-archive.ts";
+import { createStoreIdentity, startTlsFront } from "../../unit/archive/object-storage/transport.ts";
 import { startCluster } from "../engine/members.ts";
 import { counted, countedFurther, jobsOf } from "./jobs.ts";
 import { type ObjectStore, startObjectStore, storeCredentials } from "./object-store.ts";
@@ -39,11 +33,11 @@ const variables = {
   AWS_EC2_METADATA_DISABLED: "true",
 };
 
-async function ran(...argv: string[]) {
+async function ran(command: string, ...argv: string[]) {
   const [printed, complained]: [string[], string[]] = [[], []];
   const output: Output = { print: (text) => printed.push(text), complain: (text) => complained.push(text) };
   const access = ["--endpoint", store.endpoint, "--path-style", "--json"];
-  const code = await runStorageCommand([...argv, ...access], { output, signal, lastWords: undefined });
+  const code = await runStorageCommand([command, ...access, ...argv], { output, signal, lastWords: undefined });
   return {
     code,
     complained: complained.join(""),
@@ -58,23 +52,6 @@ async function freshVolume(): Promise<string> {
   mkdirSync(volume);
   await claimVolume(volume, { namespace: "demo", name: "orders" });
   return volume;
-}
-
-/** Of one map with as many random bytes: they do not get smaller. */
-async function saveRandom(volume: string, megabytes: number): Promise<Generation> {
-  const generation = await createGeneration(volume);
-  const { number, nonce } = generation;
-  const path = "0000-0.entries";
-  const writer = await createMapFileWriter(join(generation.directory, path), { nonce, map: "orders" });
-  for (let index = 0; index < megabytes; index++) {
-    await writer.add([{ key: Buffer.from(`key ${index}`), value: randomBytes(1_000_000) }]);
-  }
-  const totals = await writer.finish();
-  const { entries, bytes } = totals;
-  const map = { name: "orders", kind: "user" as const, entries, bytes, files: [{ path, ...totals }] };
-  const manifest = manifestOf({ generation: { number, nonce }, maps: [map], createdAt: new Date().toISOString() });
-  await markVerified(generation, await completeGeneration(generation, manifest));
-  return generation;
 }
 
 async function allOf<T>(found: AsyncIterable<T>): Promise<T[]> {
@@ -126,6 +103,28 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     });
     const [fetched] = await listGenerations(other);
     expect(contentOf(fetched!.directory)).toEqual(contentOf(saved));
+  });
+
+  test.each([3, 20])("are uploaded and downloaded over HTTPS with a private CA at %i MB", async (megabytes) => {
+    const { identity, caFile } = await createStoreIdentity(directory);
+    await using front = await startTlsFront(identity, store.endpoint);
+    const access = [`s3://backups/tls/${megabytes}`, "--endpoint", front.url, "--ca", caFile];
+    const volume = await freshVolume();
+    const { nonce } = await saveRandom(volume, megabytes);
+    expect(await ran("upload", ...access, `--directory=${volume}`)).toMatchObject({ code: 0, complained: "" });
+    const back = await ran("download", ...access, `--directory=${await freshVolume()}`);
+    expect(back).toMatchObject({ code: 0, result: { nonce } });
+  });
+
+  test("count as absent only in an existing bucket that the credentials can list", async () => {
+    const download = async (location: string) =>
+      ran("download", location, `--directory=${await freshVolume()}`, "--allow-empty");
+    expect(await download("s3://backups/demo/new")).toMatchObject({ code: 0, result: { noBackup: true } });
+    expect(await download("s3://missing/demo/new")).toMatchObject({ code: 1, complained: naming("NoSuchBucket") });
+    process.env["AWS_SECRET_ACCESS_KEY"] = "another";
+    const refused = await download("s3://backups/demo/new");
+    Object.assign(process.env, variables);
+    expect(refused).toMatchObject({ code: 1, result: undefined });
   });
 
   test("leave no unfinished upload behind", async () => {

@@ -1,15 +1,15 @@
 import { execFile } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { createAuthority } from "../../../cluster/authority.ts";
 import { naming } from "../../../naming.ts";
 import { temporaryDirectory } from "../map-files.ts";
 import { FakeS3 } from "./fake-s3.ts";
 import { variables } from "./stores.ts";
+import { createStoreIdentity } from "./transport.ts";
 
 const directory = temporaryDirectory();
 const program = join(import.meta.dirname, "../../../../src/archive.ts");
@@ -75,11 +75,9 @@ test("without any credentials what is accepted is said", async () => {
 });
 
 test("a store's own authority", async () => {
-  const authority = await createAuthority(join(directory, "authority"));
-  await authority.issue({ name: "store", subject: "/CN=store", alternatives: ["IP:127.0.0.1"] });
-  const [cert, key] = [readFileSync(authority.path("store.crt")), readFileSync(authority.path("store.key"))];
-  const fake = await fakeStore({ cert, key });
-  await list(fake, variables, "--ca", authority.path("ca.crt"));
+  const { identity, caFile } = await createStoreIdentity(directory);
+  const fake = await fakeStore(identity);
+  await list(fake, variables, "--ca", caFile);
   expect(fake.count("list")).toBeGreaterThan(0);
   await expect(list(fake, variables)).rejects.toMatchObject({ code: 1, stderr: naming("s3://backups/demo", "--ca") });
 });

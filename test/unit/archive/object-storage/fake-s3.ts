@@ -13,7 +13,12 @@ export interface Asked {
 }
 
 export type Fault =
-  | { readonly status: number; readonly code: string; readonly message?: string }
+  | {
+      readonly status: number;
+      readonly code: string;
+      readonly message?: string;
+      readonly headers?: Readonly<Record<string, string>>;
+    }
   /** The connection ends before anything is done, after it was done, or in the middle of the answer. */
   | "cut before"
   | "cut after"
@@ -58,6 +63,8 @@ export class FakeS3 implements AsyncDisposable {
   readonly asked: Asked[] = [];
   /** @returns what goes wrong with this request. */
   fault: (asked: Asked) => Fault | undefined = () => undefined;
+  /** Changes a request body in transit. */
+  corrupt: (asked: Asked, body: Buffer) => void = () => {};
   readonly #scheme: "http" | "https";
   readonly #server;
 
@@ -102,9 +109,11 @@ export class FakeS3 implements AsyncDisposable {
     try {
       if (fault === "cut before") return void request.socket.destroy();
       for await (const part of request) parts.push(part as Buffer);
+      if (typeof fault === "object") response.setHeaders(new Map(Object.entries(fault.headers ?? {})));
       if (typeof fault === "object") throw new Refusal(fault.status, fault.code, fault.message);
       if (name !== bucket) throw new Refusal(404, "NoSuchBucket");
       const body = Buffer.concat(parts);
+      this.corrupt(asked, body);
       requireSums(request.headers, body);
       const { status = 200, headers = {}, content = "" } = this.#perform(asked, url.searchParams, body);
       if (fault === "cut after") return void request.socket.destroy();
@@ -216,6 +225,8 @@ function operationOf(method: string | undefined, key: string, query: URLSearchPa
 function requireSums(headers: IncomingMessage["headers"], body: Buffer): void {
   const crc = headers["x-amz-checksum-crc32"];
   if (crc !== undefined && crc !== sumOf(body)) throw new Refusal(400, "BadDigest");
+  const md5 = headers["content-md5"];
+  if (md5 !== undefined && md5 !== createHash("md5").update(body).digest("base64")) throw new Refusal(400, "BadDigest");
   const sha = headers["x-amz-content-sha256"];
   if (sha === createHash("sha256").update(body).digest("hex") || sha === "UNSIGNED-PAYLOAD") return;
   throw new Refusal(400, "XAmzContentSHA256Mismatch");

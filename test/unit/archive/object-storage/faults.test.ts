@@ -69,7 +69,7 @@ test("an upload that is given up half-way leaves the good one, and after a day t
     pod.abort();
     return "cut before";
   };
-  expect(await uploadNewest([], pod.signal)).toMatchObject({ code: 1 });
+  expect(await uploadNewest([], pod.signal)).toMatchObject({ code: 143 });
   expect(await restorable()).toBe(1);
   const left = fake.keys().filter((key) => !good.includes(key));
   expect(left).not.toEqual([]);
