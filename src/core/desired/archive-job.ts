@@ -76,10 +76,11 @@ function stepOf(context: DesiredContext, task: ArchiveTask): ArchiveStep {
   const { namespace, name } = context.cluster.metadata;
   const args = [
     "download",
-    ...storageArguments(context, restoreFrom.s3),
+    ...storageArguments(context, restoreFrom.s3, "spec.restoreFrom.s3"),
     `--directory=${backupDirectory}`,
     `--owner=${namespace}/${name}`,
     ...(restoreFrom.name === undefined ? [] : [`--name=${restoreFrom.name}`]),
+    ...(restoreFrom.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
   ];
   return { name: archiveContainerName, args, storage: restoreFrom.s3 };
 }

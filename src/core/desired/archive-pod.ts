@@ -2,7 +2,7 @@ import type { V1Container, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/clie
 import { childNames, label, managedBy, port } from "../../api/names.ts";
 import type { ObjectStorage } from "../../api/object-storage.ts";
 import type { DesiredContext } from "./context.ts";
-import { storageFiles } from "./object-storage.ts";
+import { storageFiles, withStorageEnv } from "./object-storage.ts";
 import { type PodIdentity, podAdmission } from "./pod-admission.ts";
 
 /** Where the volume is mounted. */
@@ -97,7 +97,7 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
       ...identity.podSecurityContext,
     },
     ...(before.length > 0 && { initContainers: before }),
-    containers: steps.slice(-1).map((step) => ({ ...container(context, step), ...readiness })),
+    containers: steps.slice(-1).map((step) => ({ ...container(context, step), ...(!step.storage && readiness) })),
     volumes: [
       { name: "archive", persistentVolumeClaim: { claimName: childNames(metadata.name).archiveClaim } },
       { name: "tmp", emptyDir: {} },
@@ -106,7 +106,9 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
   };
 }
 
+/** Uploads and downloads do not listen on the health port, and Kubernetes warns if two containers of a pod declare it. */
 const readiness = {
+  ports: [{ name: "health", containerPort: port.archiveHealth, protocol: "TCP" }],
   readinessProbe: {
     httpGet: { path: "/readyz", port: port.archiveHealth },
     periodSeconds: 2,
@@ -131,12 +133,14 @@ function container(context: DesiredContext, { name, args, storage }: ArchiveStep
     ],
     // Kubernetes reads two dollars as one, as it puts variables in.
     args: args.map((argument) => argument.replaceAll("$", () => "$$")),
-    env: [
-      { name: "MALLOC_MMAP_THRESHOLD_", value: mallocThreshold },
-      { name: "MALLOC_TRIM_THRESHOLD_", value: mallocThreshold },
-    ],
+    env: withStorageEnv(
+      [
+        { name: "MALLOC_MMAP_THRESHOLD_", value: mallocThreshold },
+        { name: "MALLOC_TRIM_THRESHOLD_", value: mallocThreshold },
+      ],
+      storage,
+    ),
     resources: { ...archive.resources } as NonNullable<V1Container["resources"]>,
-    ports: [{ name: "health", containerPort: port.archiveHealth, protocol: "TCP" }],
     securityContext: {
       ...identityOf(context).containerSecurityContext,
       allowPrivilegeEscalation: false,

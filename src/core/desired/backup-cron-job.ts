@@ -52,13 +52,19 @@ function cronJobSpec(context: DesiredContext, source: BackupSource, labels: Reco
       metadata: { labels },
       spec: {
         backoffLimit: retries,
-        podFailurePolicy: { rules: lasting(steps) },
+        podFailurePolicy: { rules: [retryAfterDisruption, ...lasting(steps)] },
         activeDeadlineSeconds: spec.losslessRestart.archive.deadlineSeconds,
         template: archivePod(context, ...steps),
       },
     },
   };
 }
+
+/** A drain or preemption says nothing about the backup, so it neither fails the Job nor counts as an attempt. The first matching rule wins. */
+const retryAfterDisruption: V1PodFailurePolicyRule = {
+  action: "Ignore",
+  onPodConditions: [{ type: "DisruptionTarget", status: "True" }],
+};
 
 /**
  * Failures that another copy would not mend: arguments that are not accepted, and a bucket that refuses. The program itself outlasts one that
@@ -78,7 +84,7 @@ function stepsOf(context: DesiredContext, source: BackupSource): [...ArchiveStep
   if (!to || source.clusterId === undefined) return [copy];
   const args = [
     "upload",
-    ...storageArguments(context, to.s3),
+    ...storageArguments(context, to.s3, "spec.backup.to.s3"),
     `--directory=${backupDirectory}`,
     ...retentionOf(context, source),
   ];

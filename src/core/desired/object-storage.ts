@@ -1,22 +1,39 @@
-import type { V1Volume, V1VolumeMount } from "@kubernetes/client-node";
+import type { V1EnvVar, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 import type { ObjectStorage } from "../../api/object-storage.ts";
 import type { DesiredContext } from "./context.ts";
 
 const credentials = "/etc/jet-operator/credentials";
 const authorities = "/etc/jet-operator/authorities";
 
-/** What the archive's program is told of a bucket, for `upload` and `download`. */
-export function storageArguments({ cluster }: DesiredContext, storage: ObjectStorage): string[] {
-  const { bucket, endpoint, region, pathStyle, credentialsSecretRef, authorityConfigMapRef } = storage;
+/**
+ * The bucket arguments of the `upload` and `download` commands.
+ * @param field where `storage` is in the JetCluster, so that errors can name its fields
+ */
+export function storageArguments({ cluster }: DesiredContext, storage: ObjectStorage, field: string): string[] {
+  const { endpoint, region, pathStyle, credentialsSecretRef, authorityConfigMapRef } = storage;
   const { namespace, name } = cluster.metadata;
+  const hasProxy = storage.env?.some((variable) => /^https?_proxy$/i.test(variable.name));
   return [
-    `s3://${bucket}/${storage.prefix ?? `${namespace}/${name}`}`,
+    `s3://${bucketName(storage)}/${storage.prefix ?? `${namespace}/${name}`}`,
     ...(endpoint === undefined ? [] : [`--endpoint=${endpoint}`]),
     ...(region === undefined ? [] : [`--region=${region}`]),
     ...(pathStyle ? ["--path-style"] : []),
     ...(credentialsSecretRef ? [`--credentials=${credentials}`] : []),
     ...(authorityConfigMapRef ? [`--ca=${authorities}/${authorityConfigMapRef.key}`] : []),
+    ...(hasProxy ? ["--env-proxy"] : []),
+    `--spec-field=${field}`,
   ];
+}
+
+/** The schema also accepts the name as a URL, `s3://backups`. */
+export function bucketName({ bucket }: ObjectStorage): string {
+  return bucket.replace(/^s3:\/\//, "").replace(/\/$/, "");
+}
+
+/** The user's variables replace ours of the same name, because server-side apply rejects duplicates. */
+export function withStorageEnv(ours: readonly V1EnvVar[], storage: ObjectStorage | undefined): V1EnvVar[] {
+  const given = storage?.env ?? [];
+  return [...ours.filter(({ name }) => !given.some((variable) => variable.name === name)), ...given];
 }
 
 interface StorageFiles {

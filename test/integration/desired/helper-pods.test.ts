@@ -1,5 +1,5 @@
-import type { V1CronJob, V1PodTemplateSpec } from "@kubernetes/client-node";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { V1CronJob, V1Job, V1Pod, V1PodTemplateSpec } from "@kubernetes/client-node";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
 import { fieldManager } from "../../../src/api/names.ts";
 import { backupCronJob } from "../../../src/core/desired/backup-cron-job.ts";
@@ -41,7 +41,11 @@ const policy = {
 const binding = {
   ...policy,
   kind: "ValidatingAdmissionPolicyBinding",
-  spec: { policyName: "platform", validationActions: ["Deny"] },
+  spec: {
+    policyName: "platform",
+    validationActions: ["Deny"],
+    matchResources: { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "shop" } } },
+  },
 };
 
 function admit({ metadata, spec }: V1PodTemplateSpec): Promise<string> {
@@ -50,7 +54,7 @@ function admit({ metadata, spec }: V1PodTemplateSpec): Promise<string> {
 }
 
 beforeAll(async () => {
-  server = await startTestApiServer();
+  server = await startTestApiServer({ controllers: ["job-controller"] });
   client = createKubeClient({ config: loadKubeConfig(server.kubeconfig), userAgent: "test" });
   await server.kubectl(["create", "namespace", "shop"]);
   await server.kubectl(["label", "namespace", "shop", "pod-security.kubernetes.io/enforce=restricted"]);
@@ -90,4 +94,56 @@ test("a node selector that is removed from the spec is removed from the backup C
   const after = await ensure({}, before);
   expect(after.spec?.jobTemplate.spec?.template.spec).not.toHaveProperty("nodeSelector");
   expect(ownedFieldsDiffer(cronJobOf({}), after)).toBe(false);
+});
+
+test.each(["@daily", "@every 1h30m", "0 2 ? * mon-fri"])(
+  "the API server accepts the CronJob for %s",
+  async (schedule) => {
+    const cronJob = JSON.stringify(cronJobOf({ backup: { schedule } }));
+    expect(await server.kubectl(["apply", "--dry-run=server", "-f", "-"], cronJob)).toContain("dry run");
+  },
+);
+
+describe("a backup Job with a bucket", () => {
+  const kubectl = (...args: readonly string[]) => server.kubectl(["-n", "backups", ...args]);
+  const createJob = (name: string, ...more: readonly string[]) =>
+    kubectl("create", "job", name, "--from=cronjob/orders-backup", ...more);
+
+  beforeAll(async () => {
+    await server.kubectl(["create", "namespace", "backups"]);
+    await kubectl("create", "serviceaccount", "default");
+    const cronJob = cronJobOf({});
+    const metadata = { ...cronJob.metadata, namespace: "backups" };
+    await server.kubectl(["create", "-f", "-"], JSON.stringify({ ...cronJob, metadata }));
+  });
+
+  /** Fails the Job's first pod as the kubelet would, and returns what the Job controller does next. */
+  async function afterUploadFails(job: string, exitCode: number, conditions: readonly object[]) {
+    await createJob(job);
+    const pods = async (): Promise<V1Pod[]> =>
+      JSON.parse(await kubectl("get", "pods", "-l", `job-name=${job}`, "-o", "json")).items;
+    const pod = await until("the first pod", async () => (await pods())[0], { timeoutMillis: 60_000 });
+    const container = { name: "upload", image: "image", imageID: "", ready: false, restartCount: 0 };
+    const containerStatuses = [{ ...container, state: { terminated: { exitCode } } }];
+    const patch = JSON.stringify({ status: { phase: "Failed", conditions, containerStatuses } });
+    await kubectl("patch", "pod", pod.metadata?.name ?? "", "--subresource=status", "--type=merge", "-p", patch);
+    const outcome = async () => {
+      if ((await pods()).length > 1) return "retried";
+      const { status }: V1Job = JSON.parse(await kubectl("get", "job", job, "-o", "json"));
+      return status?.conditions?.some(({ type }) => type === "Failed") ? "failed" : undefined;
+    };
+    return until("the Job controller to react", outcome, { timeoutMillis: 120_000, everyMillis: 1_000 });
+  }
+
+  test("is created from the CronJob without warnings", async () => {
+    expect(await createJob("manual", "--warnings-as-errors")).toContain("created");
+  });
+
+  test.each([
+    { job: "drained", exitCode: 1, conditions: [{ type: "DisruptionTarget", status: "True" }], expected: "retried" },
+    { job: "terminated", exitCode: 143, conditions: [], expected: "retried" },
+    { job: "refused", exitCode: 1, conditions: [], expected: "failed" },
+  ])("is $expected after its upload was $job", async ({ job, exitCode, conditions, expected }) => {
+    expect(await afterUploadFails(job, exitCode, conditions)).toBe(expected);
+  });
 });

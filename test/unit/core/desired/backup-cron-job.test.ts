@@ -68,6 +68,27 @@ describe("the CronJob that backs up a running cluster", () => {
     expect(JSON.stringify(lost)).not.toContain("s3://");
   });
 
+  test("accepts a bucket URL and a prefix with slashes around it", () => {
+    const { args } = cronJobOf({ to: { s3: { bucket: "s3://backups/", prefix: "/team/" } } });
+    expect(parseStorageTask(args)).toMatchObject({
+      location: { bucket: "backups", prefix: "team/" },
+      specField: "spec.backup.to.s3",
+    });
+  });
+
+  test("passes the bucket's environment variables and proxy to the upload container only", () => {
+    const env = [
+      { name: "HTTPS_PROXY", valueFrom: { secretKeyRef: { name: "proxy", key: "url" } } },
+      { name: "NO_PROXY", value: ".svc" },
+    ];
+    const { args, jobTemplate } = cronJobOf({ to: { s3: { bucket: "backups", env } } });
+    const pod = jobTemplate?.spec?.template.spec;
+    expect(pod?.containers[0]?.env).toEqual(expect.arrayContaining(env));
+    expect(pod?.initContainers?.[0]?.env).not.toContainEqual(env[0]);
+    expect(parseStorageTask(args).access.envProxy).toBe(true);
+    expect(parseStorageTask(cronJobOf({ to: { s3: { bucket: "backups" } } }).args).access.envProxy).toBe(false);
+  });
+
   test("is given no limit that the archive's program refuses", () => {
     const [, ...args] = cronJobOf({ bytesPerSecond: "10Gi" }).args;
     expect(parseTask("backup", args)).toHaveProperty("bytesPerSecond");
@@ -83,6 +104,8 @@ describe("the CronJob that backs up a running cluster", () => {
 
 test.each([
   ["0 2 * * 6", "0 2 * * 6"],
+  ["@daily", "@daily"],
+  [" 0  2 ? * mon-wed", "0 2 * * 1,2,3"],
   ["30 22 * * FRI-MON", "30 22 * * 0,1,5,6"],
   ["0 0 1 JAN-MAR 7", "0 0 1 1,2,3 0"],
   ["*/20 5/6 * * *", "0,20,40 5,11,17,23 * * *"],
