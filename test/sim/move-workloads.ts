@@ -10,6 +10,10 @@ const archived: JetClusterSpecInput = {
   losslessRestart: { mode: "Archive", archive: { storage: { size: "10Gi" }, keep: 1 } },
 };
 const restored = { ...archived, replicas: 5, restoreFrom: { s3: { bucket: "backups", prefix: "shop/old" } } };
+const restoredOrEmpty: JetClusterSpecInput = {
+  ...archived,
+  restoreFrom: { ...restored.restoreFrom, ifNoBackup: "StartEmpty" },
+};
 
 const atOnce = (says: string, act: Act["act"]): Act => ({ says, act, when: () => true, pause: [0, 0] });
 const follows = atOnce("follows what status says", followUpgrade);
@@ -38,6 +42,16 @@ export const moveWorkloads: readonly Workload[] = [
     name: "bucket: it refuses at first, and the cluster has a newer engine",
     spec: { ...restored, replicas: 3, version: "5.7.0" },
     acts: [hasBackup([]), bucketRefuses(true), follows, { ...bucketRefuses(false), pause: [20_000, 50_000] }],
+  },
+  {
+    name: "bucket: an empty bucket starts an empty cluster",
+    spec: restoredOrEmpty,
+    acts: [submit("protected", { protected: true }, { when: rests }), volumeActs.writers()],
+  },
+  {
+    name: "bucket: wrong credentials do not count as an empty bucket",
+    spec: restoredOrEmpty,
+    acts: [hasBackup([]), bucketRefuses(true), { ...bucketRefuses(false), pause: [20_000, 50_000] }],
   },
   { name: "upgrade: from 5.5", spec: { ...archived, version: "5.5.0" }, acts: [...jobs, upgrade] },
   { name: "upgrade: from 4.5", spec: { ...archived, version: "4.5.4" }, acts: [...jobs, upgrade] },

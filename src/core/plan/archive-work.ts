@@ -74,7 +74,7 @@ function endBackup(observation: Observation): Step | undefined {
  * The request that makes a restore may be stuck on its way and come when clients have long been let in: what it writes would be
  * older than what they wrote. What was read to go back to an archive counts only as long as somebody wants to.
  */
-export function endUnwantedWork(observation: Observation, { operation }: Ledger): Step | undefined {
+export function endUnwantedWork(observation: Observation, { operation, stopped }: Ledger): Step | undefined {
   const { run, phase } = observation.archive?.work ?? {};
   // A user may start a backup at any time, also after the volume was cleared for this work.
   const late = phase === "Starting" || phase === "Ready" ? endBackup(observation) : undefined;
@@ -86,6 +86,10 @@ export function endUnwantedWork(observation: Observation, { operation }: Ledger)
     return stillWanted
       ? undefined
       : endWork(observation, "ending the check of the archive: the user no longer asks for it");
+  }
+  // After an empty start no restore follows that would delete the download Job.
+  if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {
+    return endWork(observation, "deleting the Job that looked for a backup in the bucket");
   }
   const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
   if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;

@@ -1,4 +1,5 @@
 import { childNames } from "../../api/names.ts";
+import { bucketName } from "../desired/object-storage.ts";
 import { archiveOf } from "../evidence/archive.ts";
 import type { Observation } from "../evidence/observation.ts";
 import { desiredReplicas } from "../evidence/sizes.ts";
@@ -20,7 +21,7 @@ import { blocked, type Step, type Unmet, waitFor } from "./step.ts";
 
 /**
  * A new cluster begins with the backup of another one: that is brought to its volume first, and then it is one that was stopped with this
- * archive. Undefined where none is asked for.
+ * archive. Undefined if the spec asks for no backup, or allows an empty start and the bucket has none.
  * @param other what the volume has of a JetCluster that had this name before
  */
 export function beginFromBackup(
@@ -28,12 +29,13 @@ export function beginFromBackup(
   other: Archive | undefined,
   start: Reopening,
 ): Step | undefined {
-  const { metadata, spec } = observation.cluster;
+  const { spec } = observation.cluster;
   if (!spec.restoreFrom) return undefined;
   const unmet = archiveImageKnown(observation) ?? (other && bothThere(observation, other));
   if (unmet) return blocked(unmet);
-  const size = desiredReplicas(spec);
-  const task: Work = { does: "fetch", size, nonce: nonceOf({ uid: metadata.uid, epoch: 0 }) };
+  if (startsWithoutBackup(observation)) return undefined;
+  const task = downloadTask(observation);
+  const { size } = task;
   const work = workOf(observation, task);
   if (!work) return startWork(observation, task, `bringing the backup from ${bucketOf(spec.restoreFrom)}`);
   if (work.phase === "Failed") {
@@ -43,7 +45,7 @@ export function beginFromBackup(
       observed: `the backup cannot be had from ${bucketOf(spec.restoreFrom)}: ${work.trouble ?? "the Job that brings it failed"}`,
       needed: "a whole backup on the cluster's volume",
       remedy:
-        "it is tried again every minute: repair what the message names; or delete this JetCluster, of which nothing is there yet, and create it with another restoreFrom",
+        "it is tried again every minute: repair what the message names; or delete this JetCluster, of which nothing is there yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
     });
   }
   if (work.phase !== "Succeeded") return endOutdatedWork(observation) ?? waitFor(preparing(observation));
@@ -60,6 +62,17 @@ export function beginFromBackup(
   return planEffect(observation, { kind: "CreateStatefulSet", replicas: 0, ledger }, says);
 }
 
+/** Only an explicit answer from the download Job counts. A Job that failed, or whose result was lost, proves nothing about the bucket. */
+export function startsWithoutBackup(observation: Observation): boolean {
+  if (observation.cluster.spec.restoreFrom?.ifNoBackup !== "StartEmpty") return false;
+  const work = workOf(observation, downloadTask(observation));
+  return work?.phase === "Succeeded" && work.noBackup === true;
+}
+
+function downloadTask({ cluster: { metadata, spec } }: Observation): Work {
+  return { does: "fetch", size: desiredReplicas(spec), nonce: nonceOf({ uid: metadata.uid, epoch: 0 }) };
+}
+
 /** Which of them is wanted only their user knows; what the volume has would go with the next saves. */
 function bothThere({ cluster }: Observation, { generation, at }: Archive): Unmet {
   const { namespace, name } = cluster.metadata;
@@ -74,5 +87,5 @@ function bothThere({ cluster }: Observation, { generation, at }: Archive): Unmet
 }
 
 function bucketOf({ s3 }: NonNullable<Observation["cluster"]["spec"]["restoreFrom"]>): string {
-  return `s3://${s3.bucket}`;
+  return `s3://${bucketName(s3)}`;
 }

@@ -20,7 +20,7 @@ import {
 } from "../ledger-transitions.ts";
 import { lineOf } from "./archive-restore.ts";
 import { archiveVolumeThere, ownArchive } from "./archive-volume.ts";
-import { beginFromBackup } from "./begin-from-backup.ts";
+import { beginFromBackup, startsWithoutBackup } from "./begin-from-backup.ts";
 import { planEffect, timeOf } from "./evidence.ts";
 import { firstUnmet, healthy, jobsKnown } from "./gates.ts";
 import { identityNow } from "./members.ts";
@@ -46,10 +46,11 @@ export function form(observation: Observation): Step {
     ? reopen(observation, remembered, start)
     : openLedger({ ...start, version: observation.engine.version, size: desiredReplicas(observation.cluster.spec) });
   const replicas = expectedReplicas(ledger) ?? 1;
+  const because = startsWithoutBackup(observation) ? ", empty because the bucket has no backup yet" : "";
   const says =
     remembered && !remembered.ofPredecessor
       ? `the StatefulSet was deleted: creating it again with the ${replicas} members it had`
-      : `forming a cluster of ${countText(replicas, "member")}`;
+      : `forming a cluster of ${countText(replicas, "member")}${because}`;
   return planEffect(observation, { kind: "CreateStatefulSet", replicas, ledger }, says);
 }
 

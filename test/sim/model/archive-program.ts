@@ -87,7 +87,7 @@ export class ArchiveProgram {
   async #work(task: Task | DownloadTask) {
     if (task.does === "download") {
       const brought = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
-      return resultOf(brought);
+      return brought ? resultOf(brought) : { noBackup: true };
     }
     if (task.does === "backup") return this.#backUp(task);
     return task.does === "save" ? this.#save(task) : this.#restore(task);

@@ -36,10 +36,12 @@ export class Bucket {
   }
 
   /** In the order of src/archive/object-storage/download.ts. @param step lets time pass, and may end the program */
-  async download({ owner }: DownloadTask, volume: ArchiveVolume, step: (name: string) => Promise<void>) {
+  async download({ owner, allowEmpty }: DownloadTask, volume: ArchiveVolume, step: (name: string) => Promise<void>) {
     await step("lists the bucket");
     const stored = this.#backup;
-    if (!stored || this.refuses) throw new Refused("Access Denied");
+    if (this.refuses) throw new Refused("Access Denied");
+    if (!stored && allowEmpty) return undefined;
+    if (!stored) throw new Refused("holds no generation");
     volume.claim(`${owner?.namespace}/${owner?.name}`);
     const { backups } = volume;
     const there = backups.generations.find(({ nonce }) => nonce === stored.nonce);

@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../src/api/names.ts";
 import type { ArchiveFacts, ArchiveWork } from "../../../../src/core/evidence/archive.ts";
+import { archiveWorkFacts } from "../../../../src/core/evidence/archive-objects.ts";
 import { nonceOf } from "../../../../src/core/plan/archive-work.ts";
 import { plan } from "../../../../src/core/plan/plan.ts";
 import { stampOf } from "../../../../src/core/stamp.ts";
@@ -63,4 +64,53 @@ test("where the volume still has what was saved of a cluster of this name, its u
   const stamp = stampOf({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
   const step = stepOf({ claim: { ...claim, stamp }, work: undefined });
   expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes", needed: "one of both" }] });
+});
+
+describe("with ifNoBackup: StartEmpty", () => {
+  const optional = { spec: { ...spec, restoreFrom: { ...spec.restoreFrom, ifNoBackup: "StartEmpty" as const } } };
+  const noBackup = JSON.stringify({ noBackup: true, location: "s3://backups/shop/old/" });
+
+  function downloadEnded(exitCode: number, message: string): ArchiveFacts {
+    const container = { name: "archive", image: "", imageID: "", ready: false, restartCount: 0 };
+    const state = { terminated: { exitCode, message, finishedAt: new Date(now) } };
+    const facts = archiveWorkFacts({}, [{ status: { containerStatuses: [{ ...container, state }] } }]);
+    const { name: _name, uid: _uid, run: _run, ...outcome } = facts;
+    return fetching(outcome);
+  }
+
+  test("forms an empty cluster after the download reports that there is no backup", () => {
+    expect(stepOf(downloadEnded(0, noBackup), optional)).toMatchObject({
+      effect: { kind: "CreateStatefulSet", replicas: 5 },
+      says: expect.stringContaining("no backup"),
+    });
+  });
+
+  test("restores the backup if there is one", () => {
+    expect(stepOf(downloadEnded(0, JSON.stringify(result)), optional)).toMatchObject({
+      effect: { kind: "CreateStatefulSet", replicas: 0, ledger: { archive: { generation: 7 } } },
+    });
+  });
+
+  test.each(["Access Denied", noBackup])("stays blocked after the download failed with %s", (message) => {
+    expect(stepOf(downloadEnded(1, message), optional)).toMatchObject({
+      kind: "blocked",
+      by: [{ check: "RestoreFailed" }],
+    });
+  });
+
+  test("checks the bucket again if the result of the download was lost", () => {
+    expect(stepOf(downloadEnded(0, ""), optional)).toMatchObject({ effect: { kind: "DeleteArchiveJob" } });
+  });
+
+  test("deletes the download Job once the cluster exists", () => {
+    expect(stepOf(downloadEnded(0, noBackup), { ...optional, size: 5 })).toMatchObject({
+      effect: { kind: "DeleteArchiveJob" },
+    });
+  });
+
+  test("does not start empty over an archive on the PVC", () => {
+    const stamp = stampOf({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
+    const step = stepOf({ ...downloadEnded(0, noBackup), claim: { ...claim, stamp } }, optional);
+    expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes" }] });
+  });
 });
