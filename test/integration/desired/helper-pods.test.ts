@@ -99,8 +99,8 @@ test("a node selector that is removed from the spec is removed from the backup C
 test.each(["@daily", "@every 1h30m", "0 2 ? * mon-fri"])(
   "the API server accepts the CronJob for %s",
   async (schedule) => {
-    const cronJob = JSON.stringify(cronJobOf({ backup: { schedule } }));
-    expect(await server.kubectl(["apply", "--dry-run=server", "-f", "-"], cronJob)).toContain("dry run");
+    const cronJob = JSON.stringify({ ...cronJobOf({ backup: { schedule } }), metadata: { name: "scheduled" } });
+    expect(await server.kubectl(["create", "--dry-run=server", "-f", "-"], cronJob)).toContain("dry run");
   },
 );
 
