@@ -21,6 +21,8 @@ export interface ArchiveFacts {
         readonly capacity?: string | undefined;
         readonly stamp: Stamp | undefined;
         readonly tied: boolean;
+        /** It holds archives from an operator version whose helper pods took their identity from `spec.podSecurityContext` only. */
+        readonly hasLegacyOwner?: boolean;
       }
     | undefined;
   /** At most one at a time: its object has a fixed name. */
@@ -38,6 +40,8 @@ export interface ArchiveWork {
   readonly uid: string;
   /** What it was made for, see `runOf`: another one is of an earlier operation. */
   readonly run: string | undefined;
+  /** The `podAdmissionHash` that it was created with. Jobs of earlier operator versions have none. */
+  readonly admissionHash?: string | undefined;
   /** Ready: it has mounted the volume, found room and reached the members. */
   readonly phase: "Starting" | "Ready" | "Succeeded" | "Failed";
   readonly deleting: boolean;
@@ -52,6 +56,8 @@ export interface ArchiveWork {
   readonly refusal?: string | undefined;
   readonly refusedJob?: string | undefined;
   readonly result: ArchiveResult | undefined;
+  /** Set when a download found that the bucket has no backup yet. */
+  readonly noBackup?: true;
   /** Of a backup: none of its containers has run yet, and why, where its pod says so. */
   readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
 }
@@ -104,6 +110,15 @@ export function readArchiveResult(text: string | undefined): ArchiveResult | und
     return result.safeParse(JSON.parse(text)).data;
   } catch {
     return undefined;
+  }
+}
+
+/** Whether the termination message of a successful download says that the bucket has no backup yet. */
+export function reportsNoBackup(text: string | undefined): boolean {
+  try {
+    return z.object({ noBackup: z.literal(true) }).safeParse(JSON.parse(text ?? "")).success;
+  } catch {
+    return false;
   }
 }
 
