@@ -91,7 +91,7 @@ describe.each([
       expect(JSON.parse(status)).toBeTypeOf("object");
       expect(status).toContain("orders");
       expect(await plugin("status", "orders")).toMatch(/\bReady\b/);
-      expect(await plugin("logs", "orders")).toContain("orders-0");
+      expect(await plugin("logs", "orders")).toContain(`[orders] [${newestEngine}]`);
       expect(operator.log()).not.toMatch(/TypeError|is started again/);
       await cluster.remove();
     } finally {
