@@ -1,3 +1,5 @@
+import { withoutSecrets } from "../text/secrets.ts";
+
 /**
  * What a member said, or that nothing usable was heard. An unknown answer is no evidence of anything: never of a dead
  * member, never of a lost job. `reason` is `Word: detail`, short and safe to show.
@@ -29,16 +31,10 @@ export function unknown(why: Why, detail: string): Unknown {
 }
 
 const excerptLimit = 200;
-/** Long runs of token-like characters with a digit in them (class names have none), and what follows a word that names a secret. */
-const secrets =
-  /(password|passwd|secret|token|credential|authorization|bearer|licen[cs]e|api-?key)(["'\s:=]+)[^\s"',;&]+|(?=[a-z+/_=-]*\d)[a-z0-9+/_=-]{24,}/gi;
 
 /** At most 200 printable characters of a foreign text, secrets blacked out: all that may go from an answer into a reason. */
 export function excerpt(text: string): string {
   const printable = text.slice(0, 4 * excerptLimit).replace(/[^\x21-\x7e]+/g, " ");
-  const redacted = printable.replace(secrets, (_, word: string | undefined, gap: string | undefined) =>
-    word === undefined ? "[redacted]" : `${word}${gap ?? ""}[redacted]`,
-  );
-  const trimmed = redacted.trim();
+  const trimmed = withoutSecrets(printable).trim();
   return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3)}...` : trimmed;
 }

@@ -1,31 +1,12 @@
-/** Names of fields whose value is never logged, whatever it is. */
-const secretName =
-  /pass(word|phrase)?$|token|secret(?!(key)?ref|s?name)|authorization|cookie|licen[cs]e-?_?key(?!secret)|private-?_?key|credential/i;
-
-/** Secrets that can stand anywhere in a text: in an error of the API server, in a URL. */
-const secretTexts: readonly (readonly [RegExp, string])[] = [
-  [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(-----END [A-Z ]*PRIVATE KEY-----|$)/g, "[redacted private key]"],
-  [/\beyJ[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]*/g, "[redacted token]"],
-  [/\b(bearer|basic)\s+[A-Za-z0-9+/._~=-]{8,}/gi, "$1 [redacted]"],
-  [/(\b[a-z][a-z0-9+.-]*:\/\/)[^/\s:@]+:[^/\s@]+@/gi, "$1[redacted]@"],
-  // Hazelcast licence: name of the product, options and a signature separated by #.
-  [/\b[A-Za-z0-9_-]+(#[A-Za-z0-9_-]+){2,}/g, "[redacted licence]"],
-];
+import { isSecretName, redacted, withoutSecrets } from "../text/secrets.ts";
 
 const limits = { text: 8_192, depth: 6, entries: 100 };
 
-/** A text without the secrets that are known by their shape, cut at 8 KB. */
+/** Masks the secrets in a text and truncates it to 8 KB. */
 export function redactText(text: string): string {
   const short = text.length > limits.text ? `${text.slice(0, limits.text)}… (${text.length} characters)` : text;
   return withoutSecrets(short);
 }
-
-/** The same of a text of any length. */
-export function withoutSecrets(text: string): string {
-  return secretTexts.reduce((result, [pattern, instead]) => result.replace(pattern, instead), text);
-}
-
-export const isSecretName = (name: string) => secretName.test(name);
 
 /**
  * Plain data that is safe to log: secrets replaced, errors with their causes, long and deep values cut, cycles ended.
@@ -41,7 +22,7 @@ export function redact(value: unknown, depth = 0): unknown {
   return Object.fromEntries(
     Object.entries(value)
       .slice(0, limits.entries)
-      .map(([name, inner]) => [name, isSecretName(name) && inner ? "[redacted]" : redact(inner, depth + 1)]),
+      .map(([name, inner]) => [name, isSecretName(name) && inner ? redacted : redact(inner, depth + 1)]),
   );
 }
 

@@ -12,15 +12,16 @@ const allowed: Record<string, readonly string[]> = {
   operator: ["config", "api", "core", "controller", "kube", "engine", "observability"],
   config: ["api"],
   api: [],
-  core: ["api"],
+  core: ["api", "text"],
   controller: ["api", "core", "kube", "engine", "http", "observability"],
   kube: [],
-  engine: [],
+  engine: ["text"],
   archive: ["api", "engine", "terminal"],
   terminal: [],
-  cli: ["api", "config", "core", "kube", "observability", "terminal"],
+  text: [],
+  cli: ["api", "config", "core", "kube", "observability", "terminal", "text"],
   http: ["observability"],
-  observability: ["api", "kube"],
+  observability: ["api", "kube", "text"],
 };
 
 const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));

@@ -1,5 +1,6 @@
 import type { JetCluster } from "../../api/jet-cluster.ts";
-import { isSecretName, withoutSecrets } from "../../observability/redaction.ts";
+import { withoutColourCodes } from "../../text/colour-codes.ts";
+import { isSecretName, redacted, withoutSecrets } from "../../text/secrets.ts";
 
 /** What leaves this machine: people send it to others. */
 export interface Mask {
@@ -8,14 +9,8 @@ export interface Mask {
   text(text: string): string;
 }
 
-const masked = "[masked]";
-
 /** Repeats what `kubectl apply` was given, or names every field once more. */
 const leftOut = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
-
-/** `password=…`, `"api-key": "…"`, `-Dstore.password=…`, in whatever a program prints. */
-const assigned =
-  /((?:passw(?:or)?d|passphrase|token|secret|credentials?|(?:licen[cs]e|access|api|private)[-_.]?key)[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s"',;&]+)/gi;
 
 /**
  * Values of environment variables are masked wherever they stand: in the spec, in pods, and in logs, where a program may print what it was
@@ -28,9 +23,7 @@ export function maskFor(clusters: readonly JetCluster[]): Mask {
   // The longest first: a shorter one may be a part of it.
   const known = [...new Set(values)].sort((a, b) => b.length - a.length);
   const text = (given: string) =>
-    withoutSecrets(
-      known.reduce((result, value) => result.replaceAll(value, masked), given).replace(assigned, `$1${masked}`),
-    );
+    withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColourCodes(given)));
   return { text, object: (value) => maskedIn(value, [], text) };
 }
 
@@ -49,7 +42,7 @@ function maskedIn(value: unknown, path: Path, text: (given: string) => string): 
   return Object.fromEntries(
     entries.map(([name, inner]) => [
       name,
-      isHidden(name, inner, path) ? masked : maskedIn(inner, [...path, name], text),
+      isHidden(name, inner, path) ? redacted : maskedIn(inner, [...path, name], text),
     ]),
   );
 }

@@ -1,13 +1,11 @@
-import { withoutSecrets } from "./secrets.ts";
+import { withoutColourCodes } from "../../text/colour-codes.ts";
+import { withoutSecrets } from "../../text/secrets.ts";
 
 const lengthLimit = 300;
 const linesAtMost = 3;
 /** All that is kept, of a log and of a message: a text as long as this begins in the middle of a line. */
 const keptLengths = [2_048, 4_096];
 
-/** Colours of the log, which a terminal understands. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: an escape sequence begins with one
-const colour = /\u001b\[[\d;]*m/g;
 const logLine = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d/;
 const stackLine = /^\s*(at \S+|\.\.\. \d+ more)/;
 /** Java's own, about modules and agents. */
@@ -23,7 +21,7 @@ const className = /^(?:[\w$]+\.)+([A-Z][\w$]*)(?=:|$)/;
  * @param text `terminated.message` of the container, as the kubelet recorded it
  */
 export function lastWordsOf(text: string | undefined): string | undefined {
-  const all = (text ?? "").replaceAll(colour, "").split(/\r?\n/);
+  const all = withoutColourCodes(text ?? "").split(/\r?\n/);
   const lines = keptLengths.includes(text?.length ?? 0) ? all.slice(1) : all;
   const end = lines.findIndex((line) => noCause.test(line));
   const told = (end < 0 ? lines : lines.slice(0, end)).filter(isTelling);

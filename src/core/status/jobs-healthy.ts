@@ -1,7 +1,7 @@
+import { withoutSecrets } from "../../text/secrets.ts";
 import { acceptCommand } from "../evidence/accept.ts";
 import { isAtWork, isDamaged, jobById, nameAndId, silentSince, unfinishedJobs } from "../evidence/jobs.ts";
 import type { JobFacts, Observation } from "../evidence/observation.ts";
-import { withoutSecrets } from "../evidence/secrets.ts";
 import { isLongUnchecked } from "../evidence/snapshots.ts";
 import { masterPodOf } from "../evidence/views.ts";
 import { runningEngine } from "../plan/evidence.ts";

@@ -1,8 +1,8 @@
 import type { JetClusterStatus } from "../../api/jet-cluster.ts";
 import { statusLimit } from "../../api/limits.ts";
+import { withoutSecrets } from "../../text/secrets.ts";
 import { jobById, unfinishedJobs } from "../evidence/jobs.ts";
 import type { JobFacts, Millis } from "../evidence/observation.ts";
-import { withoutSecrets } from "../evidence/secrets.ts";
 import { isStopRequested } from "../evidence/wishes.ts";
 import { type MissingJob, missingJobs, vanished } from "../plan/vanished.ts";
 import type { Assessment } from "./assessment.ts";
