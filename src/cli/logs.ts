@@ -1,6 +1,7 @@
 import { ApiError, TransportError } from "../kube/errors.ts";
 import type { LogQuery } from "../kube/pod-logs.ts";
 import { printableLine, printableText } from "../terminal/printable.ts";
+import { withoutColourCodes } from "../text/colour-codes.ts";
 import { wholeNumber } from "./arguments.ts";
 import { namespacedName, readCluster } from "./clusters.ts";
 import { defineCommand } from "./command.ts";
@@ -122,5 +123,5 @@ async function* linesOf({ logs: all }: Session, pod: Pod, query: LogQuery): Asyn
 function lineText(terminal: Terminal, { pod, text }: Line, pods: readonly Pod[]): string {
   const width = Math.max(...pods.map(({ metadata }) => metadata.name.length));
   const prefix = pods.length === 1 ? "" : `${painted(terminal, "dim", pod.padEnd(width))} `;
-  return `${prefix}${printableLine(text)}\n`;
+  return `${prefix}${printableLine(withoutColourCodes(text))}\n`;
 }

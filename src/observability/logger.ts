@@ -33,7 +33,7 @@ export function createLogger(options: LoggerOptions): Logger {
   return wrap(winston, {});
 }
 
-/** The logger of one pass over one object: all its lines share `reconcileID`, as controller-runtime has it. */
+/** The logger of one reconcile. All its lines share a `reconcileID`, as in controller-runtime. */
 export function forReconcile(logger: Logger, controller: string, key: string): Logger {
   const [namespace, name] = key.split("/");
   return logger.child({ controller, namespace, name, reconcileID: randomUUID() });
@@ -70,7 +70,7 @@ interface Line {
 
 const jsonLine = format.printf((info) => {
   const { level, message, fields } = info as unknown as Line;
-  return JSON.stringify({ ...fields, time: new Date().toISOString(), level, message });
+  return escapeControlCharacters(JSON.stringify({ ...fields, time: new Date().toISOString(), level, message }));
 });
 
 const textLine = format.printf((info) => {
@@ -81,13 +81,17 @@ const textLine = format.printf((info) => {
       : [`${name}=${typeof value === "string" && /^[\w./:-]+$/.test(value) ? value : JSON.stringify(value)}`],
   );
   const time = new Date().toISOString().slice(11, 23);
-  return [time, level.toUpperCase().padEnd(5), oneLine(String(message)), ...pairs].join(" ");
+  return escapeControlCharacters([time, level.toUpperCase().padEnd(5), String(message), ...pairs].join(" "));
 });
 
-/** What others wrote (a name, an error of the API server) must not look like a line of ours. */
-function oneLine(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not reach a terminal
-  return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, (character) =>
-    JSON.stringify(character).slice(1, -1),
+/**
+ * Text from elsewhere, such as a job name or an API server error, must not start a new log line or control a terminal.
+ * JSON.stringify only escapes characters below U+0020. The escapes used here are valid in JSON strings.
+ */
+function escapeControlCharacters(line: string): string {
+  return line.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (character) =>
+    character < " "
+      ? JSON.stringify(character).slice(1, -1)
+      : `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
 }

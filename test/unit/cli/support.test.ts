@@ -76,10 +76,16 @@ describe("logs", () => {
     expect(printed.split("\n")).toEqual([
       `orders-0 started with ${secrets.variable}`,
       "orders-1 second",
-      "orders-1 \\u{1b}[31mred\\u{1b}[0m\tcell",
+      "orders-1 red\tcell",
       "orders-0 last",
       "",
     ]);
+  });
+
+  test("removes colour codes and escapes all other control characters", async () => {
+    api.logs["orders-0"] = "2026-01-01T11:00:01Z [\u001b[1;32m INFO\u001b[m] \u001b[2Jcleared\u009b\u2028\n";
+    const { printed } = await api.plugin("logs", "orders", "orders-0");
+    expect(printed).toBe("[ INFO] \\u{1b}[2Jcleared\\u{9b}\\u{2028}\n");
   });
 
   test("asks the engine's container, beside which others may run", async () => {
@@ -148,6 +154,10 @@ describe("report", () => {
       "",
     ]);
     expect(files["logs/orders-1.previous.log"]).toContain("out of memory");
+  });
+
+  test("has logs without colour codes", async () => {
+    expect((await reported()).files["logs/orders-1.log"]).toContain("Z red\tcell");
   });
 
   test("has no secret, and asks for none", async () => {

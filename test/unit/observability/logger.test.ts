@@ -89,6 +89,23 @@ describe("a line for people", () => {
   });
 });
 
+describe.each(["json", "text"] as const)("control characters in the %s format", (format) => {
+  test.each(["007f", "0085", "009b", "2028", "2029", "202e"])(
+    "U+%s is escaped in messages, names and values",
+    (code) => {
+      const character = String.fromCharCode(Number.parseInt(code, 16));
+      const { logger, lines } = capture(format);
+      logger.info(`a${character}`, { [`b${character}`]: `c${character}` });
+      expect(lines.join("")).not.toContain(character);
+      for (const letter of "abc") expect(lines.join("")).toContain(`${letter}\\u${code}`);
+    },
+  );
+});
+
+test("a JSON line with escaped control characters parses to the original message", () => {
+  expect(jsonOf((logger) => logger.info("a\\\u009b\u2028\n")).message).toBe("a\\\u009b\u2028\n");
+});
+
 describe("secrets", () => {
   const jwt = "eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrdWJlIn0.c2lnbmF0dXJl-signature";
   const licence = "CUSTOM_TRIAL#100Nodes#abcDEF0123456789#10000_1_00";
