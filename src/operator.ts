@@ -146,7 +146,7 @@ export function createOperator(options: OperatorOptions): Operator {
     expectations: createExpectations((written) => cacheOf(caches, written)),
     events,
     desired,
-    onActed: (key, effect, says) => logger.info(says, { key, effect }),
+    logger,
     onObserved(key, seen) {
       const [namespace = "", name = ""] = key.split("/");
       if (seen) metrics.clusters.record(clusterFacts(seen.observation.cluster, seen.status));

@@ -24,6 +24,7 @@ import type { EventRecorder } from "../kube/events.ts";
 import type { Expectations } from "../kube/expectations.ts";
 import { resources } from "../kube/objects.ts";
 import { livePriority } from "../kube/workqueue.ts";
+import type { Logger } from "../observability/logger.ts";
 import { createBriefStatus, type StatusTiming } from "./brief-status.ts";
 import type { Children } from "./children.ts";
 import type { EngineCommands } from "./engine-commands.ts";
@@ -33,6 +34,7 @@ import { movingMillis, nextLook } from "./next-look.ts";
 import type { Observer } from "./observer.ts";
 import type { OwnStatus } from "./own-status.ts";
 import { type PassResult, restMillis } from "./quiet-looks.ts";
+import { type ReconcileLog, withReconcileLog } from "./reconcile-log.ts";
 import type { Refusals } from "./refusals.ts";
 import { sameJson } from "./same-json.ts";
 
@@ -52,8 +54,8 @@ export interface ReconcilerParts {
   readonly desired: OperatorsPart;
   /** Another planner than the product's: the simulation shows that its invariants catch faulty ones. */
   readonly plan?: (observation: Observation) => Step;
-  /** For the log: what was done to which cluster, and why. */
-  readonly onActed: (key: string, what: string, says: string) => void;
+  /** Without a logger, nothing is logged. */
+  readonly logger?: Logger;
   /** For metrics; without an observation the cluster is gone. */
   readonly onObserved: (key: string, seen: { observation: Observation; status: JetClusterStatus } | undefined) => void;
 }
@@ -69,7 +71,7 @@ export function createReconciler(parts: ReconcilerParts) {
   /** What is refused is found out by trying: before this operator has, status says what the one before it found. */
   const tried = new Set<string>();
   const briefly = createBriefStatus();
-  return async (key: string, signal: AbortSignal): Promise<PassResult> => {
+  return withReconcileLog(parts.logger, async (key, signal, log) => {
     const found = parts.observer.cluster(key);
     if (!found) {
       parts.ownStatus.forget(key);
@@ -79,16 +81,19 @@ export function createReconciler(parts: ReconcilerParts) {
       tried.delete(key);
       briefly.forget(key);
       parts.onObserved(key, undefined);
+      log.skipped("ClusterDeleted");
       return {};
     }
     if (!parts.expectations.satisfied(key)) {
       // This pass may wait for just that.
       parts.ownStatus.expect(key, undefined);
+      log.skipped("CacheStale");
       return { requeueAfterMillis: staleMillis };
     }
     const cluster = parts.ownStatus.restored(found);
-    const pass = { key, shown: found.status, observation: await parts.observer.observe(cluster, signal), signal };
+    const pass = { key, shown: found.status, observation: await parts.observer.observe(cluster, signal), signal, log };
     const step = plan(pass.observation);
+    log.planned(step);
     const status = statusOf(assess(pass.observation, step));
     parts.onObserved(key, { observation: pass.observation, status });
     if (isLettingGo(pass, step)) {
@@ -104,7 +109,7 @@ export function createReconciler(parts: ReconcilerParts) {
     }
     const timing = isUntried ? untried : briefly.timingOf(key, pass.observation, step, status);
     return follow(parts, pass, { step, status, timing, onTold: () => briefly.forget(key) });
-  };
+  });
 }
 
 interface Decided {
@@ -154,6 +159,7 @@ interface Pass {
   readonly shown: JetClusterStatus | undefined;
   readonly observation: Observation;
   readonly signal: AbortSignal;
+  readonly log: ReconcileLog;
 }
 
 /**
@@ -247,7 +253,7 @@ async function actOn(parts: ReconcilerParts, pass: Pass, step: Step): Promise<bo
     parts.nameConflicts.set(key, [...new Set([...parts.nameConflicts.of(key), taken])]);
     return true;
   }
-  parts.onActed(key, step.effect.kind, step.says);
+  pass.log.acted(step.effect.kind, step.says);
   const event = eventOf(step, ledgerOf(observation));
   if (event) parts.events.record({ ...event, involved: observation.cluster, message: sentence(step.says) });
   return true;

@@ -190,7 +190,6 @@ export class OperatorProcess {
       events: { record: onEvent, drain: () => Promise.resolve() },
       desired,
       onObserved: () => {},
-      onActed: () => {},
       plan,
     });
     const clock = { ...systemClock, monotonic: now };

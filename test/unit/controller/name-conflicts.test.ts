@@ -72,7 +72,6 @@ function world() {
     expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
     onObserved: () => undefined,
-    onActed: () => undefined,
   } as unknown as ReconcilerParts;
   const reconcile = createReconciler(parts);
   const passes = async (count: number) => {

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { Writable } from "node:stream";
+import { describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../../src/api/jet-cluster.ts";
 import { finalizer } from "../../../src/api/names.ts";
 import { createNameConflicts } from "../../../src/controller/name-conflicts.ts";
@@ -7,10 +8,12 @@ import { createReconciler, type ReconcilerParts } from "../../../src/controller/
 import { createRefusals, type Writes } from "../../../src/controller/refusals.ts";
 import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
 import type { Observation } from "../../../src/core/evidence/observation.ts";
+import { evidenceOf } from "../../../src/core/plan/evidence.ts";
 import type { Step } from "../../../src/core/plan/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
 import { createExpectations } from "../../../src/kube/expectations.ts";
+import { createLogger } from "../../../src/observability/logger.ts";
 import { now, observe } from "../core/observation-fixture.ts";
 
 const going = {
@@ -50,7 +53,6 @@ test("a terminating namespace that refuses every child keeps no JetCluster from 
     ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
-    onActed: () => undefined,
   } as unknown as ReconcilerParts;
   await createReconciler(parts)("shop/orders", new AbortController().signal);
   expect(sent).toEqual([expect.arrayContaining([{ op: "add", path: "/metadata/finalizers", value: [] }])]);
@@ -104,7 +106,6 @@ test("a refused child keeps pods from being made, is said in status, and once it
     ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
-    onActed: () => undefined,
   } as unknown as ReconcilerParts;
   const reconcile = createReconciler(parts);
   const pass = () => reconcile("shop/orders", new AbortController().signal);
@@ -166,7 +167,6 @@ test("a status that the API server does not take keeps nobody from what is to be
     ownStatus: createOwnStatus(),
     desired: {},
     onObserved: () => undefined,
-    onActed: () => undefined,
   } as unknown as ReconcilerParts;
   const reconcile = createReconciler(parts);
   for (let i = 0; i < 2; i += 1) await reconcile("shop/orders", new AbortController().signal);
@@ -341,4 +341,78 @@ test("a status that was held back is written when a child's write fails", async 
   const reconcile = createReconciler(partsAround(observe({ status: { conditions: [forming] } }), { client, children }));
   await expect(reconcile("shop/orders", new AbortController().signal)).rejects.toThrow("no answer");
   expect(written).toHaveLength(1);
+});
+
+describe("the log of a reconcile", () => {
+  const observation = observe({ size: 3 });
+  const write = async () => ({ kind: "JetCluster", metadata: observation.cluster.metadata });
+  const unmet = { check: "LedgerTooNew", observed: "version 9", needed: "version 2", remedy: "upgrade" } as const;
+
+  function logged(more: object, level: "debug" | "info" = "debug") {
+    const lines: Record<string, unknown>[] = [];
+    const stream = new Writable({
+      write(chunk, _, done) {
+        lines.push(JSON.parse(String(chunk)));
+        done();
+      },
+    });
+    const logger = createLogger({ level, format: "json", stream });
+    const client = { apply: write, jsonPatch: write };
+    const reconcile = createReconciler(partsAround(observation, { client, logger, ...more }));
+    return { lines, run: () => reconcile("shop/orders", new AbortController().signal) };
+  }
+
+  test.each<[Step, object]>([
+    [{ kind: "done" }, { step: "Done" }],
+    [
+      { kind: "wait", for: unmet },
+      { step: "Wait", blockedBy: ["LedgerTooNew: version 9"] },
+    ],
+    [
+      { kind: "blocked", by: [unmet] },
+      { step: "Blocked", blockedBy: ["LedgerTooNew: version 9"] },
+    ],
+  ])("has one debug line with the step, the blockers and the requeue time: $kind", async (step, fields) => {
+    const { lines, run } = logged({ plan: () => step });
+    const result = await run();
+    const requeueAfterMillis = result.quietMillis ?? result.requeueAfterMillis;
+    const identity = { namespace: "shop", name: "orders", reconcileID: expect.any(String) };
+    expect(lines).toMatchObject([{ level: "debug", ...identity, ...fields, requeueAfterMillis }]);
+  });
+
+  test("uses one ID for an action and its debug line, and a new ID for the next reconcile", async () => {
+    const observer = {
+      cluster: () => observation.cluster,
+      observe: async () => observation,
+      again: () => observation,
+      outdated: () => {},
+    };
+    const step = { kind: "effect", effect: { kind: "AddFinalizer" }, because: evidenceOf(observation), says: "added" };
+    const { lines, run } = logged({ plan: () => step, observer });
+    await run();
+    await run();
+    const [action, summary, next] = lines;
+    expect(action).toMatchObject({ level: "info", message: "added", key: "shop/orders", effect: "AddFinalizer" });
+    expect(summary).toMatchObject({ level: "debug", step: "AddFinalizer", reconcileID: action?.["reconcileID"] });
+    expect(next?.["reconcileID"]).not.toBe(action?.["reconcileID"]);
+  });
+
+  test("says why a reconcile was skipped", async () => {
+    const { lines, run } = logged({ expectations: { satisfied: () => false } });
+    await run();
+    expect(lines).toMatchObject([{ step: "CacheStale", requeueAfterMillis: 200 }]);
+  });
+
+  test("names the step that failed", async () => {
+    const client = { apply: () => Promise.reject(new Error("no answer")) };
+    const { lines, run } = logged({ plan: () => ({ kind: "done" }), client });
+    await expect(run()).rejects.toThrow("no answer");
+    expect(lines).toMatchObject([{ message: "reconcile failed", step: "Done", error: { message: "no answer" } }]);
+  });
+
+  test("is empty at the info level when nothing was done", async () => {
+    const { lines, run } = logged({ plan: () => ({ kind: "done" }) }, "info");
+    await run();
+    expect(lines).toEqual([]);
+  });
 });

@@ -1,0 +1,64 @@
+import type { Step, Unmet } from "../core/plan/step.ts";
+import { forReconcile, type Logger } from "../observability/logger.ts";
+import type { PassResult } from "./quiet-looks.ts";
+
+/** What a reconcile reports about its progress. */
+export interface ReconcileLog {
+  skipped(reason: "ClusterDeleted" | "CacheStale"): void;
+  planned(step: Step): void;
+  /** The effect was carried out. This is logged immediately, at the info level. */
+  acted(effect: string, description: string): void;
+}
+
+interface Summary {
+  readonly step: string;
+  readonly blockedBy?: readonly string[];
+  readonly postponed?: string | undefined;
+}
+
+/** Ends every reconcile with one debug line that has its step, its blockers and when the cluster is reconciled again. */
+export function withReconcileLog(
+  parent: Logger | undefined,
+  reconcile: (key: string, signal: AbortSignal, log: ReconcileLog) => Promise<PassResult>,
+) {
+  return async (key: string, signal: AbortSignal): Promise<PassResult> => {
+    const logger = parent && forReconcile(parent, "jetcluster", key);
+    let summary: Summary = { step: "Observe" };
+    const log: ReconcileLog = {
+      skipped(reason) {
+        summary = { step: reason };
+      },
+      planned(step) {
+        summary = summaryOf(step);
+      },
+      acted: (effect, description) => logger?.info(description, { key, effect }),
+    };
+    try {
+      const result = await reconcile(key, signal, log);
+      // An idle cluster is only polled until its quiet time is over.
+      const requeueAfterMillis = result.quietMillis ?? result.requeueAfterMillis;
+      logger?.debug("reconcile finished", { ...summary, requeueAfterMillis });
+      return result;
+    } catch (error) {
+      logger?.debug("reconcile failed", { ...summary, error });
+      throw error;
+    }
+  };
+}
+
+function summaryOf(step: Step): Summary {
+  switch (step.kind) {
+    case "effect":
+      return { step: step.effect.kind };
+    case "wait":
+      return { step: "Wait", blockedBy: [blockerText(step.for)] };
+    case "blocked":
+      return { step: "Blocked", blockedBy: step.by.map(blockerText) };
+    case "done":
+      return { step: "Done", postponed: step.postponed?.change };
+    default:
+      return step satisfies never;
+  }
+}
+
+const blockerText = ({ check, observed }: Unmet) => `${check}: ${observed}`;
