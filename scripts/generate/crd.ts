@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { z } from "zod";
+import { keysAgreeWithSpec } from "../../src/api/engine-config.ts";
 import { jetClusterSpec, jetClusterStatus } from "../../src/api/jet-cluster.ts";
 import { maxNameLength, namePattern } from "../../src/api/limits.ts";
 import { group, kind, plural, version } from "../../src/api/names.ts";
@@ -29,7 +30,7 @@ export function jetClusterSchema(): Structural {
       // So that kstatus (Flux, Helm) does not take a JetCluster that no operator has seen yet for one that is there.
       status: { ...schemaOf(jetClusterStatus), default: { observedGeneration: -1 } },
     },
-    "x-kubernetes-validations": [nameRule],
+    "x-kubernetes-validations": [nameRule, ...keysAgreeWithSpec],
   };
 }
 

@@ -4,19 +4,17 @@ import { hazelcastJetKeys } from "./engine-keys/hazelcast-jet.ts";
 import { ownedKeysOf } from "./engine-keys/look-up.ts";
 
 /**
- * What the operator keeps for itself in places that are otherwise open: keys of the engine's configuration, engine properties,
- * environment variables and JVM options. The schema forbids them with the remedy in the message; a builder that writes one of
- * them is the only writer. Two writers would disagree about ports, discovery, safety or where data lies.
+ * The engine configuration keys, engine properties, environment variables and JVM options that the operator manages. The CRD refuses
+ * values that conflict with the operator's and says what to do instead. If users could set them too, members could end up with the
+ * wrong ports, discovery, shutdown behaviour or data directories.
  */
 
-export interface OwnedKey {
+export interface OwnedKey extends Owned {
   readonly path: readonly string[];
-  readonly type: Owned["type"];
-  readonly instead: string;
 }
 
 const ownedOf = (keys: Keys): readonly OwnedKey[] =>
-  ownedKeysOf(keys).map(({ path, decision: { type, instead } }) => ({ path, type, instead }));
+  ownedKeysOf(keys).map(({ path, decision }) => ({ path, ...decision }));
 
 /** Of `hazelcast.yaml`, below its root key `hazelcast`. */
 export const ownedHazelcastKeys = ownedOf(hazelcastKeys);
@@ -24,10 +22,10 @@ export const ownedHazelcastKeys = ownedOf(hazelcastKeys);
 /** Of `hazelcast-jet.yaml` of stand-alone Jet 4.x, below its root key `hazelcast-jet`. */
 export const ownedHazelcastJetKeys = ownedOf(hazelcastJetKeys);
 
-/** Patterns of map configurations for the engine's own maps begin so; a closer pattern would win over `spec.backupCount`. */
+/** The prefixes of the engine's internal maps. A user's configuration for them would override `spec.backupCount`. */
 export const engineMapPrefixes = ["__jet", "__sql"] as const;
 
-/** Those whose names are known beforehand: `*.records` would have more in common with one than the engine's own `__jet.*`. */
+/** The internal maps with fixed names. The engine would prefer a pattern such as `*.records` to its own `__jet.*`. */
 export const engineMapNames = [
   "__jet.records",
   "__jet.executionRecords",
@@ -35,33 +33,53 @@ export const engineMapNames = [
   "__jet.results.metrics",
   "__jet.exportedSnapshotsCache",
 ] as const;
-/** Characters of a pattern, its `*` among them, with which the engine's own no longer wins. */
+/** A matching pattern of this length, including its `*`, takes precedence over the engine's own. */
 export const closerPattern = "__jet.*".length;
 
-const reachable = "the operator, the probes and the other members must find it where they expect it";
-const graceful = "a member must leave gracefully when its pod is told to stop";
+const reachable = "remove it, because the operator and the probes must be able to reach every member";
+const graceful = "remove it, because members must shut down gracefully";
+const clusterState = "remove it, because the operator changes the cluster state itself";
+const address = "remove it, because members use their pod's address";
 
-/** Engine properties, in `config.properties` and as `-D` of a JVM option. */
+/** Engine properties, in `config.properties` and in `-D` JVM options, each with what to do instead. */
 export const ownedProperties: Readonly<Record<string, string>> = {
   "hazelcast.shutdownhook.policy": graceful,
   "hazelcast.shutdownhook.enabled": graceful,
   "jet.shutdownhook.enabled": graceful,
   "hazelcast.graceful.shutdown.max.wait": "use spec.podTemplate.spec.terminationGracePeriodSeconds",
   "hazelcast.enterprise.license.key": "use spec.licenseKeySecretRef",
-  "hazelcast.persistence.auto.cluster.state": "the operator moves the cluster's state",
-  "hazelcast.persistence.auto.cluster.state.strategy": "the operator moves the cluster's state",
-  "hazelcast.stale.join.prevention.duration.seconds": "a member that comes back must be let in",
-  "hazelcast.phone.home.enabled": "members never call home",
-  "hazelcast.initial.min.cluster.size":
-    "it blocks a cluster that is smaller; the operator waits for the full view itself",
-  "hazelcast.discovery.enabled": "members find each other through the headless Service",
-  "hazelcast.rest.enabled": "the operator decides which endpoint groups are open",
-  "hazelcast.http.healthcheck.enabled": "the probes need it",
+  "hazelcast.persistence.auto.cluster.state": clusterState,
+  "hazelcast.persistence.auto.cluster.state.strategy": clusterState,
+  "hazelcast.stale.join.prevention.duration.seconds": "remove it, because a restarted member must be able to rejoin",
+  "hazelcast.phone.home.enabled": "remove it, because usage reporting is always disabled",
+  "hazelcast.initial.min.cluster.size": "remove it, because the operator waits for all members itself",
+  "hazelcast.discovery.enabled": "remove it, because the operator configures discovery",
+  "hazelcast.rest.enabled": "remove it, because the operator configures the REST API",
+  "hazelcast.http.healthcheck.enabled": reachable,
   "hazelcast.socket.bind.any": reachable,
   "hazelcast.socket.server.bind.any": reachable,
-  "hazelcast.local.localAddress": "a member's address is that of its pod",
-  "hazelcast.local.publicAddress": "a member's address is that of its pod",
+  "hazelcast.local.localAddress": address,
+  "hazelcast.local.publicAddress": address,
 };
+
+/** Values of managed properties that agree with how members run. They are accepted, but never rendered. */
+export const agreeingProperties: Readonly<Record<string, string>> = {
+  "hazelcast.shutdownhook.policy": "GRACEFUL",
+  "hazelcast.shutdownhook.enabled": "true",
+  "jet.shutdownhook.enabled": "true",
+  "hazelcast.persistence.auto.cluster.state": "false",
+  "hazelcast.phone.home.enabled": "false",
+  "hazelcast.http.healthcheck.enabled": "true",
+  "hazelcast.socket.bind.any": "true",
+  "hazelcast.socket.server.bind.any": "true",
+};
+
+/** The refusal of a managed property. @param subject how the user wrote the property */
+export function managedMessage(subject: string, property: string): string {
+  const accepted = agreeingProperties[property];
+  const condition = accepted === undefined ? "" : ` and is accepted only as "${accepted}"`;
+  return `${subject} is managed by the operator${condition}: ${ownedProperties[property]}`;
+}
 
 /** Environment variables of the member's container by name. */
 export const ownedEnvironment: Readonly<Record<string, string>> = {
@@ -78,10 +96,10 @@ export const ownedEnvironment: Readonly<Record<string, string>> = {
   HAZELCAST_LICENSE_KEY: "use spec.licenseKeySecretRef",
 };
 
-/** The engine reads every `HZ_A_B` as the configuration key a.b, past all rules about keys. */
+/** The engine reads every `HZ_A_B` as the configuration key a.b, which would bypass the validation of keys. */
 export const ownedEnvironmentPrefix = "HZ_";
 
-/** Beginnings of JVM options besides `-D<owned property>=`. */
+/** Prefixes of managed JVM options, in addition to `-D<owned property>=`. */
 export const ownedJvmOptions: Readonly<Record<string, string>> = {
   "-Dhazelcast.config=": "use spec.config.hazelcast",
   "-Dhazelcast.jet.config=": "use spec.config.hazelcastJet",
@@ -89,6 +107,6 @@ export const ownedJvmOptions: Readonly<Record<string, string>> = {
   "-Xmx": "use spec.jvm.heapPercent and spec.resources.limits.memory",
   "-XX:MaxHeapSize=": "use spec.jvm.heapPercent and spec.resources.limits.memory",
   "-XX:MaxRAM": "use spec.jvm.heapPercent and spec.resources.limits.memory",
-  "-XX:Flags=": "list the options themselves",
-  "-XX:VMOptionsFile=": "list the options themselves",
+  "-XX:Flags=": "list the options in spec.jvm.options instead of a file",
+  "-XX:VMOptionsFile=": "list the options in spec.jvm.options instead of a file",
 };

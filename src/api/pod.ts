@@ -16,7 +16,14 @@ import {
   rules,
   text,
 } from "./fields.ts";
-import { ownedEnvironment, ownedEnvironmentPrefix, ownedJvmOptions, ownedProperties } from "./owned.ts";
+import {
+  agreeingProperties,
+  managedMessage,
+  ownedEnvironment,
+  ownedEnvironmentPrefix,
+  ownedJvmOptions,
+  ownedProperties,
+} from "./owned.ts";
 
 /** What shapes a member's pod, field by field. Nothing here can lift a restriction; all else is in pod-template.ts. */
 
@@ -35,16 +42,20 @@ const jvmOption = text(
   "^-(D|X|ea|da|esa|dsa|verbose|javaagent:|agentlib:|agentpath:|-(add|enable|illegal|sun)-[a-z])[-A-Za-z0-9_./:=,+%@*~#^]*$",
 );
 
-const beginnings = [
-  ...Object.entries(ownedJvmOptions),
-  ...Object.entries(ownedProperties).map(([name, instead]) => [`-D${name}=`, instead] as const),
-];
 const optionRules: readonly Rule[] = [
-  ...beginnings.map(([beginning, instead]) => ({
-    rule: `!self.startsWith('${beginning}')`,
-    message: `jvm.options: ${beginning} belongs to the operator: ${instead}`,
+  ...Object.entries(ownedJvmOptions).map(([prefix, instead]) => ({
+    rule: `!self.startsWith('${prefix}')`,
+    message: `jvm.options: ${prefix} is managed by the operator: ${instead}`,
     reason: "FieldValueForbidden" as const,
   })),
+  ...Object.keys(ownedProperties).map((name) => {
+    const accepted = agreeingProperties[name];
+    return {
+      rule: `!self.startsWith('-D${name}=')${accepted === undefined ? "" : ` || self == '-D${name}=${accepted}'`}`,
+      message: managedMessage(`jvm.options: -D${name}`, name),
+      reason: "FieldValueForbidden" as const,
+    };
+  }),
   {
     rule: "!self.startsWith('-Dhazelcast.partition.count=')",
     message:
@@ -111,7 +122,7 @@ const source = z
 const environmentRules: readonly Rule[] = [
   ...Object.entries(ownedEnvironment).map(([name, instead]) => ({
     rule: `self.name != '${name}'`,
-    message: `env ${name} belongs to the operator: ${instead}`,
+    message: `env ${name} is managed by the operator: ${instead}`,
     reason: "FieldValueForbidden" as const,
     fieldPath: ".name",
   })),

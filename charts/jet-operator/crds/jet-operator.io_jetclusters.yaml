@@ -113,120 +113,138 @@ spec:
                   reason: FieldValueForbidden
                   fieldPath: .config.hazelcast.jet
                 - rule: "self.losslessRestart.mode != 'HotRestart' || oldSelf.losslessRestart.mode != 'HotRestart' || (has(self.config) && has(self.config.properties) && 'hazelcast.partition.count' in self.config.properties ? self.config.properties['hazelcast.partition.count'] : '') == (has(oldSelf.config) && has(oldSelf.config.properties) && 'hazelcast.partition.count' in oldSelf.config.properties ? oldSelf.config.properties['hazelcast.partition.count'] : '')"
-                  message: "config.properties[\"hazelcast.partition.count\"] cannot be changed, added or removed in mode HotRestart: the data on the members' volumes are bound to it; create a new cluster instead"
+                  message: 'config.properties["hazelcast.partition.count"] cannot be changed, added or removed in mode HotRestart: the persisted data depends on it; create a new cluster instead'
                   fieldPath: .config
                 - rule: "self.losslessRestart.mode != 'HotRestart' || oldSelf.losslessRestart.mode != 'HotRestart' || (has(self.config) && has(self.config.properties) && 'hazelcast.operation.thread.count' in self.config.properties ? self.config.properties['hazelcast.operation.thread.count'] : '') == (has(oldSelf.config) && has(oldSelf.config.properties) && 'hazelcast.operation.thread.count' in oldSelf.config.properties ? oldSelf.config.properties['hazelcast.operation.thread.count'] : '')"
-                  message: "config.properties[\"hazelcast.operation.thread.count\"] cannot be changed, added or removed in mode HotRestart: the data on the members' volumes are bound to it; create a new cluster instead"
+                  message: 'config.properties["hazelcast.operation.thread.count"] cannot be changed, added or removed in mode HotRestart: the persisted data depends on it; create a new cluster instead'
                   fieldPath: .config
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.clusterName), has(o.cluster_name), has(o.licenseKey), has(o.license_key), has(o.instanceName), has(o.instance_name), has(o.liteMember), has(o.lite_member), has(o.memberAttributes), has(o.member_attributes), has(o.advancedNetwork), has(o.advanced_network), has(o.partitionGroup), has(o.partition_group), has(o.cpSubsystem), has(o.cp_subsystem), has(o.splitBrainProtection), has(o.split_brain_protection), has(o.hotRestartPersistence), has(o.hot_restart_persistence), has(o.configReplacers), has(o.config_replacers), has(o.nativeMemory), has(o.native_memory), has(o.localDevice), has(o.local_device), has(o.managementCenter), has(o.management_center), has(o.instanceTracking), has(o.instance_tracking), has(o.integrityChecker), has(o.integrity_checker), has(o.dynamicConfiguration), has(o.dynamic_configuration), has(o.userCodeDeployment), has(o.user_code_deployment), has(o.userCodeNamespaces), has(o.user_code_namespaces), has(o.wanReplication), has(o.wan_replication), has(o.dataConnection), has(o.data_connection), has(o.externalDataStore), has(o.external_data_store), has(o.reliableTopic), has(o.reliable_topic), has(o.vectorCollection), has(o.vector_collection), has(o.executorService), has(o.executor_service), has(o.durableExecutorService), has(o.durable_executor_service), has(o.scheduledExecutorService), has(o.scheduled_executor_service), has(o.cardinalityEstimator), has(o.cardinality_estimator), has(o.flakeIdGenerator), has(o.flake_id_generator), has(o.pnCounter), has(o.pn_counter), has(o.crdtReplication), has(o.crdt_replication)].filter(known, known).size() : size(o) - [(has(o.cluster__dash__name) || o[?'cluster-name'].hasValue()), (has(o.license__dash__key) || o[?'license-key'].hasValue()), (has(o.instance__dash__name) || o[?'instance-name'].hasValue()), (has(o.lite__dash__member) || o[?'lite-member'].hasValue()), (has(o.member__dash__attributes) || o[?'member-attributes'].hasValue()), has(o.network), (has(o.advanced__dash__network) || o[?'advanced-network'].hasValue()), (has(o.partition__dash__group) || o[?'partition-group'].hasValue()), (has(o.cp__dash__subsystem) || o[?'cp-subsystem'].hasValue()), (has(o.split__dash__brain__dash__protection) || o[?'split-brain-protection'].hasValue()), has(o.persistence), (has(o.hot__dash__restart__dash__persistence) || o[?'hot-restart-persistence'].hasValue()), has(o.properties), (has(o.__import__) || o[?'import'].hasValue()), has(o.hazelcast), (has(o.config__dash__replacers) || o[?'config-replacers'].hasValue()), has(o.jet), has(o.serialization), has(o.tpc), (has(o.native__dash__memory) || o[?'native-memory'].hasValue()), (has(o.local__dash__device) || o[?'local-device'].hasValue()), has(o.security), (has(o.management__dash__center) || o[?'management-center'].hasValue()), has(o.rest), has(o.metrics), has(o.auditlog), (has(o.instance__dash__tracking) || o[?'instance-tracking'].hasValue()), (has(o.integrity__dash__checker) || o[?'integrity-checker'].hasValue()), (has(o.dynamic__dash__configuration) || o[?'dynamic-configuration'].hasValue()), (has(o.user__dash__code__dash__deployment) || o[?'user-code-deployment'].hasValue()), (has(o.user__dash__code__dash__namespaces) || o[?'user-code-namespaces'].hasValue()), has(o.listeners), (has(o.wan__dash__replication) || o[?'wan-replication'].hasValue()), (has(o.data__dash__connection) || o[?'data-connection'].hasValue()), (has(o.external__dash__data__dash__store) || o[?'external-data-store'].hasValue()), has(o.sql), has(o.map), has(o.cache), has(o.multimap), has(o.replicatedmap), has(o.queue), has(o.list), has(o.set), has(o.topic), (has(o.reliable__dash__topic) || o[?'reliable-topic'].hasValue()), has(o.ringbuffer), (has(o.vector__dash__collection) || o[?'vector-collection'].hasValue()), (has(o.executor__dash__service) || o[?'executor-service'].hasValue()), (has(o.durable__dash__executor__dash__service) || o[?'durable-executor-service'].hasValue()), (has(o.scheduled__dash__executor__dash__service) || o[?'scheduled-executor-service'].hasValue()), (has(o.cardinality__dash__estimator) || o[?'cardinality-estimator'].hasValue()), (has(o.flake__dash__id__dash__generator) || o[?'flake-id-generator'].hasValue()), (has(o.pn__dash__counter) || o[?'pn-counter'].hasValue()), (has(o.crdt__dash__replication) || o[?'crdt-replication'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast has a key that the engine does not know; its keys are instance-name, member-attributes, network, partition-group, cp-subsystem, split-brain-protection, config-replacers, jet, serialization, tpc, native-memory, local-device, security, management-center, rest, metrics, auditlog, instance-tracking, integrity-checker, dynamic-configuration, user-code-deployment, user-code-namespaces, listeners, wan-replication, data-connection, external-data-store, sql, map, cache, multimap, replicatedmap, queue, list, set, topic, reliable-topic, ringbuffer, vector-collection, executor-service, durable-executor-service, scheduled-executor-service, cardinality-estimator, flake-id-generator, pn-counter, crdt-replication
-                  messageExpression: "!(has(self.config) && has(self.config.hazelcast)) ? '' : has(dyn(self.config.hazelcast).clusterName) || has(dyn(self.config.hazelcast).cluster_name) ? 'config.hazelcast: use spec.clusterName' : has(dyn(self.config.hazelcast).licenseKey) || has(dyn(self.config.hazelcast).license_key) ? 'config.hazelcast: use spec.licenseKeySecretRef' : has(dyn(self.config.hazelcast).instanceName) || has(dyn(self.config.hazelcast).instance_name) ? 'config.hazelcast: write instance-name' : has(dyn(self.config.hazelcast).liteMember) || has(dyn(self.config.hazelcast).lite_member) ? 'config.hazelcast: every member holds data' : has(dyn(self.config.hazelcast).memberAttributes) || has(dyn(self.config.hazelcast).member_attributes) ? 'config.hazelcast: write member-attributes' : has(dyn(self.config.hazelcast).advancedNetwork) || has(dyn(self.config.hazelcast).advanced_network) ? 'config.hazelcast: it would replace the network section; use network' : has(dyn(self.config.hazelcast).partitionGroup) || has(dyn(self.config.hazelcast).partition_group) ? 'config.hazelcast: write partition-group' : has(dyn(self.config.hazelcast).cpSubsystem) || has(dyn(self.config.hazelcast).cp_subsystem) ? 'config.hazelcast: write cp-subsystem' : has(dyn(self.config.hazelcast).splitBrainProtection) || has(dyn(self.config.hazelcast).split_brain_protection) ? 'config.hazelcast: write split-brain-protection' : has(dyn(self.config.hazelcast).hotRestartPersistence) || has(dyn(self.config.hazelcast).hot_restart_persistence) ? 'config.hazelcast: use spec.losslessRestart' : has(dyn(self.config.hazelcast).configReplacers) || has(dyn(self.config.hazelcast).config_replacers) ? 'config.hazelcast: write config-replacers' : has(dyn(self.config.hazelcast).nativeMemory) || has(dyn(self.config.hazelcast).native_memory) ? 'config.hazelcast: write native-memory' : has(dyn(self.config.hazelcast).localDevice) || has(dyn(self.config.hazelcast).local_device) ? 'config.hazelcast: write local-device' : has(dyn(self.config.hazelcast).managementCenter) || has(dyn(self.config.hazelcast).management_center) ? 'config.hazelcast: write management-center' : has(dyn(self.config.hazelcast).instanceTracking) || has(dyn(self.config.hazelcast).instance_tracking) ? 'config.hazelcast: write instance-tracking' : has(dyn(self.config.hazelcast).integrityChecker) || has(dyn(self.config.hazelcast).integrity_checker) ? 'config.hazelcast: write integrity-checker' : has(dyn(self.config.hazelcast).dynamicConfiguration) || has(dyn(self.config.hazelcast).dynamic_configuration) ? 'config.hazelcast: write dynamic-configuration' : has(dyn(self.config.hazelcast).userCodeDeployment) || has(dyn(self.config.hazelcast).user_code_deployment) ? 'config.hazelcast: write user-code-deployment' : has(dyn(self.config.hazelcast).userCodeNamespaces) || has(dyn(self.config.hazelcast).user_code_namespaces) ? 'config.hazelcast: write user-code-namespaces' : has(dyn(self.config.hazelcast).wanReplication) || has(dyn(self.config.hazelcast).wan_replication) ? 'config.hazelcast: write wan-replication' : has(dyn(self.config.hazelcast).dataConnection) || has(dyn(self.config.hazelcast).data_connection) ? 'config.hazelcast: write data-connection' : has(dyn(self.config.hazelcast).externalDataStore) || has(dyn(self.config.hazelcast).external_data_store) ? 'config.hazelcast: write external-data-store' : has(dyn(self.config.hazelcast).reliableTopic) || has(dyn(self.config.hazelcast).reliable_topic) ? 'config.hazelcast: write reliable-topic' : has(dyn(self.config.hazelcast).vectorCollection) || has(dyn(self.config.hazelcast).vector_collection) ? 'config.hazelcast: write vector-collection' : has(dyn(self.config.hazelcast).executorService) || has(dyn(self.config.hazelcast).executor_service) ? 'config.hazelcast: write executor-service' : has(dyn(self.config.hazelcast).durableExecutorService) || has(dyn(self.config.hazelcast).durable_executor_service) ? 'config.hazelcast: write durable-executor-service' : has(dyn(self.config.hazelcast).scheduledExecutorService) || has(dyn(self.config.hazelcast).scheduled_executor_service) ? 'config.hazelcast: write scheduled-executor-service' : has(dyn(self.config.hazelcast).cardinalityEstimator) || has(dyn(self.config.hazelcast).cardinality_estimator) ? 'config.hazelcast: write cardinality-estimator' : has(dyn(self.config.hazelcast).flakeIdGenerator) || has(dyn(self.config.hazelcast).flake_id_generator) ? 'config.hazelcast: write flake-id-generator' : has(dyn(self.config.hazelcast).pnCounter) || has(dyn(self.config.hazelcast).pn_counter) ? 'config.hazelcast: write pn-counter' : has(dyn(self.config.hazelcast).crdtReplication) || has(dyn(self.config.hazelcast).crdt_replication) ? 'config.hazelcast: write crdt-replication' : ''"
+                  message: config.hazelcast has an unknown key
+                  messageExpression: "[dyn(self.config.hazelcast)].map(s, has(s.clusterName) || has(s.cluster_name) ? 'config.hazelcast: use spec.clusterName' : has(s.licenseKey) || has(s.license_key) ? 'config.hazelcast: put the key in a Secret and use spec.licenseKeySecretRef' : has(s.instanceName) || has(s.instance_name) ? 'config.hazelcast: write instance-name' : has(s.liteMember) || has(s.lite_member) ? 'config.hazelcast: remove it, because every member holds data' : has(s.memberAttributes) || has(s.member_attributes) ? 'config.hazelcast: write member-attributes' : has(s.advancedNetwork) || has(s.advanced_network) ? 'config.hazelcast: use the network section instead' : has(s.partitionGroup) || has(s.partition_group) ? 'config.hazelcast: write partition-group' : has(s.cpSubsystem) || has(s.cp_subsystem) ? 'config.hazelcast: write cp-subsystem' : has(s.splitBrainProtection) || has(s.split_brain_protection) ? 'config.hazelcast: write split-brain-protection' : has(s.hotRestartPersistence) || has(s.hot_restart_persistence) ? 'config.hazelcast: use spec.losslessRestart' : has(s.configReplacers) || has(s.config_replacers) ? 'config.hazelcast: write config-replacers' : has(s.nativeMemory) || has(s.native_memory) ? 'config.hazelcast: write native-memory' : has(s.localDevice) || has(s.local_device) ? 'config.hazelcast: write local-device' : has(s.managementCenter) || has(s.management_center) ? 'config.hazelcast: write management-center' : has(s.instanceTracking) || has(s.instance_tracking) ? 'config.hazelcast: write instance-tracking' : has(s.integrityChecker) || has(s.integrity_checker) ? 'config.hazelcast: write integrity-checker' : has(s.dynamicConfiguration) || has(s.dynamic_configuration) ? 'config.hazelcast: write dynamic-configuration' : has(s.userCodeDeployment) || has(s.user_code_deployment) ? 'config.hazelcast: write user-code-deployment' : has(s.userCodeNamespaces) || has(s.user_code_namespaces) ? 'config.hazelcast: write user-code-namespaces' : has(s.wanReplication) || has(s.wan_replication) ? 'config.hazelcast: write wan-replication' : has(s.dataConnection) || has(s.data_connection) ? 'config.hazelcast: write data-connection' : has(s.externalDataStore) || has(s.external_data_store) ? 'config.hazelcast: write external-data-store' : has(s.reliableTopic) || has(s.reliable_topic) ? 'config.hazelcast: write reliable-topic' : has(s.vectorCollection) || has(s.vector_collection) ? 'config.hazelcast: write vector-collection' : has(s.executorService) || has(s.executor_service) ? 'config.hazelcast: write executor-service' : has(s.durableExecutorService) || has(s.durable_executor_service) ? 'config.hazelcast: write durable-executor-service' : has(s.scheduledExecutorService) || has(s.scheduled_executor_service) ? 'config.hazelcast: write scheduled-executor-service' : has(s.cardinalityEstimator) || has(s.cardinality_estimator) ? 'config.hazelcast: write cardinality-estimator' : has(s.flakeIdGenerator) || has(s.flake_id_generator) ? 'config.hazelcast: write flake-id-generator' : has(s.pnCounter) || has(s.pn_counter) ? 'config.hazelcast: write pn-counter' : has(s.crdtReplication) || has(s.crdt_replication) ? 'config.hazelcast: write crdt-replication' : [['cluster-name','license-key','instance-name','lite-member','member-attributes','network','advanced-network','partition-group','cp-subsystem','split-brain-protection','persistence','hot-restart-persistence','properties','import','hazelcast','config-replacers','jet','serialization','tpc','native-memory','local-device','security','management-center','rest','metrics','auditlog','instance-tracking','integrity-checker','dynamic-configuration','user-code-deployment','user-code-namespaces','listeners','wan-replication','data-connection','external-data-store','sql','map','cache','multimap','replicatedmap','queue','list','set','topic','reliable-topic','ringbuffer','vector-collection','executor-service','durable-executor-service','scheduled-executor-service','cardinality-estimator','flake-id-generator','pn-counter','crdt-replication']].map(n, [dyn(optional.of(self).config.hazelcast.value())].map(o, 'config.hazelcast has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.network) ? o.network : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.restApi), has(o.rest_api), has(o.publicAddress), has(o.public_address), has(o.symmetricEncryption), has(o.symmetric_encryption), has(o.socketInterceptor), has(o.socket_interceptor), has(o.memberAddressProvider), has(o.member_address_provider), has(o.reuseAddress), has(o.reuse_address), has(o.outboundPorts), has(o.outbound_ports), has(o.failureDetector), has(o.failure_detector), has(o.memcacheProtocol), has(o.memcache_protocol), has(o.tpcSocket), has(o.tpc_socket)].filter(known, known).size() : size(o) - [has(o.port), has(o.join), (has(o.rest__dash__api) || o[?'rest-api'].hasValue()), (has(o.public__dash__address) || o[?'public-address'].hasValue()), has(o.ssl), (has(o.symmetric__dash__encryption) || o[?'symmetric-encryption'].hasValue()), (has(o.socket__dash__interceptor) || o[?'socket-interceptor'].hasValue()), (has(o.member__dash__address__dash__provider) || o[?'member-address-provider'].hasValue()), has(o.interfaces), (has(o.reuse__dash__address) || o[?'reuse-address'].hasValue()), (has(o.outbound__dash__ports) || o[?'outbound-ports'].hasValue()), (has(o.failure__dash__detector) || o[?'failure-detector'].hasValue()), (has(o.memcache__dash__protocol) || o[?'memcache-protocol'].hasValue()), (has(o.tpc__dash__socket) || o[?'tpc-socket'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.network has a key that the engine does not know; its keys are reuse-address, outbound-ports, failure-detector, memcache-protocol, tpc-socket
+                  message: config.hazelcast.network has an unknown key
+                  messageExpression: "[['port','join','rest-api','public-address','ssl','symmetric-encryption','socket-interceptor','member-address-provider','interfaces','reuse-address','outbound-ports','failure-detector','memcache-protocol','tpc-socket']].map(n, [dyn(optional.of(self).config.hazelcast.value())['network']].map(o, 'config.hazelcast.network has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.network
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.partition__dash__group) ? o.partition__dash__group : o[?'partition-group'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.groupType), has(o.group_type), has(o.memberGroup), has(o.member_group)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.group__dash__type) || o[?'group-type'].hasValue()), (has(o.member__dash__group) || o[?'member-group'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.partition-group has a key that the engine does not know; its keys are enabled, group-type, member-group
+                  message: config.hazelcast.partition-group has an unknown key
+                  messageExpression: "[['enabled','group-type','member-group']].map(n, [dyn(optional.of(self).config.hazelcast.value())['partition-group']].map(o, 'config.hazelcast.partition-group has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['partition-group']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.cp__dash__subsystem) ? o.cp__dash__subsystem : o[?'cp-subsystem'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.cpMemberCount), has(o.cp_member_count), has(o.groupSize), has(o.group_size), has(o.sessionTimeToLiveSeconds), has(o.session_time_to_live_seconds), has(o.sessionHeartbeatIntervalSeconds), has(o.session_heartbeat_interval_seconds), has(o.missingCpMemberAutoRemovalSeconds), has(o.missing_cp_member_auto_removal_seconds), has(o.failOnIndeterminateOperationState), has(o.fail_on_indeterminate_operation_state), has(o.persistenceEnabled), has(o.persistence_enabled), has(o.baseDir), has(o.base_dir), has(o.dataLoadTimeoutSeconds), has(o.data_load_timeout_seconds), has(o.cpMemberPriority), has(o.cp_member_priority), has(o.autoStepDownWhenLeader), has(o.auto_step_down_when_leader), has(o.mapLimit), has(o.map_limit), has(o.raftAlgorithm), has(o.raft_algorithm)].filter(known, known).size() : size(o) - [(has(o.cp__dash__member__dash__count) || o[?'cp-member-count'].hasValue()), (has(o.group__dash__size) || o[?'group-size'].hasValue()), (has(o.session__dash__time__dash__to__dash__live__dash__seconds) || o[?'session-time-to-live-seconds'].hasValue()), (has(o.session__dash__heartbeat__dash__interval__dash__seconds) || o[?'session-heartbeat-interval-seconds'].hasValue()), (has(o.missing__dash__cp__dash__member__dash__auto__dash__removal__dash__seconds) || o[?'missing-cp-member-auto-removal-seconds'].hasValue()), (has(o.fail__dash__on__dash__indeterminate__dash__operation__dash__state) || o[?'fail-on-indeterminate-operation-state'].hasValue()), (has(o.persistence__dash__enabled) || o[?'persistence-enabled'].hasValue()), (has(o.base__dash__dir) || o[?'base-dir'].hasValue()), (has(o.data__dash__load__dash__timeout__dash__seconds) || o[?'data-load-timeout-seconds'].hasValue()), (has(o.cp__dash__member__dash__priority) || o[?'cp-member-priority'].hasValue()), (has(o.auto__dash__step__dash__down__dash__when__dash__leader) || o[?'auto-step-down-when-leader'].hasValue()), (has(o.map__dash__limit) || o[?'map-limit'].hasValue()), (has(o.raft__dash__algorithm) || o[?'raft-algorithm'].hasValue()), has(o.semaphores), has(o.locks), has(o.maps)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.cp-subsystem has a key that the engine does not know; its keys are cp-member-count, group-size, session-time-to-live-seconds, session-heartbeat-interval-seconds, missing-cp-member-auto-removal-seconds, fail-on-indeterminate-operation-state, persistence-enabled, base-dir, data-load-timeout-seconds, cp-member-priority, auto-step-down-when-leader, map-limit, raft-algorithm, semaphores, locks, maps
+                  message: config.hazelcast.cp-subsystem has an unknown key
+                  messageExpression: "[['cp-member-count','group-size','session-time-to-live-seconds','session-heartbeat-interval-seconds','missing-cp-member-auto-removal-seconds','fail-on-indeterminate-operation-state','persistence-enabled','base-dir','data-load-timeout-seconds','cp-member-priority','auto-step-down-when-leader','map-limit','raft-algorithm','semaphores','locks','maps']].map(n, [dyn(optional.of(self).config.hazelcast.value())['cp-subsystem']].map(o, 'config.hazelcast.cp-subsystem has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['cp-subsystem']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.jet) ? o.jet : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.backupCount), has(o.backup_count), has(o.losslessRestartEnabled), has(o.lossless_restart_enabled), has(o.resourceUploadEnabled), has(o.resource_upload_enabled), has(o.cooperativeThreadCount), has(o.cooperative_thread_count), has(o.flowControlPeriod), has(o.flow_control_period), has(o.scaleUpDelayMillis), has(o.scale_up_delay_millis), has(o.maxProcessorAccumulatedRecords), has(o.max_processor_accumulated_records), has(o.edgeDefaults), has(o.edge_defaults)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.backup__dash__count) || o[?'backup-count'].hasValue()), (has(o.lossless__dash__restart__dash__enabled) || o[?'lossless-restart-enabled'].hasValue()), (has(o.resource__dash__upload__dash__enabled) || o[?'resource-upload-enabled'].hasValue()), has(o.instance), (has(o.cooperative__dash__thread__dash__count) || o[?'cooperative-thread-count'].hasValue()), (has(o.flow__dash__control__dash__period) || o[?'flow-control-period'].hasValue()), (has(o.scale__dash__up__dash__delay__dash__millis) || o[?'scale-up-delay-millis'].hasValue()), (has(o.max__dash__processor__dash__accumulated__dash__records) || o[?'max-processor-accumulated-records'].hasValue()), (has(o.edge__dash__defaults) || o[?'edge-defaults'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.jet has a key that the engine does not know; its keys are cooperative-thread-count, flow-control-period, scale-up-delay-millis, max-processor-accumulated-records, edge-defaults
+                  message: config.hazelcast.jet has an unknown key
+                  messageExpression: "[['enabled','backup-count','lossless-restart-enabled','resource-upload-enabled','instance','cooperative-thread-count','flow-control-period','scale-up-delay-millis','max-processor-accumulated-records','edge-defaults']].map(n, [dyn(optional.of(self).config.hazelcast.value())['jet']].map(o, 'config.hazelcast.jet has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.jet
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.serialization) ? o.serialization : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.byteOrder), has(o.byte_order), has(o.useNativeByteOrder), has(o.use_native_byte_order), has(o.enableCompression), has(o.enable_compression), has(o.globalSerializer), has(o.global_serializer), has(o.allowOverrideDefaultSerializers), has(o.allow_override_default_serializers), has(o.compactSerialization), has(o.compact_serialization), has(o.dataSerializableFactories), has(o.data_serializable_factories), has(o.portableFactories), has(o.portable_factories), has(o.portableVersion), has(o.portable_version), has(o.enableSharedObject), has(o.enable_shared_object), has(o.allowUnsafe), has(o.allow_unsafe), has(o.checkClassDefErrors), has(o.check_class_def_errors), has(o.javaSerializationFilter), has(o.java_serialization_filter)].filter(known, known).size() : size(o) - [(has(o.byte__dash__order) || o[?'byte-order'].hasValue()), (has(o.use__dash__native__dash__byte__dash__order) || o[?'use-native-byte-order'].hasValue()), (has(o.enable__dash__compression) || o[?'enable-compression'].hasValue()), (has(o.global__dash__serializer) || o[?'global-serializer'].hasValue()), (has(o.allow__dash__override__dash__default__dash__serializers) || o[?'allow-override-default-serializers'].hasValue()), has(o.serializers), (has(o.compact__dash__serialization) || o[?'compact-serialization'].hasValue()), (has(o.data__dash__serializable__dash__factories) || o[?'data-serializable-factories'].hasValue()), (has(o.portable__dash__factories) || o[?'portable-factories'].hasValue()), (has(o.portable__dash__version) || o[?'portable-version'].hasValue()), (has(o.enable__dash__shared__dash__object) || o[?'enable-shared-object'].hasValue()), (has(o.allow__dash__unsafe) || o[?'allow-unsafe'].hasValue()), (has(o.check__dash__class__dash__def__dash__errors) || o[?'check-class-def-errors'].hasValue()), (has(o.java__dash__serialization__dash__filter) || o[?'java-serialization-filter'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.serialization has a key that the engine does not know; its keys are enable-compression, global-serializer, allow-override-default-serializers, serializers, compact-serialization, data-serializable-factories, portable-factories, portable-version, enable-shared-object, allow-unsafe, check-class-def-errors, java-serialization-filter
+                  message: config.hazelcast.serialization has an unknown key
+                  messageExpression: "[['byte-order','use-native-byte-order','enable-compression','global-serializer','allow-override-default-serializers','serializers','compact-serialization','data-serializable-factories','portable-factories','portable-version','enable-shared-object','allow-unsafe','check-class-def-errors','java-serialization-filter']].map(n, [dyn(optional.of(self).config.hazelcast.value())['serialization']].map(o, 'config.hazelcast.serialization has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.serialization
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.security) ? o.security : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.memberAuthentication), has(o.member_authentication), has(o.clientAuthentication), has(o.client_authentication), has(o.clientPermissionPolicy), has(o.client_permission_policy), has(o.clientPermissions), has(o.client_permissions), has(o.clientBlockUnmappedActions), has(o.client_block_unmapped_actions), has(o.securityInterceptors), has(o.security_interceptors)].filter(known, known).size() : size(o) - [has(o.enabled), has(o.realms), (has(o.member__dash__authentication) || o[?'member-authentication'].hasValue()), (has(o.client__dash__authentication) || o[?'client-authentication'].hasValue()), (has(o.client__dash__permission__dash__policy) || o[?'client-permission-policy'].hasValue()), (has(o.client__dash__permissions) || o[?'client-permissions'].hasValue()), (has(o.client__dash__block__dash__unmapped__dash__actions) || o[?'client-block-unmapped-actions'].hasValue()), (has(o.security__dash__interceptors) || o[?'security-interceptors'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.security has a key that the engine does not know; its keys are enabled, realms, member-authentication, client-authentication, client-permission-policy, client-permissions, client-block-unmapped-actions, security-interceptors
+                  message: config.hazelcast.security has an unknown key
+                  messageExpression: "[['enabled','realms','member-authentication','client-authentication','client-permission-policy','client-permissions','client-block-unmapped-actions','security-interceptors']].map(n, [dyn(optional.of(self).config.hazelcast.value())['security']].map(o, 'config.hazelcast.security has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.security
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.management__dash__center) ? o.management__dash__center : o[?'management-center'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.scriptingEnabled), has(o.scripting_enabled), has(o.consoleEnabled), has(o.console_enabled), has(o.dataAccessEnabled), has(o.data_access_enabled), has(o.trustedInterfaces), has(o.trusted_interfaces)].filter(known, known).size() : size(o) - [(has(o.scripting__dash__enabled) || o[?'scripting-enabled'].hasValue()), (has(o.console__dash__enabled) || o[?'console-enabled'].hasValue()), (has(o.data__dash__access__dash__enabled) || o[?'data-access-enabled'].hasValue()), (has(o.trusted__dash__interfaces) || o[?'trusted-interfaces'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.management-center has a key that the engine does not know; its keys are scripting-enabled, console-enabled, data-access-enabled, trusted-interfaces
+                  message: config.hazelcast.management-center has an unknown key
+                  messageExpression: "[['scripting-enabled','console-enabled','data-access-enabled','trusted-interfaces']].map(n, [dyn(optional.of(self).config.hazelcast.value())['management-center']].map(o, 'config.hazelcast.management-center has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['management-center']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.rest) ? o.rest : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.securityRealm), has(o.security_realm), has(o.tokenValiditySeconds), has(o.token_validity_seconds), has(o.lockoutDurationSeconds), has(o.lockout_duration_seconds), has(o.maxLoginAttempts), has(o.max_login_attempts)].filter(known, known).size() : size(o) - [has(o.enabled), has(o.port), (has(o.security__dash__realm) || o[?'security-realm'].hasValue()), (has(o.token__dash__validity__dash__seconds) || o[?'token-validity-seconds'].hasValue()), (has(o.lockout__dash__duration__dash__seconds) || o[?'lockout-duration-seconds'].hasValue()), (has(o.max__dash__login__dash__attempts) || o[?'max-login-attempts'].hasValue()), has(o.ssl)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.rest has a key that the engine does not know; its keys are enabled, port, security-realm, token-validity-seconds, lockout-duration-seconds, max-login-attempts, ssl
+                  message: config.hazelcast.rest has an unknown key
+                  messageExpression: "[['enabled','port','security-realm','token-validity-seconds','lockout-duration-seconds','max-login-attempts','ssl']].map(n, [dyn(optional.of(self).config.hazelcast.value())['rest']].map(o, 'config.hazelcast.rest has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.rest
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.metrics) ? o.metrics : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.managementCenter), has(o.management_center), has(o.collectionFrequencySeconds), has(o.collection_frequency_seconds)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.management__dash__center) || o[?'management-center'].hasValue()), has(o.jmx), (has(o.collection__dash__frequency__dash__seconds) || o[?'collection-frequency-seconds'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.metrics has a key that the engine does not know; its keys are enabled, management-center, jmx, collection-frequency-seconds
+                  message: config.hazelcast.metrics has an unknown key
+                  messageExpression: "[['enabled','management-center','jmx','collection-frequency-seconds']].map(n, [dyn(optional.of(self).config.hazelcast.value())['metrics']].map(o, 'config.hazelcast.metrics has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.metrics
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.auditlog) ? o.auditlog : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.factoryClassName), has(o.factory_class_name)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.factory__dash__class__dash__name) || o[?'factory-class-name'].hasValue()), has(o.properties)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.auditlog has a key that the engine does not know; its keys are enabled, factory-class-name, properties
+                  message: config.hazelcast.auditlog has an unknown key
+                  messageExpression: "[['enabled','factory-class-name','properties']].map(n, [dyn(optional.of(self).config.hazelcast.value())['auditlog']].map(o, 'config.hazelcast.auditlog has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.auditlog
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.instance__dash__tracking) ? o.instance__dash__tracking : o[?'instance-tracking'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.fileName), has(o.file_name), has(o.formatPattern), has(o.format_pattern)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.file__dash__name) || o[?'file-name'].hasValue()), (has(o.format__dash__pattern) || o[?'format-pattern'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.instance-tracking has a key that the engine does not know; its keys are enabled, file-name, format-pattern
+                  message: config.hazelcast.instance-tracking has an unknown key
+                  messageExpression: "[['enabled','file-name','format-pattern']].map(n, [dyn(optional.of(self).config.hazelcast.value())['instance-tracking']].map(o, 'config.hazelcast.instance-tracking has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['instance-tracking']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.integrity__dash__checker) ? o.integrity__dash__checker : o[?'integrity-checker'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? 0 : size(o) - [has(o.enabled)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.integrity-checker has a key that the engine does not know; its keys are enabled
+                  message: config.hazelcast.integrity-checker has an unknown key
+                  messageExpression: "[['enabled']].map(n, [dyn(optional.of(self).config.hazelcast.value())['integrity-checker']].map(o, 'config.hazelcast.integrity-checker has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['integrity-checker']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.dynamic__dash__configuration) ? o.dynamic__dash__configuration : o[?'dynamic-configuration'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.persistenceEnabled), has(o.persistence_enabled), has(o.backupDir), has(o.backup_dir), has(o.backupCount), has(o.backup_count)].filter(known, known).size() : size(o) - [(has(o.persistence__dash__enabled) || o[?'persistence-enabled'].hasValue()), (has(o.backup__dash__dir) || o[?'backup-dir'].hasValue()), (has(o.backup__dash__count) || o[?'backup-count'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.dynamic-configuration has a key that the engine does not know; its keys are persistence-enabled, backup-dir, backup-count
+                  message: config.hazelcast.dynamic-configuration has an unknown key
+                  messageExpression: "[['persistence-enabled','backup-dir','backup-count']].map(n, [dyn(optional.of(self).config.hazelcast.value())['dynamic-configuration']].map(o, 'config.hazelcast.dynamic-configuration has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['dynamic-configuration']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.user__dash__code__dash__deployment) ? o.user__dash__code__dash__deployment : o[?'user-code-deployment'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.classCacheMode), has(o.class_cache_mode), has(o.providerMode), has(o.provider_mode), has(o.blacklistPrefixes), has(o.blacklist_prefixes), has(o.whitelistPrefixes), has(o.whitelist_prefixes), has(o.providerFilter), has(o.provider_filter)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.class__dash__cache__dash__mode) || o[?'class-cache-mode'].hasValue()), (has(o.provider__dash__mode) || o[?'provider-mode'].hasValue()), (has(o.blacklist__dash__prefixes) || o[?'blacklist-prefixes'].hasValue()), (has(o.whitelist__dash__prefixes) || o[?'whitelist-prefixes'].hasValue()), (has(o.provider__dash__filter) || o[?'provider-filter'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.user-code-deployment has a key that the engine does not know; its keys are enabled, class-cache-mode, provider-mode, blacklist-prefixes, whitelist-prefixes, provider-filter
+                  message: config.hazelcast.user-code-deployment has an unknown key
+                  messageExpression: "[['enabled','class-cache-mode','provider-mode','blacklist-prefixes','whitelist-prefixes','provider-filter']].map(n, [dyn(optional.of(self).config.hazelcast.value())['user-code-deployment']].map(o, 'config.hazelcast.user-code-deployment has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['user-code-deployment']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.sql) ? o.sql : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.executorPoolSize), has(o.executor_pool_size), has(o.statementTimeoutMillis), has(o.statement_timeout_millis), has(o.catalogPersistenceEnabled), has(o.catalog_persistence_enabled), has(o.javaReflectionFilter), has(o.java_reflection_filter)].filter(known, known).size() : size(o) - [(has(o.executor__dash__pool__dash__size) || o[?'executor-pool-size'].hasValue()), (has(o.statement__dash__timeout__dash__millis) || o[?'statement-timeout-millis'].hasValue()), (has(o.catalog__dash__persistence__dash__enabled) || o[?'catalog-persistence-enabled'].hasValue()), (has(o.java__dash__reflection__dash__filter) || o[?'java-reflection-filter'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.sql has a key that the engine does not know; its keys are executor-pool-size, statement-timeout-millis, catalog-persistence-enabled, java-reflection-filter
+                  message: config.hazelcast.sql has an unknown key
+                  messageExpression: "[['executor-pool-size','statement-timeout-millis','catalog-persistence-enabled','java-reflection-filter']].map(n, [dyn(optional.of(self).config.hazelcast.value())['sql']].map(o, 'config.hazelcast.sql has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.sql
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.crdt__dash__replication) ? o.crdt__dash__replication : o[?'crdt-replication'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.maxConcurrentReplicationTargets), has(o.max_concurrent_replication_targets), has(o.replicationPeriodMillis), has(o.replication_period_millis)].filter(known, known).size() : size(o) - [(has(o.max__dash__concurrent__dash__replication__dash__targets) || o[?'max-concurrent-replication-targets'].hasValue()), (has(o.replication__dash__period__dash__millis) || o[?'replication-period-millis'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcast.crdt-replication has a key that the engine does not know; its keys are max-concurrent-replication-targets, replication-period-millis
+                  message: config.hazelcast.crdt-replication has an unknown key
+                  messageExpression: "[['max-concurrent-replication-targets','replication-period-millis']].map(n, [dyn(optional.of(self).config.hazelcast.value())['crdt-replication']].map(o, 'config.hazelcast.crdt-replication has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['crdt-replication']
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.edgeDefaults), has(o.edge_defaults), has(o.configReplacers), has(o.config_replacers), has(o.hazelcastJet), has(o.hazelcast_jet)].filter(known, known).size() : size(o) - [has(o.instance), (has(o.edge__dash__defaults) || o[?'edge-defaults'].hasValue()), (has(o.config__dash__replacers) || o[?'config-replacers'].hasValue()), has(o.properties), (has(o.__import__) || o[?'import'].hasValue()), (has(o.hazelcast__dash__jet) || o[?'hazelcast-jet'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcastJet has a key that the engine does not know; its keys are instance, edge-defaults, config-replacers
-                  messageExpression: "!(has(self.config) && has(self.config.hazelcastJet)) ? '' : has(dyn(self.config.hazelcastJet).edgeDefaults) || has(dyn(self.config.hazelcastJet).edge_defaults) ? 'config.hazelcastJet: write edge-defaults' : has(dyn(self.config.hazelcastJet).configReplacers) || has(dyn(self.config.hazelcastJet).config_replacers) ? 'config.hazelcastJet: write config-replacers' : has(dyn(self.config.hazelcastJet).hazelcastJet) || has(dyn(self.config.hazelcastJet).hazelcast_jet) ? 'config.hazelcastJet: leave the root key out and write what is below it' : ''"
+                  message: config.hazelcastJet has an unknown key
+                  messageExpression: "[dyn(self.config.hazelcastJet)].map(s, has(s.edgeDefaults) || has(s.edge_defaults) ? 'config.hazelcastJet: write edge-defaults' : has(s.configReplacers) || has(s.config_replacers) ? 'config.hazelcastJet: write config-replacers' : has(s.hazelcastJet) || has(s.hazelcast_jet) ? 'config.hazelcastJet: remove this root key and move its content up one level' : [['instance','edge-defaults','config-replacers','properties','import','hazelcast-jet']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())].map(o, 'config.hazelcastJet has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcastJet
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, (has(o.instance) ? o.instance : null)).map(o, o == null ? 0 : size(o) - [(has(o.backup__dash__count) || o[?'backup-count'].hasValue()), (has(o.lossless__dash__restart__dash__enabled) || o[?'lossless-restart-enabled'].hasValue()), (has(o.cooperative__dash__thread__dash__count) || o[?'cooperative-thread-count'].hasValue()), (has(o.flow__dash__control__dash__period) || o[?'flow-control-period'].hasValue()), (has(o.scale__dash__up__dash__delay__dash__millis) || o[?'scale-up-delay-millis'].hasValue())].filter(known, known).size())[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcastJet.instance has a key that the engine does not know; its keys are cooperative-thread-count, flow-control-period, scale-up-delay-millis
+                  message: config.hazelcastJet.instance has an unknown key
+                  messageExpression: "[['backup-count','lossless-restart-enabled','cooperative-thread-count','flow-control-period','scale-up-delay-millis']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())['instance']].map(o, 'config.hazelcastJet.instance has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcastJet.instance
                   optionalOldSelf: true
                 - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, (has(o.edge__dash__defaults) ? o.edge__dash__defaults : o[?'edge-defaults'].orValue(null))).map(o, o == null ? 0 : size(o) - [(has(o.queue__dash__size) || o[?'queue-size'].hasValue()), (has(o.packet__dash__size__dash__limit) || o[?'packet-size-limit'].hasValue()), (has(o.receive__dash__window__dash__multiplier) || o[?'receive-window-multiplier'].hasValue())].filter(known, known).size())[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
-                  message: config.hazelcastJet.edge-defaults has a key that the engine does not know; its keys are queue-size, packet-size-limit, receive-window-multiplier
+                  message: config.hazelcastJet.edge-defaults has an unknown key
+                  messageExpression: "[['queue-size','packet-size-limit','receive-window-multiplier']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())['edge-defaults']].map(o, 'config.hazelcastJet.edge-defaults has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
                   reason: FieldValueInvalid
                   fieldPath: .config.hazelcastJet['edge-defaults']
                   optionalOldSelf: true
                 - rule: "!(has(self.config) && has(self.config.hazelcast) && has(self.config.hazelcast.partition__dash__group) && has(self.config.hazelcast.partition__dash__group.group__dash__type) && self.config.hazelcast.partition__dash__group.group__dash__type.matches('(?i)^(ZONE_AWARE|NODE_AWARE|PLACEMENT_AWARE|SPI)$') && has(dyn(self.config.hazelcast.partition__dash__group).enabled) && (dyn(self.config.hazelcast.partition__dash__group).enabled == true || dyn(self.config.hazelcast.partition__dash__group).enabled == 'true')) || (oldSelf.hasValue() && has(oldSelf.value().config) && has(oldSelf.value().config.hazelcast) && [dyn(oldSelf.value().config.hazelcast)].map(o, (has(o.partition__dash__group) ? o.partition__dash__group : o[?'partition-group'].orValue(null))).exists(o, o != null && (has(o.group__dash__type) ? o.group__dash__type : o[?'group-type'].orValue(null)) == self.config.hazelcast.partition__dash__group.group__dash__type && has(o.enabled) && (o.enabled == true || o.enabled == 'true')))"
-                  message: "config.hazelcast.partition-group.group-type: members cannot tell their zone or node, so that there would be one backup at most, whatever backupCount says: use spec.zoneAware instead, or PER_MEMBER"
+                  message: "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE, NODE_AWARE, PLACEMENT_AWARE or SPI, because DNS discovery gives members no location and at most one backup would be kept: remove partition-group and set spec.zoneAware, or use PER_MEMBER"
                   reason: FieldValueForbidden
                   fieldPath: .config.hazelcast
                   optionalOldSelf: true
                 - rule: "!(has(self.config) && has(self.config.hazelcast) && has(self.config.hazelcast.cp__dash__subsystem) && has(self.config.hazelcast.cp__dash__subsystem.cp__dash__member__dash__count) && self.config.hazelcast.cp__dash__subsystem.cp__dash__member__dash__count != 0 && self.config.hazelcast.cp__dash__subsystem.cp__dash__member__dash__count != '0') || has(self.licenseKeySecretRef) || (has(self.version) && self.version.matches('^(4|5[.][2-4])[.]')) || (oldSelf.hasValue() && has(oldSelf.value().config) && has(oldSelf.value().config.hazelcast) && [dyn(oldSelf.value().config.hazelcast)].map(o, (has(o.cp__dash__subsystem) ? o.cp__dash__subsystem : o[?'cp-subsystem'].orValue(null))).exists(o, o != null && (has(o.cp__dash__member__dash__count) ? o.cp__dash__member__dash__count : o[?'cp-member-count'].orValue(null)) != null && (has(o.cp__dash__member__dash__count) ? o.cp__dash__member__dash__count : o[?'cp-member-count'].orValue(null)) != 0 && (has(o.cp__dash__member__dash__count) ? o.cp__dash__member__dash__count : o[?'cp-member-count'].orValue(null)) != '0'))"
-                  message: "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef: without a licence the engine does not start with it"
+                  message: "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef, because the CP subsystem is an Enterprise feature from version 5.5: add a license or set the count to 0"
                   reason: FieldValueForbidden
                   fieldPath: .config.hazelcast
                   optionalOldSelf: true
@@ -1049,1406 +1067,1556 @@ spec:
                         - Delete
                 config:
                   type: object
-                  description: Configuration of the engine beyond what other fields say.
+                  description: Engine configuration that has no field of its own.
                   properties:
                     hazelcast:
                       type: object
-                      description: What hazelcast.yaml has below its root key `hazelcast`, merged under the operator's own keys; keys of a newer engine are kept as they are. Keys that belong to the operator are refused by name. docs/engine-keys.md says of each key whether a change restarts members one by one or all together.
+                      description: The content of hazelcast.yaml below its root key `hazelcast`. Keys that the operator manages are accepted only with values that agree with its own. docs/engine-keys.md lists them, and says which changes cause a rolling restart and which a full restart. `kubectl jet import` converts an existing file.
                       maxProperties: 256
-                      x-kubernetes-validations:
-                        - rule: "!(has(self.cluster__dash__name))"
-                          message: "config.hazelcast.cluster-name belongs to the operator: use spec.clusterName"
-                          reason: FieldValueForbidden
-                          fieldPath: "['cluster-name']"
-                        - rule: "!(has(self.license__dash__key))"
-                          message: "config.hazelcast.license-key belongs to the operator: use spec.licenseKeySecretRef"
-                          reason: FieldValueForbidden
-                          fieldPath: "['license-key']"
-                        - rule: "!(has(self.lite__dash__member))"
-                          message: "config.hazelcast.lite-member belongs to the operator: every member holds data"
-                          reason: FieldValueForbidden
-                          fieldPath: "['lite-member']"
-                        - rule: "!(has(self.network) && has(self.network.port))"
-                          message: "config.hazelcast.network.port belongs to the operator: the operator, the probes and the other members must find it where they expect it"
-                          reason: FieldValueForbidden
-                          fieldPath: .network.port
-                        - rule: "!(has(self.network) && has(self.network.join))"
-                          message: "config.hazelcast.network.join belongs to the operator: members find each other through the headless Service"
-                          reason: FieldValueForbidden
-                          fieldPath: .network.join
-                        - rule: "!(has(self.network) && has(self.network.rest__dash__api))"
-                          message: "config.hazelcast.network.rest-api belongs to the operator: the operator decides which endpoint groups are open"
-                          reason: FieldValueForbidden
-                          fieldPath: .network['rest-api']
-                        - rule: "!(has(self.network) && has(self.network.public__dash__address))"
-                          message: "config.hazelcast.network.public-address belongs to the operator: a member's address is that of its pod"
-                          reason: FieldValueForbidden
-                          fieldPath: .network['public-address']
-                        - rule: "!(has(self.network) && has(self.network.ssl))"
-                          message: "config.hazelcast.network.ssl belongs to the operator: TLS between members is not supported"
-                          reason: FieldValueForbidden
-                          fieldPath: .network.ssl
-                        - rule: "!(has(self.network) && has(self.network.symmetric__dash__encryption))"
-                          message: "config.hazelcast.network.symmetric-encryption belongs to the operator: encryption between members is not supported"
-                          reason: FieldValueForbidden
-                          fieldPath: .network['symmetric-encryption']
-                        - rule: "!(has(self.network) && has(self.network.socket__dash__interceptor))"
-                          message: "config.hazelcast.network.socket-interceptor belongs to the operator: the operator and the probes could not connect"
-                          reason: FieldValueForbidden
-                          fieldPath: .network['socket-interceptor']
-                        - rule: "!(has(self.network) && has(self.network.member__dash__address__dash__provider))"
-                          message: "config.hazelcast.network.member-address-provider belongs to the operator: a member's address is that of its pod"
-                          reason: FieldValueForbidden
-                          fieldPath: .network['member-address-provider']
-                        - rule: "!(has(self.network) && has(self.network.interfaces))"
-                          message: "config.hazelcast.network.interfaces belongs to the operator: a member's address is that of its pod"
-                          reason: FieldValueForbidden
-                          fieldPath: .network.interfaces
-                        - rule: "!(has(self.advanced__dash__network))"
-                          message: "config.hazelcast.advanced-network belongs to the operator: it would replace the network section; use network"
-                          reason: FieldValueForbidden
-                          fieldPath: "['advanced-network']"
-                        - rule: "!(has(self.persistence))"
-                          message: "config.hazelcast.persistence belongs to the operator: use spec.losslessRestart"
-                          reason: FieldValueForbidden
-                          fieldPath: .persistence
-                        - rule: "!(has(self.hot__dash__restart__dash__persistence))"
-                          message: "config.hazelcast.hot-restart-persistence belongs to the operator: use spec.losslessRestart"
-                          reason: FieldValueForbidden
-                          fieldPath: "['hot-restart-persistence']"
-                        - rule: "!(has(self.properties))"
-                          message: "config.hazelcast.properties belongs to the operator: use spec.config.properties"
-                          reason: FieldValueForbidden
-                          fieldPath: .properties
-                        - rule: "!(has(self.__import__))"
-                          message: "config.hazelcast.import belongs to the operator: write the content here instead of importing a file"
-                          reason: FieldValueForbidden
-                          fieldPath: .import
-                        - rule: "!(has(self.hazelcast))"
-                          message: "config.hazelcast.hazelcast belongs to the operator: leave the root key out and write what is below it"
-                          reason: FieldValueForbidden
-                          fieldPath: .hazelcast
-                        - rule: "!(has(self.jet) && has(self.jet.enabled))"
-                          message: "config.hazelcast.jet.enabled belongs to the operator: the Jet engine is always on"
-                          reason: FieldValueForbidden
-                          fieldPath: .jet.enabled
-                        - rule: "!(has(self.jet) && has(self.jet.backup__dash__count))"
-                          message: "config.hazelcast.jet.backup-count belongs to the operator: use spec.backupCount"
-                          reason: FieldValueForbidden
-                          fieldPath: .jet['backup-count']
-                        - rule: "!(has(self.jet) && has(self.jet.lossless__dash__restart__dash__enabled))"
-                          message: "config.hazelcast.jet.lossless-restart-enabled belongs to the operator: use spec.losslessRestart"
-                          reason: FieldValueForbidden
-                          fieldPath: .jet['lossless-restart-enabled']
-                        - rule: "!(has(self.jet) && has(self.jet.resource__dash__upload__dash__enabled))"
-                          message: "config.hazelcast.jet.resource-upload-enabled belongs to the operator: use spec.resourceUpload"
-                          reason: FieldValueForbidden
-                          fieldPath: .jet['resource-upload-enabled']
-                        - rule: "!(has(self.jet) && has(self.jet.instance))"
-                          message: "config.hazelcast.jet.instance belongs to the operator: deprecated by the engine; write its keys directly below jet"
-                          reason: FieldValueForbidden
-                          fieldPath: .jet.instance
-                        - rule: "!(has(self.serialization) && has(self.serialization.byte__dash__order))"
-                          message: "config.hazelcast.serialization.byte-order belongs to the operator: the operator reads what the members keep in the engine's default order"
-                          reason: FieldValueForbidden
-                          fieldPath: .serialization['byte-order']
-                        - rule: "!(has(self.serialization) && has(self.serialization.use__dash__native__dash__byte__dash__order))"
-                          message: "config.hazelcast.serialization.use-native-byte-order belongs to the operator: the operator reads what the members keep in the default order"
-                          reason: FieldValueForbidden
-                          fieldPath: .serialization['use-native-byte-order']
                       properties:
                         cluster-name:
                           type: string
-                          description: "Not allowed, it belongs to the operator: use spec.clusterName."
+                          description: "Managed by the operator: use spec.clusterName."
                           maxLength: 1024
                         license-key:
                           type: string
-                          description: "Not allowed, it belongs to the operator: use spec.licenseKeySecretRef."
+                          description: "Managed by the operator: put the key in a Secret and use spec.licenseKeySecretRef."
                           maxLength: 1024
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcast.license-key is managed by the operator: put the key in a Secret and use spec.licenseKeySecretRef"
+                              reason: FieldValueForbidden
                         instance-name:
-                          description: A change restarts members one by one.
+                          description: A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         lite-member:
                           type: object
-                          description: "Not allowed, it belongs to the operator: every member holds data."
+                          description: "Managed by the operator: remove it, because every member holds data."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: has(self.enabled) && !self.enabled
+                              message: "config.hazelcast.lite-member is managed by the operator and is accepted only as {enabled: false}: remove it, because every member holds data"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            enabled:
+                              type: boolean
+                              description: Managed by the operator.
                         member-attributes:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         network:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             port:
                               type: object
-                              description: "Not allowed, it belongs to the operator: the operator, the probes and the other members must find it where they expect it."
+                              description: "Managed by the operator: remove it, because members always listen on port 5701."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: size(dyn(self)) == [has(self.port) && self.port == 5701, has(self.auto__dash__increment), has(self.port__dash__count)].filter(x, x).size()
+                                  message: "config.hazelcast.network.port is managed by the operator and is accepted only as {port: 5701, auto-increment: any, port-count: any}: remove it, because members always listen on port 5701"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                port:
+                                  type: integer
+                                  description: Managed by the operator.
+                                  format: int64
+                                auto-increment:
+                                  type: boolean
+                                  description: Managed by the operator.
+                                port-count:
+                                  type: integer
+                                  description: Managed by the operator.
+                                  format: int64
                             join:
                               type: object
-                              description: "Not allowed, it belongs to the operator: members find each other through the headless Service."
+                              description: "Managed by the operator: remove it, because members discover each other through the headless Service."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: size(dyn(self)) == [has(self.kubernetes) && size(dyn(self.kubernetes)) == [has(self.kubernetes.enabled) && self.kubernetes.enabled == true].filter(x, x).size(), has(self.multicast) && has(self.multicast.enabled) && !self.multicast.enabled, has(self.tcp__dash__ip) && has(self.tcp__dash__ip.enabled) && !self.tcp__dash__ip.enabled, has(self.auto__dash__detection) && has(self.auto__dash__detection.enabled) && !self.auto__dash__detection.enabled, has(self.aws) && has(self.aws.enabled) && !self.aws.enabled, has(self.gcp) && has(self.gcp.enabled) && !self.gcp.enabled, has(self.azure) && has(self.azure.enabled) && !self.azure.enabled, has(self.eureka) && has(self.eureka.enabled) && !self.eureka.enabled].filter(x, x).size()
+                                  message: "config.hazelcast.network.join is managed by the operator and is accepted only as {kubernetes: {enabled: true}, multicast: {enabled: false}, tcp-ip: {enabled: false}, auto-detection: {enabled: false}, aws: {enabled: false}, gcp: {enabled: false}, azure: {enabled: false}, eureka: {enabled: false}}: remove it, because members discover each other through the headless Service"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                kubernetes:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                multicast:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                tcp-ip:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                auto-detection:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                aws:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                gcp:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                azure:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
+                                eureka:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    enabled:
+                                      type: boolean
+                                      description: Managed by the operator.
                             rest-api:
                               type: object
-                              description: "Not allowed, it belongs to the operator: the operator decides which endpoint groups are open."
+                              description: "Managed by the operator: remove it, because the operator enables the endpoint groups that it needs."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: size(dyn(self)) == [has(self.enabled) && self.enabled == true, has(self.endpoint__dash__groups) && size(dyn(self.endpoint__dash__groups)) == [has(self.endpoint__dash__groups.HEALTH_CHECK) && size(dyn(self.endpoint__dash__groups.HEALTH_CHECK)) == [has(self.endpoint__dash__groups.HEALTH_CHECK.enabled) && self.endpoint__dash__groups.HEALTH_CHECK.enabled == true].filter(x, x).size(), has(self.endpoint__dash__groups.CLUSTER_READ) && size(dyn(self.endpoint__dash__groups.CLUSTER_READ)) == [has(self.endpoint__dash__groups.CLUSTER_READ.enabled) && self.endpoint__dash__groups.CLUSTER_READ.enabled == true].filter(x, x).size(), has(self.endpoint__dash__groups.CLUSTER_WRITE) && size(dyn(self.endpoint__dash__groups.CLUSTER_WRITE)) == [has(self.endpoint__dash__groups.CLUSTER_WRITE.enabled) && self.endpoint__dash__groups.CLUSTER_WRITE.enabled == true].filter(x, x).size(), has(self.endpoint__dash__groups.DATA) && has(self.endpoint__dash__groups.DATA.enabled) && !self.endpoint__dash__groups.DATA.enabled].filter(x, x).size()].filter(x, x).size()
+                                  message: "config.hazelcast.network.rest-api is managed by the operator and is accepted only as {enabled: true, endpoint-groups: {HEALTH_CHECK: {enabled: true}, CLUSTER_READ: {enabled: true}, CLUSTER_WRITE: {enabled: true}, DATA: {enabled: false}}}: remove it, because the operator enables the endpoint groups that it needs"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                enabled:
+                                  type: boolean
+                                  description: Managed by the operator.
+                                endpoint-groups:
+                                  type: object
+                                  description: Managed by the operator.
+                                  maxProperties: 256
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    HEALTH_CHECK:
+                                      type: object
+                                      description: Managed by the operator.
+                                      maxProperties: 256
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      properties:
+                                        enabled:
+                                          type: boolean
+                                          description: Managed by the operator.
+                                    CLUSTER_READ:
+                                      type: object
+                                      description: Managed by the operator.
+                                      maxProperties: 256
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      properties:
+                                        enabled:
+                                          type: boolean
+                                          description: Managed by the operator.
+                                    CLUSTER_WRITE:
+                                      type: object
+                                      description: Managed by the operator.
+                                      maxProperties: 256
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      properties:
+                                        enabled:
+                                          type: boolean
+                                          description: Managed by the operator.
+                                    DATA:
+                                      type: object
+                                      description: Managed by the operator.
+                                      maxProperties: 256
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      properties:
+                                        enabled:
+                                          type: boolean
+                                          description: Managed by the operator.
                             public-address:
                               type: string
-                              description: "Not allowed, it belongs to the operator: a member's address is that of its pod."
+                              description: "Managed by the operator: remove it, because members use their pod's address; for outside clients use spec.externalAccess."
                               maxLength: 1024
+                              x-kubernetes-validations:
+                                - rule: "false"
+                                  message: "config.hazelcast.network.public-address is managed by the operator: remove it, because members use their pod's address; for outside clients use spec.externalAccess"
+                                  reason: FieldValueForbidden
                             ssl:
                               type: object
-                              description: "Not allowed, it belongs to the operator: TLS between members is not supported."
+                              description: "Managed by the operator: remove it, because encryption is not supported; use a service mesh to encrypt traffic."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: has(self.enabled) && !self.enabled
+                                  message: "config.hazelcast.network.ssl is managed by the operator and is accepted only as {enabled: false}: remove it, because encryption is not supported; use a service mesh to encrypt traffic"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                enabled:
+                                  type: boolean
+                                  description: Managed by the operator.
                             symmetric-encryption:
                               type: object
-                              description: "Not allowed, it belongs to the operator: encryption between members is not supported."
+                              description: "Managed by the operator: remove it, because encryption is not supported; use a service mesh to encrypt traffic."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: has(self.enabled) && !self.enabled
+                                  message: "config.hazelcast.network.symmetric-encryption is managed by the operator and is accepted only as {enabled: false}: remove it, because encryption is not supported; use a service mesh to encrypt traffic"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                enabled:
+                                  type: boolean
+                                  description: Managed by the operator.
                             socket-interceptor:
                               type: object
-                              description: "Not allowed, it belongs to the operator: the operator and the probes could not connect."
+                              description: "Managed by the operator: remove it, because it would lock out the operator and the probes."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: has(self.enabled) && !self.enabled
+                                  message: "config.hazelcast.network.socket-interceptor is managed by the operator and is accepted only as {enabled: false}: remove it, because it would lock out the operator and the probes"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                enabled:
+                                  type: boolean
+                                  description: Managed by the operator.
                             member-address-provider:
                               type: object
-                              description: "Not allowed, it belongs to the operator: a member's address is that of its pod."
+                              description: "Managed by the operator: remove it, because members use their pod's address; for outside clients use spec.externalAccess."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: has(self.enabled) && !self.enabled
+                                  message: "config.hazelcast.network.member-address-provider is managed by the operator and is accepted only as {enabled: false}: remove it, because members use their pod's address; for outside clients use spec.externalAccess"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                enabled:
+                                  type: boolean
+                                  description: Managed by the operator.
                             interfaces:
                               type: object
-                              description: "Not allowed, it belongs to the operator: a member's address is that of its pod."
+                              description: "Managed by the operator: remove it, because members use their pod's address; for outside clients use spec.externalAccess."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: has(self.enabled) && !self.enabled
+                                  message: "config.hazelcast.network.interfaces is managed by the operator and is accepted only as {enabled: false}: remove it, because members use their pod's address; for outside clients use spec.externalAccess"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                enabled:
+                                  type: boolean
+                                  description: Managed by the operator.
                             reuse-address:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             outbound-ports:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             failure-detector:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             memcache-protocol:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             tpc-socket:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             restApi:
-                              description: "Not a key of the engine: the operator decides which endpoint groups are open."
+                              description: Use rest-api.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             rest_api:
-                              description: "Not a key of the engine: the operator decides which endpoint groups are open."
+                              description: Use rest-api.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             publicAddress:
-                              description: "Not a key of the engine: a member's address is that of its pod."
+                              description: Use public-address.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             public_address:
-                              description: "Not a key of the engine: a member's address is that of its pod."
+                              description: Use public-address.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             symmetricEncryption:
-                              description: "Not a key of the engine: encryption between members is not supported."
+                              description: Use symmetric-encryption.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             symmetric_encryption:
-                              description: "Not a key of the engine: encryption between members is not supported."
+                              description: Use symmetric-encryption.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             socketInterceptor:
-                              description: "Not a key of the engine: the operator and the probes could not connect."
+                              description: Use socket-interceptor.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             socket_interceptor:
-                              description: "Not a key of the engine: the operator and the probes could not connect."
+                              description: Use socket-interceptor.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             memberAddressProvider:
-                              description: "Not a key of the engine: a member's address is that of its pod."
+                              description: Use member-address-provider.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             member_address_provider:
-                              description: "Not a key of the engine: a member's address is that of its pod."
+                              description: Use member-address-provider.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             reuseAddress:
-                              description: "Not a key of the engine: write reuse-address."
+                              description: Use reuse-address.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             reuse_address:
-                              description: "Not a key of the engine: write reuse-address."
+                              description: Use reuse-address.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             outboundPorts:
-                              description: "Not a key of the engine: write outbound-ports."
+                              description: Use outbound-ports.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             outbound_ports:
-                              description: "Not a key of the engine: write outbound-ports."
+                              description: Use outbound-ports.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             failureDetector:
-                              description: "Not a key of the engine: write failure-detector."
+                              description: Use failure-detector.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             failure_detector:
-                              description: "Not a key of the engine: write failure-detector."
+                              description: Use failure-detector.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             memcacheProtocol:
-                              description: "Not a key of the engine: write memcache-protocol."
+                              description: Use memcache-protocol.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             memcache_protocol:
-                              description: "Not a key of the engine: write memcache-protocol."
+                              description: Use memcache-protocol.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             tpcSocket:
-                              description: "Not a key of the engine: write tpc-socket."
+                              description: Use tpc-socket.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             tpc_socket:
-                              description: "Not a key of the engine: write tpc-socket."
+                              description: Use tpc-socket.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         advanced-network:
                           type: object
-                          description: "Not allowed, it belongs to the operator: it would replace the network section; use network."
+                          description: "Managed by the operator: use the network section instead."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: has(self.enabled) && !self.enabled
+                              message: "config.hazelcast.advanced-network is managed by the operator and is accepted only as {enabled: false}: use the network section instead"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            enabled:
+                              type: boolean
+                              description: Managed by the operator.
                         partition-group:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: "A change restarts all members together: a member with another value is not let in."
+                              description: A change causes a full restart, because the engine rejects a joining member that has a different value.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             group-type:
                               type: string
-                              description: "How members are grouped: a copy of an entry is never in the group of another one. A change restarts all members together."
+                              description: How members are grouped. The replicas of a partition are kept in different groups. A change causes a full restart.
                               nullable: true
                               maxLength: 64
                               x-kubernetes-preserve-unknown-fields: true
                             member-group:
-                              description: "A change restarts all members together: a member with another value is not let in."
+                              description: A change causes a full restart, because the engine rejects a joining member that has a different value.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             groupType:
-                              description: "Not a key of the engine: write group-type."
+                              description: Use group-type.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             group_type:
-                              description: "Not a key of the engine: write group-type."
+                              description: Use group-type.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             memberGroup:
-                              description: "Not a key of the engine: write member-group."
+                              description: Use member-group.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             member_group:
-                              description: "Not a key of the engine: write member-group."
+                              description: Use member-group.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         cp-subsystem:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             cp-member-count:
-                              description: Members of the CP subsystem. A change restarts all members together.
+                              description: Number of members in the CP subsystem. A change causes a full restart.
                               nullable: true
                               maxLength: 16
                               x-kubernetes-int-or-string: true
                             group-size:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             session-time-to-live-seconds:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             session-heartbeat-interval-seconds:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             missing-cp-member-auto-removal-seconds:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             fail-on-indeterminate-operation-state:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistence-enabled:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             base-dir:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             data-load-timeout-seconds:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cp-member-priority:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             auto-step-down-when-leader:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             map-limit:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             raft-algorithm:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             semaphores:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             locks:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             maps:
-                              description: "A change restarts all members together: the members that hold CP data must agree on how they do; a restart of all of them empties it."
+                              description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cpMemberCount:
-                              description: "Not a key of the engine: write cp-member-count."
+                              description: Use cp-member-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cp_member_count:
-                              description: "Not a key of the engine: write cp-member-count."
+                              description: Use cp-member-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             groupSize:
-                              description: "Not a key of the engine: write group-size."
+                              description: Use group-size.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             group_size:
-                              description: "Not a key of the engine: write group-size."
+                              description: Use group-size.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             sessionTimeToLiveSeconds:
-                              description: "Not a key of the engine: write session-time-to-live-seconds."
+                              description: Use session-time-to-live-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             session_time_to_live_seconds:
-                              description: "Not a key of the engine: write session-time-to-live-seconds."
+                              description: Use session-time-to-live-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             sessionHeartbeatIntervalSeconds:
-                              description: "Not a key of the engine: write session-heartbeat-interval-seconds."
+                              description: Use session-heartbeat-interval-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             session_heartbeat_interval_seconds:
-                              description: "Not a key of the engine: write session-heartbeat-interval-seconds."
+                              description: Use session-heartbeat-interval-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             missingCpMemberAutoRemovalSeconds:
-                              description: "Not a key of the engine: write missing-cp-member-auto-removal-seconds."
+                              description: Use missing-cp-member-auto-removal-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             missing_cp_member_auto_removal_seconds:
-                              description: "Not a key of the engine: write missing-cp-member-auto-removal-seconds."
+                              description: Use missing-cp-member-auto-removal-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             failOnIndeterminateOperationState:
-                              description: "Not a key of the engine: write fail-on-indeterminate-operation-state."
+                              description: Use fail-on-indeterminate-operation-state.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             fail_on_indeterminate_operation_state:
-                              description: "Not a key of the engine: write fail-on-indeterminate-operation-state."
+                              description: Use fail-on-indeterminate-operation-state.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistenceEnabled:
-                              description: "Not a key of the engine: write persistence-enabled."
+                              description: Use persistence-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistence_enabled:
-                              description: "Not a key of the engine: write persistence-enabled."
+                              description: Use persistence-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             baseDir:
-                              description: "Not a key of the engine: write base-dir."
+                              description: Use base-dir.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             base_dir:
-                              description: "Not a key of the engine: write base-dir."
+                              description: Use base-dir.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             dataLoadTimeoutSeconds:
-                              description: "Not a key of the engine: write data-load-timeout-seconds."
+                              description: Use data-load-timeout-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             data_load_timeout_seconds:
-                              description: "Not a key of the engine: write data-load-timeout-seconds."
+                              description: Use data-load-timeout-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cpMemberPriority:
-                              description: "Not a key of the engine: write cp-member-priority."
+                              description: Use cp-member-priority.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cp_member_priority:
-                              description: "Not a key of the engine: write cp-member-priority."
+                              description: Use cp-member-priority.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             autoStepDownWhenLeader:
-                              description: "Not a key of the engine: write auto-step-down-when-leader."
+                              description: Use auto-step-down-when-leader.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             auto_step_down_when_leader:
-                              description: "Not a key of the engine: write auto-step-down-when-leader."
+                              description: Use auto-step-down-when-leader.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             mapLimit:
-                              description: "Not a key of the engine: write map-limit."
+                              description: Use map-limit.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             map_limit:
-                              description: "Not a key of the engine: write map-limit."
+                              description: Use map-limit.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             raftAlgorithm:
-                              description: "Not a key of the engine: write raft-algorithm."
+                              description: Use raft-algorithm.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             raft_algorithm:
-                              description: "Not a key of the engine: write raft-algorithm."
+                              description: Use raft-algorithm.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         split-brain-protection:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         persistence:
                           type: object
-                          description: "Not allowed, it belongs to the operator: use spec.losslessRestart."
+                          description: "Managed by the operator: use spec.losslessRestart."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: has(self.enabled) && !self.enabled
+                              message: "config.hazelcast.persistence is managed by the operator and is accepted only as {enabled: false} outside HotRestart mode: use spec.losslessRestart"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            enabled:
+                              type: boolean
+                              description: Managed by the operator.
                         hot-restart-persistence:
                           type: object
-                          description: "Not allowed, it belongs to the operator: use spec.losslessRestart."
+                          description: "Managed by the operator: use spec.losslessRestart."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: has(self.enabled) && !self.enabled
+                              message: "config.hazelcast.hot-restart-persistence is managed by the operator and is accepted only as {enabled: false} outside HotRestart mode: use spec.losslessRestart"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            enabled:
+                              type: boolean
+                              description: Managed by the operator.
                         properties:
                           type: object
-                          description: "Not allowed, it belongs to the operator: use spec.config.properties."
+                          description: "Managed by the operator: move its entries to spec.config.properties, and put true and false in quotes."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcast.properties is managed by the operator: move its entries to spec.config.properties, and put true and false in quotes"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
                         import:
                           type: object
-                          description: "Not allowed, it belongs to the operator: write the content here instead of importing a file."
+                          description: "Managed by the operator: copy the content of the imported files here."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcast.import is managed by the operator: copy the content of the imported files here"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
                         hazelcast:
                           type: object
-                          description: "Not allowed, it belongs to the operator: leave the root key out and write what is below it."
+                          description: "Managed by the operator: remove this root key and move its content up one level."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcast.hazelcast is managed by the operator: remove this root key and move its content up one level"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
                         config-replacers:
-                          description: "A change restarts all members together: it may change the value of any other key."
+                          description: A change causes a full restart, because a replacer can change the value of any other key.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         jet:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
                               type: boolean
-                              description: "Not allowed, it belongs to the operator: the Jet engine is always on."
+                              description: "Managed by the operator: remove it, because the Jet engine is always enabled."
+                              x-kubernetes-validations:
+                                - rule: self == true
+                                  message: "config.hazelcast.jet.enabled is managed by the operator and is accepted only as true: remove it, because the Jet engine is always enabled"
+                                  reason: FieldValueForbidden
                             backup-count:
                               type: integer
-                              description: "Not allowed, it belongs to the operator: use spec.backupCount."
+                              description: "Managed by the operator: use spec.backupCount."
                               format: int64
                             lossless-restart-enabled:
                               type: boolean
-                              description: "Not allowed, it belongs to the operator: use spec.losslessRestart."
+                              description: "Managed by the operator: use spec.losslessRestart."
                             resource-upload-enabled:
                               type: boolean
-                              description: "Not allowed, it belongs to the operator: use spec.resourceUpload."
+                              description: "Managed by the operator: use spec.resourceUpload."
                             instance:
                               type: object
-                              description: "Not allowed, it belongs to the operator: deprecated by the engine; write its keys directly below jet."
+                              description: "Managed by the operator: move its keys directly below jet, because the engine has deprecated this section."
                               maxProperties: 256
+                              x-kubernetes-validations:
+                                - rule: "false"
+                                  message: "config.hazelcast.jet.instance is managed by the operator: move its keys directly below jet, because the engine has deprecated this section"
+                                  reason: FieldValueForbidden
                               x-kubernetes-preserve-unknown-fields: true
                             cooperative-thread-count:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             flow-control-period:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scale-up-delay-millis:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             max-processor-accumulated-records:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             edge-defaults:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backupCount:
-                              description: "Not a key of the engine: use spec.backupCount."
+                              description: Use backup-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backup_count:
-                              description: "Not a key of the engine: use spec.backupCount."
+                              description: Use backup-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             losslessRestartEnabled:
-                              description: "Not a key of the engine: use spec.losslessRestart."
+                              description: Use lossless-restart-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             lossless_restart_enabled:
-                              description: "Not a key of the engine: use spec.losslessRestart."
+                              description: Use lossless-restart-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             resourceUploadEnabled:
-                              description: "Not a key of the engine: use spec.resourceUpload."
+                              description: Use resource-upload-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             resource_upload_enabled:
-                              description: "Not a key of the engine: use spec.resourceUpload."
+                              description: Use resource-upload-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cooperativeThreadCount:
-                              description: "Not a key of the engine: write cooperative-thread-count."
+                              description: Use cooperative-thread-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cooperative_thread_count:
-                              description: "Not a key of the engine: write cooperative-thread-count."
+                              description: Use cooperative-thread-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             flowControlPeriod:
-                              description: "Not a key of the engine: write flow-control-period."
+                              description: Use flow-control-period.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             flow_control_period:
-                              description: "Not a key of the engine: write flow-control-period."
+                              description: Use flow-control-period.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scaleUpDelayMillis:
-                              description: "Not a key of the engine: write scale-up-delay-millis."
+                              description: Use scale-up-delay-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scale_up_delay_millis:
-                              description: "Not a key of the engine: write scale-up-delay-millis."
+                              description: Use scale-up-delay-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             maxProcessorAccumulatedRecords:
-                              description: "Not a key of the engine: write max-processor-accumulated-records."
+                              description: Use max-processor-accumulated-records.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             max_processor_accumulated_records:
-                              description: "Not a key of the engine: write max-processor-accumulated-records."
+                              description: Use max-processor-accumulated-records.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             edgeDefaults:
-                              description: "Not a key of the engine: write edge-defaults."
+                              description: Use edge-defaults.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             edge_defaults:
-                              description: "Not a key of the engine: write edge-defaults."
+                              description: Use edge-defaults.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         serialization:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             byte-order:
                               type: string
-                              description: "Not allowed, it belongs to the operator: the operator reads what the members keep in the engine's default order."
+                              description: "Managed by the operator: remove it, because the operator can only read data in the default byte order."
                               maxLength: 1024
+                              x-kubernetes-validations:
+                                - rule: self == "BIG_ENDIAN"
+                                  message: "config.hazelcast.serialization.byte-order is managed by the operator and is accepted only as BIG_ENDIAN: remove it, because the operator can only read data in the default byte order"
+                                  reason: FieldValueForbidden
                             use-native-byte-order:
                               type: boolean
-                              description: "Not allowed, it belongs to the operator: the operator reads what the members keep in the default order."
+                              description: "Managed by the operator: remove it, because the operator can only read data in the default byte order."
+                              x-kubernetes-validations:
+                                - rule: self == false
+                                  message: "config.hazelcast.serialization.use-native-byte-order is managed by the operator and is accepted only as false: remove it, because the operator can only read data in the default byte order"
+                                  reason: FieldValueForbidden
                             enable-compression:
-                              description: "A change restarts all members together: jobs and objects serialized by Java are read only by members with the same. What was saved before cannot be read with it."
+                              description: A change causes a full restart, because jobs and Java-serialized objects can only be read with the setting that wrote them. Saved state cannot be read after a change.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             global-serializer:
                               type: object
-                              description: "A section: what a change means depends on the key in it."
+                              description: See the keys in this section.
                               nullable: true
                               maxProperties: 256
                               x-kubernetes-preserve-unknown-fields: true
                               properties:
                                 class-name:
-                                  description: "A change restarts all members together: a member could not read what the others write of the types that it concerns. One that replaces another cannot read what was saved before."
+                                  description: A change causes a full restart, because members with different serializers cannot read each other's data. Replacing an existing value makes saved state unreadable.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
                                 override-java-serialization:
-                                  description: "A change restarts all members together: a member could not read what the others write of the types that it concerns."
+                                  description: A change causes a full restart, because members with different serializers cannot read each other's data.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
                                 className:
-                                  description: "Not a key of the engine: write class-name."
+                                  description: Use class-name.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
                                 class_name:
-                                  description: "Not a key of the engine: write class-name."
+                                  description: Use class-name.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
                                 overrideJavaSerialization:
-                                  description: "Not a key of the engine: write override-java-serialization."
+                                  description: Use override-java-serialization.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
                                 override_java_serialization:
-                                  description: "Not a key of the engine: write override-java-serialization."
+                                  description: Use override-java-serialization.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
                             allow-override-default-serializers:
-                              description: "A change restarts all members together: a member could not read what the others write of the types that it concerns."
+                              description: A change causes a full restart, because members with different serializers cannot read each other's data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             serializers:
-                              description: "A change restarts all members together: a member could not read what the others write of the types that it concerns."
+                              description: A change causes a full restart, because members with different serializers cannot read each other's data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             compact-serialization:
-                              description: "A change restarts all members together: a member could not read what the others write of the types that it concerns."
+                              description: A change causes a full restart, because members with different serializers cannot read each other's data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             data-serializable-factories:
-                              description: "A change restarts all members together: a member could not read what the others write of the types that it concerns."
+                              description: A change causes a full restart, because members with different serializers cannot read each other's data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             portable-factories:
-                              description: "A change restarts all members together: a member could not read what the others write of the types that it concerns."
+                              description: A change causes a full restart, because members with different serializers cannot read each other's data.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             portable-version:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             enable-shared-object:
-                              description: "A change restarts all members together: objects that refer to themselves are read only by members with the same."
+                              description: A change causes a full restart, because objects with circular references can only be read with the setting that wrote them.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             allow-unsafe:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             check-class-def-errors:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             java-serialization-filter:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             byteOrder:
-                              description: "Not a key of the engine: the operator reads what the members keep in the engine's default order."
+                              description: Use byte-order.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             byte_order:
-                              description: "Not a key of the engine: the operator reads what the members keep in the engine's default order."
+                              description: Use byte-order.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             useNativeByteOrder:
-                              description: "Not a key of the engine: the operator reads what the members keep in the default order."
+                              description: Use use-native-byte-order.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             use_native_byte_order:
-                              description: "Not a key of the engine: the operator reads what the members keep in the default order."
+                              description: Use use-native-byte-order.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             enableCompression:
-                              description: "Not a key of the engine: write enable-compression."
+                              description: Use enable-compression.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             enable_compression:
-                              description: "Not a key of the engine: write enable-compression."
+                              description: Use enable-compression.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             globalSerializer:
-                              description: "Not a key of the engine: write global-serializer."
+                              description: Use global-serializer.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             global_serializer:
-                              description: "Not a key of the engine: write global-serializer."
+                              description: Use global-serializer.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             allowOverrideDefaultSerializers:
-                              description: "Not a key of the engine: write allow-override-default-serializers."
+                              description: Use allow-override-default-serializers.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             allow_override_default_serializers:
-                              description: "Not a key of the engine: write allow-override-default-serializers."
+                              description: Use allow-override-default-serializers.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             compactSerialization:
-                              description: "Not a key of the engine: write compact-serialization."
+                              description: Use compact-serialization.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             compact_serialization:
-                              description: "Not a key of the engine: write compact-serialization."
+                              description: Use compact-serialization.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             dataSerializableFactories:
-                              description: "Not a key of the engine: write data-serializable-factories."
+                              description: Use data-serializable-factories.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             data_serializable_factories:
-                              description: "Not a key of the engine: write data-serializable-factories."
+                              description: Use data-serializable-factories.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             portableFactories:
-                              description: "Not a key of the engine: write portable-factories."
+                              description: Use portable-factories.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             portable_factories:
-                              description: "Not a key of the engine: write portable-factories."
+                              description: Use portable-factories.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             portableVersion:
-                              description: "Not a key of the engine: write portable-version."
+                              description: Use portable-version.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             portable_version:
-                              description: "Not a key of the engine: write portable-version."
+                              description: Use portable-version.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             enableSharedObject:
-                              description: "Not a key of the engine: write enable-shared-object."
+                              description: Use enable-shared-object.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             enable_shared_object:
-                              description: "Not a key of the engine: write enable-shared-object."
+                              description: Use enable-shared-object.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             allowUnsafe:
-                              description: "Not a key of the engine: write allow-unsafe."
+                              description: Use allow-unsafe.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             allow_unsafe:
-                              description: "Not a key of the engine: write allow-unsafe."
+                              description: Use allow-unsafe.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             checkClassDefErrors:
-                              description: "Not a key of the engine: write check-class-def-errors."
+                              description: Use check-class-def-errors.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             check_class_def_errors:
-                              description: "Not a key of the engine: write check-class-def-errors."
+                              description: Use check-class-def-errors.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             javaSerializationFilter:
-                              description: "Not a key of the engine: write java-serialization-filter."
+                              description: Use java-serialization-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             java_serialization_filter:
-                              description: "Not a key of the engine: write java-serialization-filter."
+                              description: Use java-serialization-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         tpc:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             eventloop-count:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         native-memory:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             allocator-type:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             size:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             capacity:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             min-block-size:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             page-size:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             metadata-space-percentage:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistent-memory:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistent-memory-directory:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         local-device:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         security:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: "A change restarts all members together: a member lets in only those that identify themselves as it expects."
+                              description: A change causes a full restart, because a member only admits members that authenticate in the way that it expects.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             realms:
-                              description: "A change restarts all members together: a member lets in only those that identify themselves as it expects."
+                              description: A change causes a full restart, because a member only admits members that authenticate in the way that it expects.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             member-authentication:
-                              description: "A change restarts all members together: a member lets in only those that identify themselves as it expects."
+                              description: A change causes a full restart, because a member only admits members that authenticate in the way that it expects.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client-authentication:
-                              description: "A change restarts all members together: a member lets in only those that identify themselves as it expects."
+                              description: A change causes a full restart, because a member only admits members that authenticate in the way that it expects.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client-permission-policy:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client-permissions:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client-block-unmapped-actions:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             security-interceptors:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             memberAuthentication:
-                              description: "Not a key of the engine: write member-authentication."
+                              description: Use member-authentication.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             member_authentication:
-                              description: "Not a key of the engine: write member-authentication."
+                              description: Use member-authentication.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             clientAuthentication:
-                              description: "Not a key of the engine: write client-authentication."
+                              description: Use client-authentication.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client_authentication:
-                              description: "Not a key of the engine: write client-authentication."
+                              description: Use client-authentication.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             clientPermissionPolicy:
-                              description: "Not a key of the engine: write client-permission-policy."
+                              description: Use client-permission-policy.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client_permission_policy:
-                              description: "Not a key of the engine: write client-permission-policy."
+                              description: Use client-permission-policy.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             clientPermissions:
-                              description: "Not a key of the engine: write client-permissions."
+                              description: Use client-permissions.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client_permissions:
-                              description: "Not a key of the engine: write client-permissions."
+                              description: Use client-permissions.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             clientBlockUnmappedActions:
-                              description: "Not a key of the engine: write client-block-unmapped-actions."
+                              description: Use client-block-unmapped-actions.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             client_block_unmapped_actions:
-                              description: "Not a key of the engine: write client-block-unmapped-actions."
+                              description: Use client-block-unmapped-actions.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             securityInterceptors:
-                              description: "Not a key of the engine: write security-interceptors."
+                              description: Use security-interceptors.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             security_interceptors:
-                              description: "Not a key of the engine: write security-interceptors."
+                              description: Use security-interceptors.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         management-center:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             scripting-enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             console-enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             data-access-enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             trusted-interfaces:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scriptingEnabled:
-                              description: "Not a key of the engine: write scripting-enabled."
+                              description: Use scripting-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scripting_enabled:
-                              description: "Not a key of the engine: write scripting-enabled."
+                              description: Use scripting-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             consoleEnabled:
-                              description: "Not a key of the engine: write console-enabled."
+                              description: Use console-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             console_enabled:
-                              description: "Not a key of the engine: write console-enabled."
+                              description: Use console-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             dataAccessEnabled:
-                              description: "Not a key of the engine: write data-access-enabled."
+                              description: Use data-access-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             data_access_enabled:
-                              description: "Not a key of the engine: write data-access-enabled."
+                              description: Use data-access-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             trustedInterfaces:
-                              description: "Not a key of the engine: write trusted-interfaces."
+                              description: Use trusted-interfaces.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             trusted_interfaces:
-                              description: "Not a key of the engine: write trusted-interfaces."
+                              description: Use trusted-interfaces.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         rest:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             port:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             security-realm:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             token-validity-seconds:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             lockout-duration-seconds:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             max-login-attempts:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             ssl:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             securityRealm:
-                              description: "Not a key of the engine: write security-realm."
+                              description: Use security-realm.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             security_realm:
-                              description: "Not a key of the engine: write security-realm."
+                              description: Use security-realm.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             tokenValiditySeconds:
-                              description: "Not a key of the engine: write token-validity-seconds."
+                              description: Use token-validity-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             token_validity_seconds:
-                              description: "Not a key of the engine: write token-validity-seconds."
+                              description: Use token-validity-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             lockoutDurationSeconds:
-                              description: "Not a key of the engine: write lockout-duration-seconds."
+                              description: Use lockout-duration-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             lockout_duration_seconds:
-                              description: "Not a key of the engine: write lockout-duration-seconds."
+                              description: Use lockout-duration-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             maxLoginAttempts:
-                              description: "Not a key of the engine: write max-login-attempts."
+                              description: Use max-login-attempts.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             max_login_attempts:
-                              description: "Not a key of the engine: write max-login-attempts."
+                              description: Use max-login-attempts.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         metrics:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             management-center:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             jmx:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             collection-frequency-seconds:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             managementCenter:
-                              description: "Not a key of the engine: write management-center."
+                              description: Use management-center.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             management_center:
-                              description: "Not a key of the engine: write management-center."
+                              description: Use management-center.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             collectionFrequencySeconds:
-                              description: "Not a key of the engine: write collection-frequency-seconds."
+                              description: Use collection-frequency-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             collection_frequency_seconds:
-                              description: "Not a key of the engine: write collection-frequency-seconds."
+                              description: Use collection-frequency-seconds.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         auditlog:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             factory-class-name:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             properties:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             factoryClassName:
-                              description: "Not a key of the engine: write factory-class-name."
+                              description: Use factory-class-name.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             factory_class_name:
-                              description: "Not a key of the engine: write factory-class-name."
+                              description: Use factory-class-name.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         instance-tracking:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             file-name:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             format-pattern:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             fileName:
-                              description: "Not a key of the engine: write file-name."
+                              description: Use file-name.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             file_name:
-                              description: "Not a key of the engine: write file-name."
+                              description: Use file-name.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             formatPattern:
-                              description: "Not a key of the engine: write format-pattern."
+                              description: Use format-pattern.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             format_pattern:
-                              description: "Not a key of the engine: write format-pattern."
+                              description: Use format-pattern.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         integrity-checker:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         dynamic-configuration:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             persistence-enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backup-dir:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backup-count:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistenceEnabled:
-                              description: "Not a key of the engine: write persistence-enabled."
+                              description: Use persistence-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             persistence_enabled:
-                              description: "Not a key of the engine: write persistence-enabled."
+                              description: Use persistence-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backupDir:
-                              description: "Not a key of the engine: write backup-dir."
+                              description: Use backup-dir.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backup_dir:
-                              description: "Not a key of the engine: write backup-dir."
+                              description: Use backup-dir.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backupCount:
-                              description: "Not a key of the engine: write backup-count."
+                              description: Use backup-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backup_count:
-                              description: "Not a key of the engine: write backup-count."
+                              description: Use backup-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         user-code-deployment:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             class-cache-mode:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             provider-mode:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             blacklist-prefixes:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             whitelist-prefixes:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             provider-filter:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             classCacheMode:
-                              description: "Not a key of the engine: write class-cache-mode."
+                              description: Use class-cache-mode.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             class_cache_mode:
-                              description: "Not a key of the engine: write class-cache-mode."
+                              description: Use class-cache-mode.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             providerMode:
-                              description: "Not a key of the engine: write provider-mode."
+                              description: Use provider-mode.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             provider_mode:
-                              description: "Not a key of the engine: write provider-mode."
+                              description: Use provider-mode.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             blacklistPrefixes:
-                              description: "Not a key of the engine: write blacklist-prefixes."
+                              description: Use blacklist-prefixes.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             blacklist_prefixes:
-                              description: "Not a key of the engine: write blacklist-prefixes."
+                              description: Use blacklist-prefixes.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             whitelistPrefixes:
-                              description: "Not a key of the engine: write whitelist-prefixes."
+                              description: Use whitelist-prefixes.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             whitelist_prefixes:
-                              description: "Not a key of the engine: write whitelist-prefixes."
+                              description: Use whitelist-prefixes.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             providerFilter:
-                              description: "Not a key of the engine: write provider-filter."
+                              description: Use provider-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             provider_filter:
-                              description: "Not a key of the engine: write provider-filter."
+                              description: Use provider-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         user-code-namespaces:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         listeners:
-                          description: A change restarts members one by one.
+                          description: A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         wan-replication:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         data-connection:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         external-data-store:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         sql:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             executor-pool-size:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             statement-timeout-millis:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             catalog-persistence-enabled:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             java-reflection-filter:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             executorPoolSize:
-                              description: "Not a key of the engine: write executor-pool-size."
+                              description: Use executor-pool-size.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             executor_pool_size:
-                              description: "Not a key of the engine: write executor-pool-size."
+                              description: Use executor-pool-size.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             statementTimeoutMillis:
-                              description: "Not a key of the engine: write statement-timeout-millis."
+                              description: Use statement-timeout-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             statement_timeout_millis:
-                              description: "Not a key of the engine: write statement-timeout-millis."
+                              description: Use statement-timeout-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             catalogPersistenceEnabled:
-                              description: "Not a key of the engine: write catalog-persistence-enabled."
+                              description: Use catalog-persistence-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             catalog_persistence_enabled:
-                              description: "Not a key of the engine: write catalog-persistence-enabled."
+                              description: Use catalog-persistence-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             javaReflectionFilter:
-                              description: "Not a key of the engine: write java-reflection-filter."
+                              description: Use java-reflection-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             java_reflection_filter:
-                              description: "Not a key of the engine: write java-reflection-filter."
+                              description: Use java-reflection-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         map:
@@ -2457,601 +2625,594 @@ spec:
                           maxProperties: 256
                           x-kubernetes-validations:
                             - rule: "!self.exists(name, size(name) >= 7 && name.contains('*') && !name.startsWith('__jet') && ['__jet.records','__jet.executionRecords','__jet.results','__jet.results.metrics','__jet.exportedSnapshotsCache'].exists(map, map.startsWith(name.substring(0, name.indexOf('*'))) && map.endsWith(name.substring(name.indexOf('*') + 1))))"
-                              message: "config.hazelcast.map: a pattern with so much in common with the engine's own maps (__jet.records and others) would be theirs, too: use a closer one"
+                              message: "config.hazelcast.map: a pattern also matches the engine's internal maps, such as __jet.records: use a more specific pattern"
                               reason: FieldValueForbidden
                             - rule: "!self.exists(name, name.startsWith('__jet') || name.startsWith('__sql'))"
-                              message: "config.hazelcast.map: maps of the engine's own (__jet, __sql) belong to the operator: use spec.backupCount"
+                              message: "config.hazelcast.map: the engine's internal maps (__jet, __sql) are managed by the operator: remove them and use spec.backupCount"
                               reason: FieldValueForbidden
                           additionalProperties:
                             type: object
                             maxProperties: 256
                             x-kubernetes-preserve-unknown-fields: true
                         cache:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         multimap:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         replicatedmap:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         queue:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         list:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         set:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         topic:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         reliable-topic:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         ringbuffer:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         vector-collection:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         executor-service:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         durable-executor-service:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         scheduled-executor-service:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         cardinality-estimator:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         flake-id-generator:
-                          description: By name. A change restarts members one by one, of epoch-start, bits-sequence, bits-node-id, node-id-offset all together.
+                          description: Settings by name. A change causes a rolling restart, or a full restart for epoch-start, bits-sequence, bits-node-id, node-id-offset.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         pn-counter:
-                          description: By name. A change restarts members one by one.
+                          description: Settings by name. A change causes a rolling restart.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         crdt-replication:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             max-concurrent-replication-targets:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             replication-period-millis:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             maxConcurrentReplicationTargets:
-                              description: "Not a key of the engine: write max-concurrent-replication-targets."
+                              description: Use max-concurrent-replication-targets.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             max_concurrent_replication_targets:
-                              description: "Not a key of the engine: write max-concurrent-replication-targets."
+                              description: Use max-concurrent-replication-targets.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             replicationPeriodMillis:
-                              description: "Not a key of the engine: write replication-period-millis."
+                              description: Use replication-period-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             replication_period_millis:
-                              description: "Not a key of the engine: write replication-period-millis."
+                              description: Use replication-period-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         clusterName:
-                          description: "Not a key of the engine: use spec.clusterName."
+                          description: Use cluster-name.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         cluster_name:
-                          description: "Not a key of the engine: use spec.clusterName."
+                          description: Use cluster-name.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         licenseKey:
-                          description: "Not a key of the engine: use spec.licenseKeySecretRef."
+                          description: Use license-key.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         license_key:
-                          description: "Not a key of the engine: use spec.licenseKeySecretRef."
+                          description: Use license-key.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         instanceName:
-                          description: "Not a key of the engine: write instance-name."
+                          description: Use instance-name.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         instance_name:
-                          description: "Not a key of the engine: write instance-name."
+                          description: Use instance-name.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         liteMember:
-                          description: "Not a key of the engine: every member holds data."
+                          description: Use lite-member.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         lite_member:
-                          description: "Not a key of the engine: every member holds data."
+                          description: Use lite-member.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         memberAttributes:
-                          description: "Not a key of the engine: write member-attributes."
+                          description: Use member-attributes.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         member_attributes:
-                          description: "Not a key of the engine: write member-attributes."
+                          description: Use member-attributes.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         advancedNetwork:
-                          description: "Not a key of the engine: it would replace the network section; use network."
+                          description: Use advanced-network.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         advanced_network:
-                          description: "Not a key of the engine: it would replace the network section; use network."
+                          description: Use advanced-network.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         partitionGroup:
-                          description: "Not a key of the engine: write partition-group."
+                          description: Use partition-group.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         partition_group:
-                          description: "Not a key of the engine: write partition-group."
+                          description: Use partition-group.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         cpSubsystem:
-                          description: "Not a key of the engine: write cp-subsystem."
+                          description: Use cp-subsystem.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         cp_subsystem:
-                          description: "Not a key of the engine: write cp-subsystem."
+                          description: Use cp-subsystem.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         splitBrainProtection:
-                          description: "Not a key of the engine: write split-brain-protection."
+                          description: Use split-brain-protection.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         split_brain_protection:
-                          description: "Not a key of the engine: write split-brain-protection."
+                          description: Use split-brain-protection.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         hotRestartPersistence:
-                          description: "Not a key of the engine: use spec.losslessRestart."
+                          description: Use hot-restart-persistence.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         hot_restart_persistence:
-                          description: "Not a key of the engine: use spec.losslessRestart."
+                          description: Use hot-restart-persistence.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         configReplacers:
-                          description: "Not a key of the engine: write config-replacers."
+                          description: Use config-replacers.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         config_replacers:
-                          description: "Not a key of the engine: write config-replacers."
+                          description: Use config-replacers.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         nativeMemory:
-                          description: "Not a key of the engine: write native-memory."
+                          description: Use native-memory.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         native_memory:
-                          description: "Not a key of the engine: write native-memory."
+                          description: Use native-memory.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         localDevice:
-                          description: "Not a key of the engine: write local-device."
+                          description: Use local-device.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         local_device:
-                          description: "Not a key of the engine: write local-device."
+                          description: Use local-device.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         managementCenter:
-                          description: "Not a key of the engine: write management-center."
+                          description: Use management-center.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         management_center:
-                          description: "Not a key of the engine: write management-center."
+                          description: Use management-center.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         instanceTracking:
-                          description: "Not a key of the engine: write instance-tracking."
+                          description: Use instance-tracking.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         instance_tracking:
-                          description: "Not a key of the engine: write instance-tracking."
+                          description: Use instance-tracking.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         integrityChecker:
-                          description: "Not a key of the engine: write integrity-checker."
+                          description: Use integrity-checker.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         integrity_checker:
-                          description: "Not a key of the engine: write integrity-checker."
+                          description: Use integrity-checker.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         dynamicConfiguration:
-                          description: "Not a key of the engine: write dynamic-configuration."
+                          description: Use dynamic-configuration.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         dynamic_configuration:
-                          description: "Not a key of the engine: write dynamic-configuration."
+                          description: Use dynamic-configuration.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         userCodeDeployment:
-                          description: "Not a key of the engine: write user-code-deployment."
+                          description: Use user-code-deployment.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         user_code_deployment:
-                          description: "Not a key of the engine: write user-code-deployment."
+                          description: Use user-code-deployment.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         userCodeNamespaces:
-                          description: "Not a key of the engine: write user-code-namespaces."
+                          description: Use user-code-namespaces.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         user_code_namespaces:
-                          description: "Not a key of the engine: write user-code-namespaces."
+                          description: Use user-code-namespaces.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         wanReplication:
-                          description: "Not a key of the engine: write wan-replication."
+                          description: Use wan-replication.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         wan_replication:
-                          description: "Not a key of the engine: write wan-replication."
+                          description: Use wan-replication.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         dataConnection:
-                          description: "Not a key of the engine: write data-connection."
+                          description: Use data-connection.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         data_connection:
-                          description: "Not a key of the engine: write data-connection."
+                          description: Use data-connection.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         externalDataStore:
-                          description: "Not a key of the engine: write external-data-store."
+                          description: Use external-data-store.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         external_data_store:
-                          description: "Not a key of the engine: write external-data-store."
+                          description: Use external-data-store.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         reliableTopic:
-                          description: "Not a key of the engine: write reliable-topic."
+                          description: Use reliable-topic.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         reliable_topic:
-                          description: "Not a key of the engine: write reliable-topic."
+                          description: Use reliable-topic.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         vectorCollection:
-                          description: "Not a key of the engine: write vector-collection."
+                          description: Use vector-collection.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         vector_collection:
-                          description: "Not a key of the engine: write vector-collection."
+                          description: Use vector-collection.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         executorService:
-                          description: "Not a key of the engine: write executor-service."
+                          description: Use executor-service.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         executor_service:
-                          description: "Not a key of the engine: write executor-service."
+                          description: Use executor-service.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         durableExecutorService:
-                          description: "Not a key of the engine: write durable-executor-service."
+                          description: Use durable-executor-service.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         durable_executor_service:
-                          description: "Not a key of the engine: write durable-executor-service."
+                          description: Use durable-executor-service.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         scheduledExecutorService:
-                          description: "Not a key of the engine: write scheduled-executor-service."
+                          description: Use scheduled-executor-service.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         scheduled_executor_service:
-                          description: "Not a key of the engine: write scheduled-executor-service."
+                          description: Use scheduled-executor-service.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         cardinalityEstimator:
-                          description: "Not a key of the engine: write cardinality-estimator."
+                          description: Use cardinality-estimator.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         cardinality_estimator:
-                          description: "Not a key of the engine: write cardinality-estimator."
+                          description: Use cardinality-estimator.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         flakeIdGenerator:
-                          description: "Not a key of the engine: write flake-id-generator."
+                          description: Use flake-id-generator.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         flake_id_generator:
-                          description: "Not a key of the engine: write flake-id-generator."
+                          description: Use flake-id-generator.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         pnCounter:
-                          description: "Not a key of the engine: write pn-counter."
+                          description: Use pn-counter.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         pn_counter:
-                          description: "Not a key of the engine: write pn-counter."
+                          description: Use pn-counter.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         crdtReplication:
-                          description: "Not a key of the engine: write crdt-replication."
+                          description: Use crdt-replication.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         crdt_replication:
-                          description: "Not a key of the engine: write crdt-replication."
+                          description: Use crdt-replication.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-preserve-unknown-fields: true
                     hazelcastJet:
                       type: object
-                      description: What hazelcast-jet.yaml of stand-alone Jet 4.x has below its root key `hazelcast-jet`, merged under the operator's own keys. Only with a version 4.x; Platform 5.x has these keys in `hazelcast.jet`.
+                      description: The content of hazelcast-jet.yaml below its root key `hazelcast-jet`. Only for Jet 4.x; with version 5.x, use `hazelcast.jet`.
                       maxProperties: 256
-                      x-kubernetes-validations:
-                        - rule: "!(has(self.instance) && has(self.instance.backup__dash__count))"
-                          message: "config.hazelcastJet.instance.backup-count belongs to the operator: use spec.backupCount"
-                          reason: FieldValueForbidden
-                          fieldPath: .instance['backup-count']
-                        - rule: "!(has(self.instance) && has(self.instance.lossless__dash__restart__dash__enabled))"
-                          message: "config.hazelcastJet.instance.lossless-restart-enabled belongs to the operator: use spec.losslessRestart"
-                          reason: FieldValueForbidden
-                          fieldPath: .instance['lossless-restart-enabled']
-                        - rule: "!(has(self.properties))"
-                          message: "config.hazelcastJet.properties belongs to the operator: use spec.config.properties"
-                          reason: FieldValueForbidden
-                          fieldPath: .properties
-                        - rule: "!(has(self.__import__))"
-                          message: "config.hazelcastJet.import belongs to the operator: write the content here instead of importing a file"
-                          reason: FieldValueForbidden
-                          fieldPath: .import
-                        - rule: "!(has(self.hazelcast__dash__jet))"
-                          message: "config.hazelcastJet.hazelcast-jet belongs to the operator: leave the root key out and write what is below it"
-                          reason: FieldValueForbidden
-                          fieldPath: "['hazelcast-jet']"
                       properties:
                         instance:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             backup-count:
                               type: integer
-                              description: "Not allowed, it belongs to the operator: use spec.backupCount."
+                              description: "Managed by the operator: use spec.backupCount."
                               format: int64
                             lossless-restart-enabled:
                               type: boolean
-                              description: "Not allowed, it belongs to the operator: use spec.losslessRestart."
+                              description: "Managed by the operator: use spec.losslessRestart."
                             cooperative-thread-count:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             flow-control-period:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scale-up-delay-millis:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backupCount:
-                              description: "Not a key of the engine: use spec.backupCount."
+                              description: Use backup-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             backup_count:
-                              description: "Not a key of the engine: use spec.backupCount."
+                              description: Use backup-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             losslessRestartEnabled:
-                              description: "Not a key of the engine: use spec.losslessRestart."
+                              description: Use lossless-restart-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             lossless_restart_enabled:
-                              description: "Not a key of the engine: use spec.losslessRestart."
+                              description: Use lossless-restart-enabled.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cooperativeThreadCount:
-                              description: "Not a key of the engine: write cooperative-thread-count."
+                              description: Use cooperative-thread-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             cooperative_thread_count:
-                              description: "Not a key of the engine: write cooperative-thread-count."
+                              description: Use cooperative-thread-count.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             flowControlPeriod:
-                              description: "Not a key of the engine: write flow-control-period."
+                              description: Use flow-control-period.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             flow_control_period:
-                              description: "Not a key of the engine: write flow-control-period."
+                              description: Use flow-control-period.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scaleUpDelayMillis:
-                              description: "Not a key of the engine: write scale-up-delay-millis."
+                              description: Use scale-up-delay-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             scale_up_delay_millis:
-                              description: "Not a key of the engine: write scale-up-delay-millis."
+                              description: Use scale-up-delay-millis.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         edge-defaults:
                           type: object
-                          description: "A section: what a change means depends on the key in it."
+                          description: See the keys in this section.
                           nullable: true
                           maxProperties: 256
                           x-kubernetes-preserve-unknown-fields: true
                           properties:
                             queue-size:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             packet-size-limit:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             receive-window-multiplier:
-                              description: A change restarts members one by one.
+                              description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             queueSize:
-                              description: "Not a key of the engine: write queue-size."
+                              description: Use queue-size.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             queue_size:
-                              description: "Not a key of the engine: write queue-size."
+                              description: Use queue-size.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             packetSizeLimit:
-                              description: "Not a key of the engine: write packet-size-limit."
+                              description: Use packet-size-limit.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             packet_size_limit:
-                              description: "Not a key of the engine: write packet-size-limit."
+                              description: Use packet-size-limit.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             receiveWindowMultiplier:
-                              description: "Not a key of the engine: write receive-window-multiplier."
+                              description: Use receive-window-multiplier.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                             receive_window_multiplier:
-                              description: "Not a key of the engine: write receive-window-multiplier."
+                              description: Use receive-window-multiplier.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         config-replacers:
-                          description: "A change restarts all members together: it may change the value of any other key."
+                          description: A change causes a full restart, because a replacer can change the value of any other key.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         properties:
                           type: object
-                          description: "Not allowed, it belongs to the operator: use spec.config.properties."
+                          description: "Managed by the operator: move its entries to spec.config.properties, and put true and false in quotes."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcastJet.properties is managed by the operator: move its entries to spec.config.properties, and put true and false in quotes"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
                         import:
                           type: object
-                          description: "Not allowed, it belongs to the operator: write the content here instead of importing a file."
+                          description: "Managed by the operator: copy the content of the imported files here."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcastJet.import is managed by the operator: copy the content of the imported files here"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
                         hazelcast-jet:
                           type: object
-                          description: "Not allowed, it belongs to the operator: leave the root key out and write what is below it."
+                          description: "Managed by the operator: remove this root key and move its content up one level."
                           maxProperties: 256
+                          x-kubernetes-validations:
+                            - rule: "false"
+                              message: "config.hazelcastJet.hazelcast-jet is managed by the operator: remove this root key and move its content up one level"
+                              reason: FieldValueForbidden
                           x-kubernetes-preserve-unknown-fields: true
                         edgeDefaults:
-                          description: "Not a key of the engine: write edge-defaults."
+                          description: Use edge-defaults.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         edge_defaults:
-                          description: "Not a key of the engine: write edge-defaults."
+                          description: Use edge-defaults.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         configReplacers:
-                          description: "Not a key of the engine: write config-replacers."
+                          description: Use config-replacers.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         config_replacers:
-                          description: "Not a key of the engine: write config-replacers."
+                          description: Use config-replacers.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         hazelcastJet:
-                          description: "Not a key of the engine: leave the root key out and write what is below it."
+                          description: Use hazelcast-jet.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                         hazelcast_jet:
-                          description: "Not a key of the engine: leave the root key out and write what is below it."
+                          description: Use hazelcast-jet.
                           nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-preserve-unknown-fields: true
                     properties:
                       type: object
-                      description: Engine properties by name, such as `hazelcast.partition.count`. Properties that belong to the operator are refused by name. A change restarts members one by one, or the whole cluster where all members must agree on it.
+                      description: Engine properties by name, such as `hazelcast.partition.count`. Values are strings or integers, so put `true` and `false` in quotes. A change causes a rolling restart, or a full restart if all members must agree on the property.
                       maxProperties: 128
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^[A-Za-z0-9_.-]{1,256}$'))
                           message: every key must be of letters, digits, ".", "_" and "-"
-                        - rule: "!('hazelcast.shutdownhook.policy' in self)"
-                          message: 'config.properties["hazelcast.shutdownhook.policy"] belongs to the operator: a member must leave gracefully when its pod is told to stop'
+                        - rule: "!('hazelcast.shutdownhook.policy' in self) || self['hazelcast.shutdownhook.policy'] == 'GRACEFUL'"
+                          message: 'config.properties["hazelcast.shutdownhook.policy"] is managed by the operator and is accepted only as "GRACEFUL": remove it, because members must shut down gracefully'
                           reason: FieldValueForbidden
-                        - rule: "!('hazelcast.shutdownhook.enabled' in self)"
-                          message: 'config.properties["hazelcast.shutdownhook.enabled"] belongs to the operator: a member must leave gracefully when its pod is told to stop'
+                        - rule: "!('hazelcast.shutdownhook.enabled' in self) || self['hazelcast.shutdownhook.enabled'] == 'true'"
+                          message: 'config.properties["hazelcast.shutdownhook.enabled"] is managed by the operator and is accepted only as "true": remove it, because members must shut down gracefully'
                           reason: FieldValueForbidden
-                        - rule: "!('jet.shutdownhook.enabled' in self)"
-                          message: 'config.properties["jet.shutdownhook.enabled"] belongs to the operator: a member must leave gracefully when its pod is told to stop'
+                        - rule: "!('jet.shutdownhook.enabled' in self) || self['jet.shutdownhook.enabled'] == 'true'"
+                          message: 'config.properties["jet.shutdownhook.enabled"] is managed by the operator and is accepted only as "true": remove it, because members must shut down gracefully'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.graceful.shutdown.max.wait' in self)"
-                          message: 'config.properties["hazelcast.graceful.shutdown.max.wait"] belongs to the operator: use spec.podTemplate.spec.terminationGracePeriodSeconds'
+                          message: 'config.properties["hazelcast.graceful.shutdown.max.wait"] is managed by the operator: use spec.podTemplate.spec.terminationGracePeriodSeconds'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.enterprise.license.key' in self)"
-                          message: 'config.properties["hazelcast.enterprise.license.key"] belongs to the operator: use spec.licenseKeySecretRef'
+                          message: 'config.properties["hazelcast.enterprise.license.key"] is managed by the operator: use spec.licenseKeySecretRef'
                           reason: FieldValueForbidden
-                        - rule: "!('hazelcast.persistence.auto.cluster.state' in self)"
-                          message: "config.properties[\"hazelcast.persistence.auto.cluster.state\"] belongs to the operator: the operator moves the cluster's state"
+                        - rule: "!('hazelcast.persistence.auto.cluster.state' in self) || self['hazelcast.persistence.auto.cluster.state'] == 'false'"
+                          message: 'config.properties["hazelcast.persistence.auto.cluster.state"] is managed by the operator and is accepted only as "false": remove it, because the operator changes the cluster state itself'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.persistence.auto.cluster.state.strategy' in self)"
-                          message: "config.properties[\"hazelcast.persistence.auto.cluster.state.strategy\"] belongs to the operator: the operator moves the cluster's state"
+                          message: 'config.properties["hazelcast.persistence.auto.cluster.state.strategy"] is managed by the operator: remove it, because the operator changes the cluster state itself'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.stale.join.prevention.duration.seconds' in self)"
-                          message: 'config.properties["hazelcast.stale.join.prevention.duration.seconds"] belongs to the operator: a member that comes back must be let in'
+                          message: 'config.properties["hazelcast.stale.join.prevention.duration.seconds"] is managed by the operator: remove it, because a restarted member must be able to rejoin'
                           reason: FieldValueForbidden
-                        - rule: "!('hazelcast.phone.home.enabled' in self)"
-                          message: 'config.properties["hazelcast.phone.home.enabled"] belongs to the operator: members never call home'
+                        - rule: "!('hazelcast.phone.home.enabled' in self) || self['hazelcast.phone.home.enabled'] == 'false'"
+                          message: 'config.properties["hazelcast.phone.home.enabled"] is managed by the operator and is accepted only as "false": remove it, because usage reporting is always disabled'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.initial.min.cluster.size' in self)"
-                          message: 'config.properties["hazelcast.initial.min.cluster.size"] belongs to the operator: it blocks a cluster that is smaller; the operator waits for the full view itself'
+                          message: 'config.properties["hazelcast.initial.min.cluster.size"] is managed by the operator: remove it, because the operator waits for all members itself'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.discovery.enabled' in self)"
-                          message: 'config.properties["hazelcast.discovery.enabled"] belongs to the operator: members find each other through the headless Service'
+                          message: 'config.properties["hazelcast.discovery.enabled"] is managed by the operator: remove it, because the operator configures discovery'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.rest.enabled' in self)"
-                          message: 'config.properties["hazelcast.rest.enabled"] belongs to the operator: the operator decides which endpoint groups are open'
+                          message: 'config.properties["hazelcast.rest.enabled"] is managed by the operator: remove it, because the operator configures the REST API'
                           reason: FieldValueForbidden
-                        - rule: "!('hazelcast.http.healthcheck.enabled' in self)"
-                          message: 'config.properties["hazelcast.http.healthcheck.enabled"] belongs to the operator: the probes need it'
+                        - rule: "!('hazelcast.http.healthcheck.enabled' in self) || self['hazelcast.http.healthcheck.enabled'] == 'true'"
+                          message: 'config.properties["hazelcast.http.healthcheck.enabled"] is managed by the operator and is accepted only as "true": remove it, because the operator and the probes must be able to reach every member'
                           reason: FieldValueForbidden
-                        - rule: "!('hazelcast.socket.bind.any' in self)"
-                          message: 'config.properties["hazelcast.socket.bind.any"] belongs to the operator: the operator, the probes and the other members must find it where they expect it'
+                        - rule: "!('hazelcast.socket.bind.any' in self) || self['hazelcast.socket.bind.any'] == 'true'"
+                          message: 'config.properties["hazelcast.socket.bind.any"] is managed by the operator and is accepted only as "true": remove it, because the operator and the probes must be able to reach every member'
                           reason: FieldValueForbidden
-                        - rule: "!('hazelcast.socket.server.bind.any' in self)"
-                          message: 'config.properties["hazelcast.socket.server.bind.any"] belongs to the operator: the operator, the probes and the other members must find it where they expect it'
+                        - rule: "!('hazelcast.socket.server.bind.any' in self) || self['hazelcast.socket.server.bind.any'] == 'true'"
+                          message: 'config.properties["hazelcast.socket.server.bind.any"] is managed by the operator and is accepted only as "true": remove it, because the operator and the probes must be able to reach every member'
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.local.localAddress' in self)"
-                          message: "config.properties[\"hazelcast.local.localAddress\"] belongs to the operator: a member's address is that of its pod"
+                          message: "config.properties[\"hazelcast.local.localAddress\"] is managed by the operator: remove it, because members use their pod's address"
                           reason: FieldValueForbidden
                         - rule: "!('hazelcast.local.publicAddress' in self)"
-                          message: "config.properties[\"hazelcast.local.publicAddress\"] belongs to the operator: a member's address is that of its pod"
+                          message: "config.properties[\"hazelcast.local.publicAddress\"] is managed by the operator: remove it, because members use their pod's address"
                           reason: FieldValueForbidden
                       additionalProperties:
-                        type: string
+                        minimum: -9007199254740991
+                        maximum: 9007199254740991
                         maxLength: 4096
+                        x-kubernetes-int-or-string: true
                     secrets:
                       type: array
-                      description: Values for `$SECRET{name}` in any text of `hazelcast` and `properties`. Only the members' pods have them, and mask those of four characters or more in their logs. A change of this list restarts members one by one; a changed value is named by the condition SecretsCurrent.
+                      description: Values for `$SECRET{name}` placeholders in `hazelcast` and `properties`. Only member pods can read them, and values of four or more characters are masked in member logs. Changing this list causes a rolling restart. The SecretsCurrent condition reports when a Secret's value has changed.
                       maxItems: 32
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -3064,13 +3225,13 @@ spec:
                         properties:
                           name:
                             type: string
-                            description: What stands between the braces.
+                            description: The name that is used in `$SECRET{name}`.
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             minLength: 1
                             maxLength: 40
                           secretKeyRef:
                             type: object
-                            description: Where the value is.
+                            description: The Secret key that holds the value.
                             required:
                               - name
                               - key
@@ -3083,7 +3244,7 @@ spec:
                                 maxLength: 253
                               key:
                                 type: string
-                                description: Key in it, whose value is text.
+                                description: Key in the Secret. Its value must be text.
                                 pattern: ^[-._a-zA-Z0-9]+$
                                 minLength: 1
                                 maxLength: 253
@@ -3114,79 +3275,79 @@ spec:
                         maxLength: 1024
                         x-kubernetes-validations:
                           - rule: "!self.startsWith('-Dhazelcast.config=')"
-                            message: "jvm.options: -Dhazelcast.config= belongs to the operator: use spec.config.hazelcast"
+                            message: "jvm.options: -Dhazelcast.config= is managed by the operator: use spec.config.hazelcast"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.jet.config=')"
-                            message: "jvm.options: -Dhazelcast.jet.config= belongs to the operator: use spec.config.hazelcastJet"
+                            message: "jvm.options: -Dhazelcast.jet.config= is managed by the operator: use spec.config.hazelcastJet"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhz.')"
-                            message: "jvm.options: -Dhz. belongs to the operator: use spec.config.hazelcast"
+                            message: "jvm.options: -Dhz. is managed by the operator: use spec.config.hazelcast"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Xmx')"
-                            message: "jvm.options: -Xmx belongs to the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
+                            message: "jvm.options: -Xmx is managed by the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-XX:MaxHeapSize=')"
-                            message: "jvm.options: -XX:MaxHeapSize= belongs to the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
+                            message: "jvm.options: -XX:MaxHeapSize= is managed by the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-XX:MaxRAM')"
-                            message: "jvm.options: -XX:MaxRAM belongs to the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
+                            message: "jvm.options: -XX:MaxRAM is managed by the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-XX:Flags=')"
-                            message: "jvm.options: -XX:Flags= belongs to the operator: list the options themselves"
+                            message: "jvm.options: -XX:Flags= is managed by the operator: list the options in spec.jvm.options instead of a file"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-XX:VMOptionsFile=')"
-                            message: "jvm.options: -XX:VMOptionsFile= belongs to the operator: list the options themselves"
+                            message: "jvm.options: -XX:VMOptionsFile= is managed by the operator: list the options in spec.jvm.options instead of a file"
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.shutdownhook.policy=')"
-                            message: "jvm.options: -Dhazelcast.shutdownhook.policy= belongs to the operator: a member must leave gracefully when its pod is told to stop"
+                          - rule: "!self.startsWith('-Dhazelcast.shutdownhook.policy=') || self == '-Dhazelcast.shutdownhook.policy=GRACEFUL'"
+                            message: 'jvm.options: -Dhazelcast.shutdownhook.policy is managed by the operator and is accepted only as "GRACEFUL": remove it, because members must shut down gracefully'
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.shutdownhook.enabled=')"
-                            message: "jvm.options: -Dhazelcast.shutdownhook.enabled= belongs to the operator: a member must leave gracefully when its pod is told to stop"
+                          - rule: "!self.startsWith('-Dhazelcast.shutdownhook.enabled=') || self == '-Dhazelcast.shutdownhook.enabled=true'"
+                            message: 'jvm.options: -Dhazelcast.shutdownhook.enabled is managed by the operator and is accepted only as "true": remove it, because members must shut down gracefully'
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Djet.shutdownhook.enabled=')"
-                            message: "jvm.options: -Djet.shutdownhook.enabled= belongs to the operator: a member must leave gracefully when its pod is told to stop"
+                          - rule: "!self.startsWith('-Djet.shutdownhook.enabled=') || self == '-Djet.shutdownhook.enabled=true'"
+                            message: 'jvm.options: -Djet.shutdownhook.enabled is managed by the operator and is accepted only as "true": remove it, because members must shut down gracefully'
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.graceful.shutdown.max.wait=')"
-                            message: "jvm.options: -Dhazelcast.graceful.shutdown.max.wait= belongs to the operator: use spec.podTemplate.spec.terminationGracePeriodSeconds"
+                            message: "jvm.options: -Dhazelcast.graceful.shutdown.max.wait is managed by the operator: use spec.podTemplate.spec.terminationGracePeriodSeconds"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.enterprise.license.key=')"
-                            message: "jvm.options: -Dhazelcast.enterprise.license.key= belongs to the operator: use spec.licenseKeySecretRef"
+                            message: "jvm.options: -Dhazelcast.enterprise.license.key is managed by the operator: use spec.licenseKeySecretRef"
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.persistence.auto.cluster.state=')"
-                            message: "jvm.options: -Dhazelcast.persistence.auto.cluster.state= belongs to the operator: the operator moves the cluster's state"
+                          - rule: "!self.startsWith('-Dhazelcast.persistence.auto.cluster.state=') || self == '-Dhazelcast.persistence.auto.cluster.state=false'"
+                            message: 'jvm.options: -Dhazelcast.persistence.auto.cluster.state is managed by the operator and is accepted only as "false": remove it, because the operator changes the cluster state itself'
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.persistence.auto.cluster.state.strategy=')"
-                            message: "jvm.options: -Dhazelcast.persistence.auto.cluster.state.strategy= belongs to the operator: the operator moves the cluster's state"
+                            message: "jvm.options: -Dhazelcast.persistence.auto.cluster.state.strategy is managed by the operator: remove it, because the operator changes the cluster state itself"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.stale.join.prevention.duration.seconds=')"
-                            message: "jvm.options: -Dhazelcast.stale.join.prevention.duration.seconds= belongs to the operator: a member that comes back must be let in"
+                            message: "jvm.options: -Dhazelcast.stale.join.prevention.duration.seconds is managed by the operator: remove it, because a restarted member must be able to rejoin"
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.phone.home.enabled=')"
-                            message: "jvm.options: -Dhazelcast.phone.home.enabled= belongs to the operator: members never call home"
+                          - rule: "!self.startsWith('-Dhazelcast.phone.home.enabled=') || self == '-Dhazelcast.phone.home.enabled=false'"
+                            message: 'jvm.options: -Dhazelcast.phone.home.enabled is managed by the operator and is accepted only as "false": remove it, because usage reporting is always disabled'
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.initial.min.cluster.size=')"
-                            message: "jvm.options: -Dhazelcast.initial.min.cluster.size= belongs to the operator: it blocks a cluster that is smaller; the operator waits for the full view itself"
+                            message: "jvm.options: -Dhazelcast.initial.min.cluster.size is managed by the operator: remove it, because the operator waits for all members itself"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.discovery.enabled=')"
-                            message: "jvm.options: -Dhazelcast.discovery.enabled= belongs to the operator: members find each other through the headless Service"
+                            message: "jvm.options: -Dhazelcast.discovery.enabled is managed by the operator: remove it, because the operator configures discovery"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.rest.enabled=')"
-                            message: "jvm.options: -Dhazelcast.rest.enabled= belongs to the operator: the operator decides which endpoint groups are open"
+                            message: "jvm.options: -Dhazelcast.rest.enabled is managed by the operator: remove it, because the operator configures the REST API"
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.http.healthcheck.enabled=')"
-                            message: "jvm.options: -Dhazelcast.http.healthcheck.enabled= belongs to the operator: the probes need it"
+                          - rule: "!self.startsWith('-Dhazelcast.http.healthcheck.enabled=') || self == '-Dhazelcast.http.healthcheck.enabled=true'"
+                            message: 'jvm.options: -Dhazelcast.http.healthcheck.enabled is managed by the operator and is accepted only as "true": remove it, because the operator and the probes must be able to reach every member'
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.socket.bind.any=')"
-                            message: "jvm.options: -Dhazelcast.socket.bind.any= belongs to the operator: the operator, the probes and the other members must find it where they expect it"
+                          - rule: "!self.startsWith('-Dhazelcast.socket.bind.any=') || self == '-Dhazelcast.socket.bind.any=true'"
+                            message: 'jvm.options: -Dhazelcast.socket.bind.any is managed by the operator and is accepted only as "true": remove it, because the operator and the probes must be able to reach every member'
                             reason: FieldValueForbidden
-                          - rule: "!self.startsWith('-Dhazelcast.socket.server.bind.any=')"
-                            message: "jvm.options: -Dhazelcast.socket.server.bind.any= belongs to the operator: the operator, the probes and the other members must find it where they expect it"
+                          - rule: "!self.startsWith('-Dhazelcast.socket.server.bind.any=') || self == '-Dhazelcast.socket.server.bind.any=true'"
+                            message: 'jvm.options: -Dhazelcast.socket.server.bind.any is managed by the operator and is accepted only as "true": remove it, because the operator and the probes must be able to reach every member'
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.local.localAddress=')"
-                            message: "jvm.options: -Dhazelcast.local.localAddress= belongs to the operator: a member's address is that of its pod"
+                            message: "jvm.options: -Dhazelcast.local.localAddress is managed by the operator: remove it, because members use their pod's address"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.local.publicAddress=')"
-                            message: "jvm.options: -Dhazelcast.local.publicAddress= belongs to the operator: a member's address is that of its pod"
+                            message: "jvm.options: -Dhazelcast.local.publicAddress is managed by the operator: remove it, because members use their pod's address"
                             reason: FieldValueForbidden
                           - rule: "!self.startsWith('-Dhazelcast.partition.count=')"
                             message: "jvm.options: set hazelcast.partition.count in spec.config.properties: all members must agree on it, so that a change restarts them together"
@@ -3450,47 +3611,47 @@ spec:
                       - name
                     x-kubernetes-validations:
                       - rule: self.name != 'JAVA_OPTS'
-                        message: "env JAVA_OPTS belongs to the operator: use spec.jvm.options"
+                        message: "env JAVA_OPTS is managed by the operator: use spec.jvm.options"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'JAVA_OPTS_DEFAULT'
-                        message: "env JAVA_OPTS_DEFAULT belongs to the operator: use spec.jvm.options"
+                        message: "env JAVA_OPTS_DEFAULT is managed by the operator: use spec.jvm.options"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'JAVA_TOOL_OPTIONS'
-                        message: "env JAVA_TOOL_OPTIONS belongs to the operator: use spec.jvm.options"
+                        message: "env JAVA_TOOL_OPTIONS is managed by the operator: use spec.jvm.options"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'JDK_JAVA_OPTIONS'
-                        message: "env JDK_JAVA_OPTIONS belongs to the operator: use spec.jvm.options"
+                        message: "env JDK_JAVA_OPTIONS is managed by the operator: use spec.jvm.options"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != '_JAVA_OPTIONS'
-                        message: "env _JAVA_OPTIONS belongs to the operator: use spec.jvm.options"
+                        message: "env _JAVA_OPTIONS is managed by the operator: use spec.jvm.options"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'HAZELCAST_CONFIG'
-                        message: "env HAZELCAST_CONFIG belongs to the operator: use spec.config.hazelcast"
+                        message: "env HAZELCAST_CONFIG is managed by the operator: use spec.config.hazelcast"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'MIN_HEAP_SIZE'
-                        message: "env MIN_HEAP_SIZE belongs to the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
+                        message: "env MIN_HEAP_SIZE is managed by the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'MAX_HEAP_SIZE'
-                        message: "env MAX_HEAP_SIZE belongs to the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
+                        message: "env MAX_HEAP_SIZE is managed by the operator: use spec.jvm.heapPercent and spec.resources.limits.memory"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'PROMETHEUS_PORT'
-                        message: "env PROMETHEUS_PORT belongs to the operator: use spec.monitoring.engineMetricsPort"
+                        message: "env PROMETHEUS_PORT is managed by the operator: use spec.monitoring.engineMetricsPort"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'JET_LICENSE_KEY'
-                        message: "env JET_LICENSE_KEY belongs to the operator: use spec.licenseKeySecretRef"
+                        message: "env JET_LICENSE_KEY is managed by the operator: use spec.licenseKeySecretRef"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: self.name != 'HAZELCAST_LICENSE_KEY'
-                        message: "env HAZELCAST_LICENSE_KEY belongs to the operator: use spec.licenseKeySecretRef"
+                        message: "env HAZELCAST_LICENSE_KEY is managed by the operator: use spec.licenseKeySecretRef"
                         reason: FieldValueForbidden
                         fieldPath: .name
                       - rule: "!self.name.startsWith('HZ_')"
@@ -4840,3 +5001,35 @@ spec:
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: 'metadata.name must have at most 40 characters, begin with a letter a-z, hold only a-z, 0-9 and "-", and not end with "-": names of pods and hosts are made from it'
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcast) && has(self.spec.config.hazelcast.cluster__dash__name)) || self.spec.config.hazelcast.cluster__dash__name == (has(self.spec.clusterName) ? self.spec.clusterName : self.metadata.name)"
+              message: "config.hazelcast.cluster-name is managed by the operator and is accepted only if it equals spec.clusterName, which defaults to metadata.name: use spec.clusterName"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcast['cluster-name']
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcast) && has(self.spec.config.hazelcast.persistence)) || self.spec.losslessRestart.mode != 'HotRestart'"
+              message: "config.hazelcast.persistence is managed by the operator and is accepted only as {enabled: false} outside HotRestart mode: use spec.losslessRestart"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcast.persistence
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcast) && has(self.spec.config.hazelcast.hot__dash__restart__dash__persistence)) || self.spec.losslessRestart.mode != 'HotRestart'"
+              message: "config.hazelcast.hot-restart-persistence is managed by the operator and is accepted only as {enabled: false} outside HotRestart mode: use spec.losslessRestart"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcast['hot-restart-persistence']
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcast) && has(self.spec.config.hazelcast.jet) && has(self.spec.config.hazelcast.jet.backup__dash__count)) || self.spec.config.hazelcast.jet.backup__dash__count == self.spec.backupCount"
+              message: "config.hazelcast.jet.backup-count is managed by the operator and is accepted only if it equals spec.backupCount: use spec.backupCount"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcast.jet['backup-count']
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcast) && has(self.spec.config.hazelcast.jet) && has(self.spec.config.hazelcast.jet.lossless__dash__restart__dash__enabled)) || self.spec.config.hazelcast.jet.lossless__dash__restart__dash__enabled == (self.spec.losslessRestart.mode == 'HotRestart')"
+              message: "config.hazelcast.jet.lossless-restart-enabled is managed by the operator and is accepted only if it is true in HotRestart mode and false otherwise: use spec.losslessRestart"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcast.jet['lossless-restart-enabled']
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcast) && has(self.spec.config.hazelcast.jet) && has(self.spec.config.hazelcast.jet.resource__dash__upload__dash__enabled)) || self.spec.config.hazelcast.jet.resource__dash__upload__dash__enabled == self.spec.resourceUpload"
+              message: "config.hazelcast.jet.resource-upload-enabled is managed by the operator and is accepted only if it equals spec.resourceUpload: use spec.resourceUpload"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcast.jet['resource-upload-enabled']
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcastJet) && has(self.spec.config.hazelcastJet.instance) && has(self.spec.config.hazelcastJet.instance.backup__dash__count)) || self.spec.config.hazelcastJet.instance.backup__dash__count == self.spec.backupCount"
+              message: "config.hazelcastJet.instance.backup-count is managed by the operator and is accepted only if it equals spec.backupCount: use spec.backupCount"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcastJet.instance['backup-count']
+            - rule: "!(has(self.spec) && has(self.spec.config) && has(self.spec.config.hazelcastJet) && has(self.spec.config.hazelcastJet.instance) && has(self.spec.config.hazelcastJet.instance.lossless__dash__restart__dash__enabled)) || self.spec.config.hazelcastJet.instance.lossless__dash__restart__dash__enabled == (self.spec.losslessRestart.mode == 'HotRestart')"
+              message: "config.hazelcastJet.instance.lossless-restart-enabled is managed by the operator and is accepted only if it is true in HotRestart mode and false otherwise: use spec.losslessRestart"
+              reason: FieldValueForbidden
+              fieldPath: .spec.config.hazelcastJet.instance['lossless-restart-enabled']

@@ -4,15 +4,15 @@ import type { Decision } from "./decision.ts";
 export function consequenceText(decision: Decision): string {
   switch (decision.kind) {
     case "OneByOne":
-      return "A change restarts members one by one.";
+      return "A change causes a rolling restart.";
     case "Together":
-      return `A change restarts all members together: ${decision.because}.${stateText[decision.state]}`;
+      return `A change causes a full restart, because ${decision.because}.${stateText[decision.state]}`;
     case "Owned":
-      return `Not allowed, it belongs to the operator: ${decision.instead}.`;
+      return `Managed by the operator: ${decision.instead}.`;
     case "Named":
-      return `By name. A change restarts members one by one${exceptionsOf(decision.keys)}.`;
+      return `Settings by name. A change causes a rolling restart${exceptionsOf(decision.keys)}.`;
     case "Section":
-      return "A section: what a change means depends on the key in it.";
+      return "See the keys in this section.";
     default:
       return decision satisfies never;
   }
@@ -20,11 +20,11 @@ export function consequenceText(decision: Decision): string {
 
 const stateText = {
   Kept: "",
-  KeptAtFirst: " One that replaces another cannot read what was saved before.",
-  Lost: " What was saved before cannot be read with it.",
+  KeptAtFirst: " Replacing an existing value makes saved state unreadable.",
+  Lost: " Saved state cannot be read after a change.",
 } as const;
 
 function exceptionsOf(keys: Readonly<Record<string, Decision>>): string {
   const names = Object.keys(keys);
-  return names.length === 0 ? "" : `, of ${names.join(", ")} all together`;
+  return names.length === 0 ? "" : `, or a full restart for ${names.join(", ")}`;
 }

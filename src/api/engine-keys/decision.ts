@@ -1,7 +1,9 @@
+import type { Agreement, SpecAgreement } from "./agreement.ts";
+
 /**
- * What it means to a running cluster that a key of the engine's configuration changes. Every key of the first two levels has one of
- * these in `hazelcast.ts` or `hazelcast-jet.ts`; the schema, the choice between a rolling and a full restart, and the docs are made
- * from them.
+ * What a change of an engine configuration key means for a running cluster. Every key of the first two levels has a decision in
+ * `hazelcast.ts` or `hazelcast-jet.ts`. The CRD schema, the choice between a rolling and a full restart, and the documentation are
+ * derived from them.
  */
 export type Decision =
   /** Members may differ in it: they are restarted one by one. */
@@ -38,8 +40,11 @@ export interface Owned {
   readonly kind: "Owned";
   /** The engine's own type of the key: a rule of the schema sees only what is declared. */
   readonly type: "object" | "string" | "boolean" | "integer";
-  /** What to do instead. */
+  /** What the user should do instead, starting with a verb. */
   readonly instead: string;
+  /** The values that are accepted. If this and `acceptsIf` are both absent, the key is always refused. */
+  readonly accepts?: Agreement;
+  readonly acceptsIf?: SpecAgreement;
 }
 
 export const oneByOne: Decision = { kind: "OneByOne" };
@@ -60,7 +65,11 @@ export const losesState = (because: string, standard?: string): Together => ({
   state: "Lost",
 });
 
-export const owned = (type: Owned["type"], instead: string): Owned => ({ kind: "Owned", type, instead });
+export const owned = (
+  type: Owned["type"],
+  instead: string,
+  accepted: Pick<Owned, "accepts" | "acceptsIf"> = {},
+): Owned => ({ kind: "Owned", type, instead, ...accepted });
 
 /** What is done with a key that is not in the table. */
-export const unknownKey = together("this operator does not know the key: it may be one that all members must share");
+export const unknownKey = together("the operator does not know this key, so it assumes that all members must share it");

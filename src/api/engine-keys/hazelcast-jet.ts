@@ -1,10 +1,11 @@
+import { sameAsHotRestartMode, sameAsSpec } from "./agreement.ts";
 import { type Keys, oneByOne, owned, section, together } from "./decision.ts";
 
 /** `hazelcast-jet.yaml` of stand-alone Jet 4.x, below its root key `hazelcast-jet`. */
 export const hazelcastJetKeys: Keys = {
   instance: section({
-    "backup-count": owned("integer", "use spec.backupCount"),
-    "lossless-restart-enabled": owned("boolean", "use spec.losslessRestart"),
+    "backup-count": owned("integer", "use spec.backupCount", { acceptsIf: sameAsSpec("backupCount") }),
+    "lossless-restart-enabled": owned("boolean", "use spec.losslessRestart", { acceptsIf: sameAsHotRestartMode }),
     "cooperative-thread-count": oneByOne,
     "flow-control-period": oneByOne,
     "scale-up-delay-millis": oneByOne,
@@ -14,8 +15,8 @@ export const hazelcastJetKeys: Keys = {
     "packet-size-limit": oneByOne,
     "receive-window-multiplier": oneByOne,
   }),
-  "config-replacers": together("it may change the value of any other key"),
-  properties: owned("object", "use spec.config.properties"),
-  import: owned("object", "write the content here instead of importing a file"),
-  "hazelcast-jet": owned("object", "leave the root key out and write what is below it"),
+  "config-replacers": together("a replacer can change the value of any other key"),
+  properties: owned("object", "move its entries to spec.config.properties, and put true and false in quotes"),
+  import: owned("object", "copy the content of the imported files here"),
+  "hazelcast-jet": owned("object", "remove this root key and move its content up one level"),
 };

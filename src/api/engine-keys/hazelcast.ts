@@ -1,28 +1,58 @@
+import { port } from "../names.ts";
+import { anyValue, disabled, equal, only, type SpecAgreement, sameAsHotRestartMode, sameAsSpec } from "./agreement.ts";
 import { type Keys, losesState, named, oneByOne, openSection, owned, section, together } from "./decision.ts";
 import { serialization } from "./serialization.ts";
 
-const persistence = "use spec.losslessRestart";
-const reachable = "the operator, the probes and the other members must find it where they expect it";
-const address = "a member's address is that of its pod";
-const checkedAtJoin = "a member with another value is not let in";
-const groups = together(checkedAtJoin);
-const consensus = together(
-  "the members that hold CP data must agree on how they do; a restart of all of them empties it",
-);
-const access = together("a member lets in only those that identify themselves as it expects");
-const sameId = together("members with different layouts could give the same id twice");
-const otherPartition = losesState("it decides in which partition an entry is: the old one is not looked into any more");
+const address = "remove it, because members use their pod's address; for outside clients use spec.externalAccess";
+const unencrypted = "remove it, because encryption is not supported; use a service mesh to encrypt traffic";
+const groups = together("the engine rejects a joining member that has a different value");
+const consensus = together("all CP members must use the same settings, and a full restart deletes the CP data");
+const access = together("a member only admits members that authenticate in the way that it expects");
+const sameId = together("members with different ID layouts could generate the same ID twice");
+const otherPartition = losesState("it determines an entry's partition, so existing entries would no longer be found");
+
+const ifDisabled = { accepts: disabled };
+const enabled = only({ enabled: equal(true) });
+
+const persistence = owned("object", "use spec.losslessRestart", {
+  accepts: disabled,
+  acceptsIf: { text: "outside HotRestart mode", rule: () => "self.spec.losslessRestart.mode != 'HotRestart'" },
+});
+
+const sameAsClusterName: SpecAgreement = {
+  text: "if it equals spec.clusterName, which defaults to metadata.name",
+  rule: (value) => `${value} == (has(self.spec.clusterName) ? self.spec.clusterName : self.metadata.name)`,
+};
 
 const network: Keys = {
-  port: owned("object", reachable),
-  join: owned("object", "members find each other through the headless Service"),
-  "rest-api": owned("object", "the operator decides which endpoint groups are open"),
+  // Port 5701 is always free in a member's pod, so the engine would never increment it.
+  port: owned("object", "remove it, because members always listen on port 5701", {
+    accepts: only({
+      port: equal(port.member),
+      "auto-increment": anyValue("boolean"),
+      "port-count": anyValue("integer"),
+    }),
+  }),
+  join: owned("object", "remove it, because members discover each other through the headless Service", {
+    accepts: only({
+      kubernetes: enabled,
+      ...Object.fromEntries(
+        ["multicast", "tcp-ip", "auto-detection", "aws", "gcp", "azure", "eureka"].map((name) => [name, disabled]),
+      ),
+    }),
+  }),
+  "rest-api": owned("object", "remove it, because the operator enables the endpoint groups that it needs", {
+    accepts: only({
+      enabled: equal(true),
+      "endpoint-groups": only({ HEALTH_CHECK: enabled, CLUSTER_READ: enabled, CLUSTER_WRITE: enabled, DATA: disabled }),
+    }),
+  }),
   "public-address": owned("string", address),
-  ssl: owned("object", "TLS between members is not supported"),
-  "symmetric-encryption": owned("object", "encryption between members is not supported"),
-  "socket-interceptor": owned("object", "the operator and the probes could not connect"),
-  "member-address-provider": owned("object", address),
-  interfaces: owned("object", address),
+  ssl: owned("object", unencrypted, ifDisabled),
+  "symmetric-encryption": owned("object", unencrypted, ifDisabled),
+  "socket-interceptor": owned("object", "remove it, because it would lock out the operator and the probes", ifDisabled),
+  "member-address-provider": owned("object", address, ifDisabled),
+  interfaces: owned("object", address, ifDisabled),
   "reuse-address": oneByOne,
   "outbound-ports": oneByOne,
   "failure-detector": oneByOne,
@@ -31,11 +61,11 @@ const network: Keys = {
 };
 
 const jet: Keys = {
-  enabled: owned("boolean", "the Jet engine is always on"),
-  "backup-count": owned("integer", "use spec.backupCount"),
-  "lossless-restart-enabled": owned("boolean", persistence),
-  "resource-upload-enabled": owned("boolean", "use spec.resourceUpload"),
-  instance: owned("object", "deprecated by the engine; write its keys directly below jet"),
+  enabled: owned("boolean", "remove it, because the Jet engine is always enabled", { accepts: equal(true) }),
+  "backup-count": owned("integer", "use spec.backupCount", { acceptsIf: sameAsSpec("backupCount") }),
+  "lossless-restart-enabled": owned("boolean", "use spec.losslessRestart", { acceptsIf: sameAsHotRestartMode }),
+  "resource-upload-enabled": owned("boolean", "use spec.resourceUpload", { acceptsIf: sameAsSpec("resourceUpload") }),
+  instance: owned("object", "move its keys directly below jet, because the engine has deprecated this section"),
   "cooperative-thread-count": oneByOne,
   "flow-control-period": oneByOne,
   "scale-up-delay-millis": oneByOne,
@@ -62,24 +92,24 @@ const cpSubsystem: Keys = {
   maps: consensus,
 };
 
-/** Sections about members as such. */
+/** Sections that configure the members themselves. */
 const members: Keys = {
-  "cluster-name": owned("string", "use spec.clusterName"),
-  "license-key": owned("string", "use spec.licenseKeySecretRef"),
+  "cluster-name": owned("string", "use spec.clusterName", { acceptsIf: sameAsClusterName }),
+  "license-key": owned("string", "put the key in a Secret and use spec.licenseKeySecretRef"),
   "instance-name": oneByOne,
-  "lite-member": owned("object", "every member holds data"),
+  "lite-member": owned("object", "remove it, because every member holds data", ifDisabled),
   "member-attributes": named(),
   network: section(network),
-  "advanced-network": owned("object", "it would replace the network section; use network"),
+  "advanced-network": owned("object", "use the network section instead", ifDisabled),
   "partition-group": section({ enabled: groups, "group-type": groups, "member-group": groups }),
   "cp-subsystem": section(cpSubsystem),
   "split-brain-protection": named(),
-  persistence: owned("object", persistence),
-  "hot-restart-persistence": owned("object", persistence),
-  properties: owned("object", "use spec.config.properties"),
-  import: owned("object", "write the content here instead of importing a file"),
-  hazelcast: owned("object", "leave the root key out and write what is below it"),
-  "config-replacers": together("it may change the value of any other key"),
+  persistence,
+  "hot-restart-persistence": persistence,
+  properties: owned("object", "move its entries to spec.config.properties, and put true and false in quotes"),
+  import: owned("object", "copy the content of the imported files here"),
+  hazelcast: owned("object", "remove this root key and move its content up one level"),
+  "config-replacers": together("a replacer can change the value of any other key"),
   jet: section(jet),
   serialization: section(serialization),
   tpc: openSection({ enabled: oneByOne, "eventloop-count": oneByOne }),
@@ -97,7 +127,7 @@ const members: Keys = {
   "local-device": named(),
 };
 
-/** Sections about who may do what, and what is written down of it. */
+/** Sections for security, management and monitoring. */
 const operations: Keys = {
   security: section({
     enabled: access,

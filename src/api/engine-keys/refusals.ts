@@ -1,8 +1,8 @@
 import type { Rule } from "../fields.ts";
+import type { Node } from "./owned-key-schema.ts";
 import { isThere, member, valueOfKey } from "./rule-language.ts";
-import type { Node } from "./schema.ts";
 
-/** Keys of the engine that it knows, and that cannot do in a JetCluster what they are for. One that has them already keeps them. */
+/** Valid engine settings that cannot work in a JetCluster. A JetCluster that already has them may keep them. */
 
 const group = ["config", "hazelcast", "partition-group"];
 const groupType = [...group, "group-type"];
@@ -13,11 +13,11 @@ export const looked: Readonly<Record<string, Node>> = {
   "partition-group.group-type": {
     ...{ type: "string", maxLength: 64, nullable: true, "x-kubernetes-preserve-unknown-fields": true },
     description:
-      "How members are grouped: a copy of an entry is never in the group of another one. A change restarts all members together.",
+      "How members are grouped. The replicas of a partition are kept in different groups. A change causes a full restart.",
   },
   "cp-subsystem.cp-member-count": {
     ...{ "x-kubernetes-int-or-string": true, maxLength: 16, nullable: true },
-    description: "Members of the CP subsystem. A change restarts all members together.",
+    description: "Number of members in the CP subsystem. A change causes a full restart.",
   },
 };
 
@@ -62,7 +62,7 @@ export const cannotWork: readonly Rule[] = [
   {
     rule: `!${needsData} || ${sameGroups}`,
     message:
-      "config.hazelcast.partition-group.group-type: members cannot tell their zone or node, so that there would be one backup at most, whatever backupCount says: use spec.zoneAware instead, or PER_MEMBER",
+      "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE, NODE_AWARE, PLACEMENT_AWARE or SPI, because DNS discovery gives members no location and at most one backup would be kept: remove partition-group and set spec.zoneAware, or use PER_MEMBER",
     reason: "FieldValueForbidden",
     fieldPath: ".config.hazelcast",
     optionalOldSelf: true,
@@ -70,7 +70,7 @@ export const cannotWork: readonly Rule[] = [
   {
     rule: `!${hasConsensus} || has(self.licenseKeySecretRef) || ${freeConsensus} || ${hadConsensus}`,
     message:
-      "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef: without a licence the engine does not start with it",
+      "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef, because the CP subsystem is an Enterprise feature from version 5.5: add a license or set the count to 0",
     reason: "FieldValueForbidden",
     fieldPath: ".config.hazelcast",
     optionalOldSelf: true,

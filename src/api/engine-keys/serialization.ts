@@ -1,15 +1,16 @@
+import { equal } from "./agreement.ts";
 import { type Keys, losesState, oneByOne, owned, section, together } from "./decision.ts";
 
-const byteOrder = "the operator reads what the members keep in the engine's default order";
+const byteOrder = "remove it, because the operator can only read data in the default byte order";
 /** What was written before keeps the type that it was written with, and is read by it. */
-const types = together("a member could not read what the others write of the types that it concerns");
+const types = together("members with different serializers cannot read each other's data");
 
 /** Section `serialization` of `hazelcast.yaml`: the form of all that members send each other, hold and save. */
 export const serialization: Keys = {
-  "byte-order": owned("string", byteOrder),
-  "use-native-byte-order": owned("boolean", "the operator reads what the members keep in the default order"),
+  "byte-order": owned("string", byteOrder, { accepts: equal("BIG_ENDIAN") }),
+  "use-native-byte-order": owned("boolean", byteOrder, { accepts: equal(false) }),
   "enable-compression": losesState(
-    "jobs and objects serialized by Java are read only by members with the same",
+    "jobs and Java-serialized objects can only be read with the setting that wrote them",
     "false",
   ),
   "global-serializer": section({
@@ -22,7 +23,10 @@ export const serialization: Keys = {
   "data-serializable-factories": types,
   "portable-factories": types,
   "portable-version": oneByOne,
-  "enable-shared-object": together("objects that refer to themselves are read only by members with the same", "false"),
+  "enable-shared-object": together(
+    "objects with circular references can only be read with the setting that wrote them",
+    "false",
+  ),
   "allow-unsafe": oneByOne,
   "check-class-def-errors": oneByOne,
   "java-serialization-filter": oneByOne,

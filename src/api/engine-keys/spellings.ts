@@ -3,6 +3,8 @@ import type { Keys } from "./decision.ts";
 /** A name that the engine does not know, and what its writer meant. */
 export interface Misspelling {
   readonly name: string;
+  /** The correct spelling. */
+  readonly key: string;
   readonly says: string;
 }
 
@@ -10,7 +12,7 @@ export interface Misspelling {
 export function misspellingsOf(keys: Keys): Misspelling[] {
   return Object.entries(keys).flatMap(([key, decision]) => {
     const says = decision.kind === "Owned" ? decision.instead : `write ${key}`;
-    return spellings(key).map((name) => ({ name, says }));
+    return spellings(key).map((name) => ({ name, key, says }));
   });
 }
 

@@ -28,21 +28,33 @@ export function unknownKeyRules(where: readonly string[], keys: Keys): Rule[] {
   return [noOtherKey(where, keys), ...sections];
 }
 
-/** Names a key that is there in another spelling; an empty text where there is none. */
-function whatWasMeant(path: readonly string[], misspellings: readonly Misspelling[]): string {
-  const section = `dyn(${member("self", path)})`;
-  const meant = Map.groupBy(misspellings, ({ says }) => says);
-  const texts = [...meant].map(([says, spellings]) => {
-    const found = spellings.map(({ name }) => `has(${section}.${identifier(name)})`).join(" || ");
-    return `${found} ? '${path.join(".")}: ${says.replaceAll("'", "\\'")}' : `;
+/** The message for a key that is present in another spelling, and `otherwise` if there is no such key. */
+function whatWasMeant(path: readonly string[], misspellings: readonly Misspelling[], otherwise: string): string {
+  if (misspellings.length === 0) return otherwise;
+  const texts = [...new Set(misspellings.map(({ says }) => says))].map((advice) => {
+    const spellings = misspellings.filter(({ says }) => says === advice);
+    const found = spellings.map(({ name }) => `has(s.${identifier(name)})`).join(" || ");
+    return `${found} ? '${path.join(".")}: ${advice.replaceAll("'", "\\'")}' : `;
   });
-  return `!(${isThere("self", path)}) ? '' : ${texts.join("")}''`;
+  return `[dyn(${member("self", path)})].map(s, ${texts.join("")}${otherwise})[0]`;
+}
+
+/**
+ * The message that names the unknown keys. CEL hides undeclared keys, except in a value that was selected from an optional one. The API
+ * server only accepts the cost of iterating over that value if it is bound with `map`; `maxProperties` limits the real cost. If the
+ * expression fails, the API server uses the rule's static message.
+ */
+function whichKeys(path: readonly string[], names: readonly string[]): string {
+  const [config, file, section] = path;
+  const given = `dyn(optional.of(self).${config}.${file}.value())${section === undefined ? "" : `['${section}']`}`;
+  const known = `[${names.map((name) => `'${name}'`).join(",")}]`;
+  const text = `${path.join(".")} has unknown keys %s; the known keys are %s`;
+  return `[${known}].map(n, [${given}].map(o, '${text}'.format([o.filter(k, !(k in n)), n]))[0])[0]`;
 }
 
 function noOtherKey(path: readonly string[], keys: Keys): Rule {
   const names = Object.keys(keys);
   const misspellings = misspellingsOf(keys);
-  const known = names.filter((key) => keys[key]?.kind !== "Owned");
   // Of the new spec and, where there is one, the old; both as optional values, so that both are seen in the same way.
   const specs = "(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)])";
   const unknown = `size(o) - ${countOf(names.map((key) => hasKey("o", key)))}`;
@@ -51,8 +63,8 @@ function noOtherKey(path: readonly string[], keys: Keys): Rule {
   const counts = `${specs}.map(spec, ${inSection("spec.value()", path, wrong)})`;
   return {
     rule: `${isNewer} || ${isLenient} || [${counts}].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))`,
-    message: `${path.join(".")} has a key that the engine does not know; its keys are ${known.join(", ")}`,
-    ...(path.length === 2 && { messageExpression: whatWasMeant(path, misspellings) }),
+    message: `${path.join(".")} has an unknown key`,
+    messageExpression: whatWasMeant(path, path.length === 2 ? misspellings : [], whichKeys(path, names)),
     reason: "FieldValueInvalid",
     fieldPath: fieldPath(path),
     optionalOldSelf: true,

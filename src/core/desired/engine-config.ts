@@ -67,7 +67,7 @@ function render(context: DesiredContext): EngineFiles {
 /** What one file is made of, the lowest layer first. */
 interface Layers {
   readonly user: Tree;
-  readonly properties: readonly (readonly [string, string])[];
+  readonly properties: readonly (readonly [string, string | number])[];
   readonly ours: Tree;
   readonly owned: readonly Path[];
 }

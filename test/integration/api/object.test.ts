@@ -205,7 +205,7 @@ describe("kubectl", () => {
   test.each([
     ["jet.spec.replicas", "Number of members: odd, 1 to 99."],
     ["jetcluster.spec.losslessRestart.mode", "HotRestart: the engine keeps everything on one volume per member"],
-    ["jetclusters.spec.config.hazelcast.network.join", "Not allowed, it belongs to the operator"],
+    ["jetclusters.spec.config.hazelcast.network.join", "Managed by the operator"],
     ["jet.spec.env.name", "Name of the variable; each at most once."],
     ["jet.status.conditions.reason", "One word for programs."],
   ])("explain %s tells what the field does", async (field, text) => {

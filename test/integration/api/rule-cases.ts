@@ -1,12 +1,15 @@
 import { hazelcastKeys } from "../../../src/api/engine-keys/hazelcast.ts";
 import { hazelcastJetKeys } from "../../../src/api/engine-keys/hazelcast-jet.ts";
 import {
+  agreeingProperties,
+  type OwnedKey,
   ownedEnvironment,
   ownedHazelcastJetKeys,
   ownedHazelcastKeys,
   ownedJvmOptions,
   ownedProperties,
 } from "../../../src/api/owned.ts";
+import { agreeingSpecs } from "../../unit/api/agreeing-specs.ts";
 import type { Json } from "./jet-cluster-server.ts";
 import { acceptedOfPods, refusedOfPods } from "./pod-rule-cases.ts";
 
@@ -99,37 +102,56 @@ const shared: readonly RefusedCase[] = [
   ),
 ];
 
-const sample = { object: {}, string: "x", boolean: true, integer: 1 };
+const conflicting = { object: { enabled: true, other: 1 }, string: "x", integer: 5 };
+
+/** A value that the operator does not agree with. The boolean keys are false by default, except for these two. */
+function conflictingValue({ path, type }: OwnedKey): unknown {
+  return type === "boolean"
+    ? !["jet.enabled", "jet.resource-upload-enabled"].includes(path.join("."))
+    : conflicting[type];
+}
+
+const managedKey = (path: string, spec: Json): RefusedCase => ({
+  at: `spec.config.${path}`,
+  says: `config.${path} is managed by the operator`,
+  spec,
+});
+
+const withKey = (path: string, value: unknown) => specWith(`config.hazelcast.${path}`, value);
 
 const owned: readonly RefusedCase[] = [
-  ...ownedHazelcastKeys.map(({ path, type, instead }) => ({
-    at: "spec.config.hazelcast",
-    says: `config.hazelcast.${path.join(".")} belongs to the operator: ${instead}`,
-    spec: specWith(["config", "hazelcast", ...path].join("."), sample[type]),
-  })),
-  ...ownedHazelcastJetKeys.map(({ path, type, instead }) => ({
-    at: "spec.config.hazelcastJet",
-    says: `config.hazelcastJet.${path.join(".")} belongs to the operator: ${instead}`,
-    spec: { version: "4.5.4", ...specWith(["config", "hazelcastJet", ...path].join("."), sample[type]) },
-  })),
-  ...Object.entries(ownedProperties).map(([name, instead]) => ({
+  ...Object.entries({ hazelcast: ownedHazelcastKeys, hazelcastJet: ownedHazelcastJetKeys }).flatMap(([file, keys]) =>
+    keys.map((key) => {
+      const path = [file, ...key.path].join(".");
+      const version = file === "hazelcastJet" ? "4.5.4" : "5.7.0";
+      return managedKey(path, { version, ...specWith(`config.${path}`, conflictingValue(key)) });
+    }),
+  ),
+  managedKey("hazelcast.network.port", withKey("network.port", { port: 5_702 })),
+  managedKey("hazelcast.network.ssl", withKey("network.ssl", { "factory-class-name": "a.B" })),
+  managedKey("hazelcast.network.join", withKey("network.join", { multicast: { enabled: true } })),
+  managedKey("hazelcast.network.join", withKey("network.join", { kubernetes: { enabled: true, namespace: "a" } })),
+  managedKey("hazelcast.network.rest-api", withKey("network.rest-api.endpoint-groups.DATA", { enabled: true })),
+  managedKey("hazelcast.cluster-name", { clusterName: "prod", ...withKey("cluster-name", "orders") }),
+  managedKey("hazelcast.persistence", { ...hotRestart(), ...withKey("persistence", { enabled: false }) }),
+  ...Object.keys(ownedProperties).map((name) => ({
     at: "spec.config.properties",
-    says: `config.properties["${name}"] belongs to the operator: ${instead}`,
-    spec: { config: { properties: { [name]: "true" } } },
+    says: `config.properties["${name}"] is managed by the operator`,
+    spec: { config: { properties: { [name]: agreeingProperties[name] === "true" ? "false" : "true" } } },
   })),
-  ...Object.entries(ownedProperties).map(([name, instead]) => ({
+  ...Object.keys(ownedProperties).map((name) => ({
     at: "spec.jvm.options[]",
-    says: `jvm.options: -D${name}= belongs to the operator: ${instead}`,
-    spec: { jvm: { options: [`-D${name}=true`] } },
+    says: `jvm.options: -D${name} is managed by the operator`,
+    spec: { jvm: { options: [`-D${name}=${agreeingProperties[name] !== "true"}`] } },
   })),
   ...Object.entries(ownedJvmOptions).map(([beginning, instead]) => ({
     at: "spec.jvm.options[]",
-    says: `jvm.options: ${beginning} belongs to the operator: ${instead}`,
+    says: `jvm.options: ${beginning} is managed by the operator: ${instead}`,
     spec: { jvm: { options: [`${beginning}1`] } },
   })),
   ...Object.entries(ownedEnvironment).map(([name, instead]) => ({
     at: "spec.env[]",
-    says: `env ${name} belongs to the operator: ${instead}`,
+    says: `env ${name} is managed by the operator: ${instead}`,
     spec: { env: [{ name, value: "x" }] },
   })),
 ];
@@ -250,12 +272,12 @@ const single: readonly RefusedCase[] = [
   ]),
   ...["*.records", "*Records", "__*.results", "*ecords"].map((name) => ({
     at: "spec.config.hazelcast.map",
-    says: "config.hazelcast.map: a pattern with so much in common",
+    says: "config.hazelcast.map: a pattern also matches the engine's internal maps",
     spec: { config: { hazelcast: { map: { [name]: { "backup-count": 0 } } } } },
   })),
   ...["__jet.*", "__sql.catalog", "__jetcustom"].map((name) => ({
     at: "spec.config.hazelcast.map",
-    says: "config.hazelcast.map: maps of the engine's own",
+    says: "config.hazelcast.map: the engine's internal maps",
     spec: { config: { hazelcast: { map: { [name]: { "backup-count": 0 } } } } },
   })),
   {
@@ -327,7 +349,7 @@ const single: readonly RefusedCase[] = [
 const engineKeys: readonly RefusedCase[] = [
   ...["pertition-group", "PartitionGroup", "partition group", "partition.group"].map((key) => ({
     at: "spec",
-    says: "config.hazelcast has a key that the engine does not know; its keys are instance-name,",
+    says: `config.hazelcast has unknown keys ["${key}"]`,
     spec: { config: { hazelcast: { [key]: {} } } },
   })),
   ...Object.entries({ hazelcast: hazelcastKeys, hazelcastJet: hazelcastJetKeys }).flatMap(([file, keys]) =>
@@ -336,14 +358,14 @@ const engineKeys: readonly RefusedCase[] = [
       const version = file === "hazelcastJet" ? "4.5.4" : "5.7.0";
       return {
         at: "spec",
-        says: `config.${file}.${section} has a key that the engine does not know; its keys are `,
+        says: `config.${file}.${section} has unknown keys ["enable-compresion"]`,
         spec: { version, config: { [file]: { [section]: { "enable-compresion": true } } } },
       };
     }),
   ),
   ...["enableCompression", "enable_compression"].map((key) => ({
     at: "spec",
-    says: "config.hazelcast.serialization has a key that the engine does not know; its keys are ",
+    says: `config.hazelcast.serialization has unknown keys ["${key}"]`,
     spec: { version: "4.5.4", config: { hazelcast: { serialization: { [key]: true } } } },
   })),
   ...[
@@ -360,7 +382,7 @@ const engineKeys: readonly RefusedCase[] = [
   ),
   ...[true, "true"].map((enabled) => ({
     at: "spec",
-    says: "config.hazelcast.partition-group.group-type: members cannot tell their zone or node",
+    says: "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE",
     spec: { config: { hazelcast: { "partition-group": { enabled, "group-type": "zone_aware" } } } },
   })),
   ...[3, "3"].map((count) => ({
@@ -375,6 +397,8 @@ export const refusedCases: readonly RefusedCase[] = [...single, ...owned, ...sha
 /** Neighbours of the refused ones that are lawful. */
 export const acceptedSpecs: readonly Json[] = [
   ...acceptedOfPods,
+  ...agreeingSpecs.map(({ base, agreeing }) => ({ ...base, ...agreeing })),
+  { config: { properties: { "hazelcast.operation.thread.count": 4 } } },
   {},
   { replicas: 0 },
   { replicas: 98, evenReplicas: "RoundUp" },

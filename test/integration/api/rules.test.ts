@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { jetClusterSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
-import { type JetClusterServer, startJetClusterServer } from "./jet-cluster-server.ts";
+import { crdFile, type JetClusterServer, startJetClusterServer } from "./jet-cluster-server.ts";
 import { acceptedSpecs, refusedCases } from "./rule-cases.ts";
 import { refusedTransitions } from "./transition-cases.ts";
 
@@ -31,6 +31,27 @@ describe("the API server accepts", () => {
     const { status, causes, warnings } = await api.judge(spec);
     expect({ status, causes, warnings }).toEqual({ status: 201, causes: [], warnings: "" });
   });
+});
+
+test("the refusal of an unknown key names it and the known ones, also in the largest section that is allowed", async () => {
+  const unknown = Object.fromEntries(Array.from({ length: 255 }, (_, index) => [`k${index}`, 1]));
+  const { causes } = await api.judge({ config: { hazelcast: { ...unknown, queue: {} } } });
+  expect(causes).toEqual([
+    expect.objectContaining({
+      message: expect.stringMatching(/unknown keys \[[^\]]*"k254"[^\]]*\].*known keys are .*"queue"/),
+    }),
+  ]);
+  expect(causes[0]?.message).not.toMatch(/"queue".*known keys are/);
+});
+
+test.each([true, 1.5, 2 ** 60])("the property value %s is refused with the name of the property", async (value) => {
+  const { status, causes } = await api.judge({ config: { properties: { "hazelcast.jmx": value } } });
+  expect(status).toBe(422);
+  expect(causes.map(({ field }) => field)).toContain("spec.config.properties.hazelcast.jmx");
+});
+
+test("the CRD can be installed with a client-side apply", async () => {
+  expect(await api.server.kubectl(["apply", "-f", crdFile])).toContain("configured");
 });
 
 describe("the name of a JetCluster", () => {
@@ -70,7 +91,10 @@ test("every rule of the spec is broken by one of these tests", () => {
   const { spec } = jetClusterSchema().properties!;
   const rules = rulesOf(spec!, "spec");
   expect(rules.length).toBeGreaterThan(100);
+  const template = (says: string) => says.replace(/\[".*"\]$/, "%s");
   const isBroken = ({ at, message, messageExpression }: PlacedRule) =>
-    broken.some((c) => c.at === at && (message.startsWith(c.says) || messageExpression.includes(`'${c.says}'`)));
+    broken.some(
+      (c) => c.at === at && (message.startsWith(c.says) || messageExpression.includes(`'${template(c.says)}`)),
+    );
   expect(rules.filter((rule) => !isBroken(rule))).toEqual([]);
 });

@@ -119,7 +119,7 @@ describe("the schema", () => {
 
 /** Owned keys of the engine's configuration: their value does not matter. */
 function forbidden(schema: Structural): boolean {
-  return schema.description?.startsWith("Not allowed") ?? false;
+  return /^(Not allowed|Managed by the operator)/.test(schema.description ?? "");
 }
 
 describe("the CustomResourceDefinition", () => {
@@ -151,9 +151,11 @@ describe("the CustomResourceDefinition", () => {
     for (const path of paths.filter((p) => !p.startsWith(".metadata"))) expect(pathsOf(own)).toContain(path);
   });
 
-  test("fits into the annotation in which kubectl apply keeps what it applied last", async () => {
-    const size = Buffer.byteLength(JSON.stringify(customResourceDefinition()));
-    expect(size).toBeLessThan(256 * 1_024);
+  test("fits into the 256 KiB of annotations, where a client-side apply stores a copy of it", () => {
+    // kubectl encodes JSON with Go, which writes each of these characters as a six-byte escape. CEL rules have many of them.
+    const applied = `${JSON.stringify(customResourceDefinition())}\n`.replace(/[<>&]/g, "\\u0000");
+    const annotations = { ...metadata.annotations, "kubectl.kubernetes.io/last-applied-configuration": applied };
+    expect(Buffer.byteLength(Object.entries(annotations).flat().join(""))).toBeLessThanOrEqual(256 * 1_024);
   });
 
   test("is the same in the chart", async () => {

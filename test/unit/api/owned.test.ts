@@ -1,7 +1,20 @@
 import { describe, expect, test } from "vitest";
 import { jetClusterSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
-import { type OwnedKey, ownedHazelcastJetKeys, ownedHazelcastKeys } from "../../../src/api/owned.ts";
+import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
+import {
+  type OwnedKey,
+  ownedEnvironment,
+  ownedHazelcastJetKeys,
+  ownedHazelcastKeys,
+  ownedJvmOptions,
+  ownedProperties,
+} from "../../../src/api/owned.ts";
+import { engineFiles } from "../../../src/core/desired/engine-config.ts";
+import { podTemplate } from "../../../src/core/desired/pod-template.ts";
+import { restartHash } from "../../../src/core/desired/spec-hash.ts";
+import { desiredContext } from "../core/desired/desired-fixture.ts";
+import { agreeingSpecs } from "./agreeing-specs.ts";
 
 const { spec } = jetClusterSchema().properties!;
 const { config } = spec!.properties!;
@@ -29,14 +42,38 @@ describe.each(places)("owned keys of config.%s", (place, keys) => {
   });
 });
 
-test("rules reach keys that are no identifiers of the rule language", () => {
-  const { hazelcast } = config!.properties!;
-  const rules = hazelcast!["x-kubernetes-validations"]!;
-  const ruleFor = (path: string) => rules.find(({ message }) => message.startsWith(`config.hazelcast.${path} `));
-  expect(ruleFor("network.rest-api")).toMatchObject({
-    rule: "!(has(self.network) && has(self.network.rest__dash__api))",
-    fieldPath: ".network['rest-api']",
+test("every refusal of a managed key or property tells the user what to do", () => {
+  const advice = [...ownedHazelcastKeys, ...ownedHazelcastJetKeys].map(({ instead }) => instead);
+  const all = [
+    ...advice,
+    ...[ownedProperties, ownedEnvironment, ownedJvmOptions].flatMap((each) => Object.values(each)),
+  ];
+  expect(all.filter((text) => !/^(use|remove|move|copy|put|list) /.test(text))).toEqual([]);
+});
+
+test("rules reach keys that are not CEL identifiers", () => {
+  const rules = jetClusterSchema()["x-kubernetes-validations"]!;
+  expect(rules.find(({ message }) => message.startsWith("config.hazelcast.jet.backup-count "))).toMatchObject({
+    rule: expect.stringContaining("self.spec.config.hazelcast.jet.backup__dash__count == self.spec.backupCount"),
+    fieldPath: ".spec.config.hazelcast.jet['backup-count']",
     reason: "FieldValueForbidden",
   });
-  expect(ruleFor("import")?.rule).toBe("!(has(self.__import__))");
+});
+
+test.each(agreeingSpecs)(
+  "values that agree with the operator do not change the members: $agreeing",
+  ({ base, agreeing }) => {
+    const rendered = (spec: JetClusterSpecInput) => {
+      const context = desiredContext({ version: base.version ?? "5.7.0", spec });
+      return { files: engineFiles(context), pod: podTemplate(context), restartHash: restartHash(context) };
+    };
+    expect(rendered({ ...base, ...agreeing })).toEqual(rendered(base));
+  },
+);
+
+test("an integer property is rendered and hashed without conversion, as earlier operators do after a rollback", () => {
+  const contextOf = (count: number | string) =>
+    desiredContext({ spec: { config: { properties: { "hazelcast.partition.count": count } } } });
+  expect(engineFiles(contextOf(31))["hazelcast.yaml"]).toContain("hazelcast.partition.count: 31\n");
+  expect(restartHash(contextOf(31))).not.toBe(restartHash(contextOf("31")));
 });
