@@ -1,5 +1,6 @@
 import { accept } from "./accept.ts";
 import { completion } from "./completion.ts";
+import { importCommand } from "./import.ts";
 import { jobs } from "./jobs.ts";
 import { logs } from "./logs.ts";
 import { plan } from "./plan.ts";
@@ -11,4 +12,17 @@ import { stop } from "./stop.ts";
 import { why } from "./why.ts";
 
 /** In the order of the help. */
-export const commands = [status, why, plan, stop, start, restart, accept, jobs, logs, report, completion];
+export const commands = [
+  status,
+  why,
+  plan,
+  stop,
+  start,
+  restart,
+  accept,
+  jobs,
+  logs,
+  report,
+  importCommand,
+  completion,
+];

@@ -106,6 +106,7 @@ async function wordsFor(
 ): Promise<Completion> {
   const place = wanted[words.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
   if (!place) return { choices: [] };
+  if (place.name === "FILE") return { choices: [], files: true };
   if (place.name === "ACTION") return { choices: Object.entries(meaningOf) };
   const session = places.connect(target);
   if (name === "logs" && place.name === "POD") {

@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import process from "node:process";
-import { text } from "node:stream/consumers";
 import type { Terminal } from "./terminal.ts";
 
 /** Standard output and error. Ends the process quietly when the reader closes the pipe, as `head` does. */
@@ -17,6 +16,6 @@ export function processTerminal(): Terminal {
       if (!stdout.write(said)) await once(stdout, "drain");
     },
     complain: (said) => void stderr.write(said),
-    input: () => text(process.stdin),
+    input: () => process.stdin,
   };
 }

@@ -11,8 +11,8 @@ export interface Terminal {
   print(text: string): Promise<void> | void;
   /** What is wrong, and what belongs to no output. */
   complain(text: string): void;
-  /** All of standard input. */
-  input(): Promise<string>;
+  /** The bytes of standard input. */
+  input(): AsyncIterable<Uint8Array>;
 }
 
 type Colour = "green" | "yellow" | "red" | "bold" | "dim";

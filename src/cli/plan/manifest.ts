@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
 import { type Document, parseAllDocuments, type Tags } from "yaml";
 import { apiVersion, kind } from "../../api/names.ts";
 import { clusterName } from "../arguments.ts";
 import { UsageError } from "../errors.ts";
+import { readInput } from "../input.ts";
 import type { Terminal } from "../terminal.ts";
 
 /** A JetCluster as its user writes it: the API server has not seen it yet. */
@@ -12,6 +12,9 @@ export interface Manifest {
   readonly metadata: { readonly name: string; readonly namespace?: string } & Readonly<Record<string, unknown>>;
   readonly spec?: unknown;
 }
+
+/** The file can be the rendered output of a whole application. */
+const maxMebibytes = 64;
 
 /** As kubectl reads it: YAML 1.1, in which `on` and `yes` are true, but times are text. */
 const dialect = {
@@ -27,22 +30,13 @@ const dialect = {
  * @param file its path; `-` is standard input. @throws UsageError naming what was given and what is accepted
  */
 export async function readManifest(file: string, terminal: Terminal): Promise<Manifest> {
-  const place = file === "-" ? "standard input" : file;
-  const text = file === "-" ? await terminal.input() : contentOf(file);
+  const { source: place, text } = await readInput(file, terminal, maxMebibytes);
   const objects = [parseAllDocuments(text, dialect)].flat().flatMap((document) => parsed(place, document) ?? []);
   const kinds = objects.map((object) => (isObject(object) ? object["kind"] : undefined));
   const [wanted, another] = objects.filter((_, index) => kinds[index] === kind);
   if (wanted !== undefined && another === undefined) return checked(place, wanted);
   const given = kinds.map((each) => (typeof each === "string" ? each : "an object without a kind"));
   throw new UsageError(`${place} has ${given.join(", ") || "nothing in it"}; one ${kind} is accepted`);
-}
-
-function contentOf(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch (error) {
-    throw new UsageError(`--filename "${file}": ${error instanceof Error ? error.message : String(error)}`);
-  }
 }
 
 function parsed(file: string, document: Document.Parsed): unknown {

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
@@ -102,6 +103,8 @@ spec:
 `;
   writeFileSync(file, odd);
   const said = await shell.run(`kubectl create -f ${file} --dry-run=client --validate=false -o json`);
-  const { spec } = await readManifest("-", { input: () => Promise.resolve(odd) } as Terminal);
+  const { spec } = await readManifest("-", {
+    input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(odd)]),
+  } as Terminal);
   expect(spec).toEqual((JSON.parse(said) as { spec: object }).spec);
 });

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
 import { runPlugin } from "../../../src/cli/main.ts";
 import type { JsonPatchOperation } from "../../../src/kube/client.ts";
@@ -72,7 +73,7 @@ export async function apiServer(): Promise<ApiServer> {
       ...{ columns, colours: columns !== undefined },
       print: (text: string) => void printed.push(text),
       complain: (text: string) => void complained.push(text),
-      input: () => Promise.resolve(held.input),
+      input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(held.input)]),
     };
     const code = await runPlugin(argv, { terminal, environment: { KUBECONFIG: kubeconfig }, now });
     return { code, printed: printed.join(""), complained: complained.join("") };

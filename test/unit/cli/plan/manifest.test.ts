@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
@@ -8,7 +9,8 @@ import type { Terminal } from "../../../../src/cli/terminal.ts";
 const orders = { apiVersion: "jet-operator.io/v1beta1", kind: "JetCluster", metadata: { name: "orders" } };
 const head = "apiVersion: jet-operator.io/v1beta1\nkind: JetCluster\nmetadata: {name: orders}\n";
 
-const read = (text: string) => readManifest("-", { input: () => Promise.resolve(text) } as Terminal);
+const read = (text: string) =>
+  readManifest("-", { input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(text)]) } as Terminal);
 
 describe("a manifest", () => {
   test.each([

@@ -1,0 +1,30 @@
+import type { SchemaObject } from "ajv";
+import type { Keys } from "../../api/engine-keys/decision.ts";
+import definitionsByLine from "./engine-schemas.json" with { type: "json" };
+
+/**
+ * `engine-schemas.json` has the keys, types and bounds of the JSON schemas in the engine's jar. It lists the newest minor version first
+ * and in full; each older version has only the definitions that differ from the one before it in the file.
+ * test/integration/api/import-schemas.test.ts compares the file with the jar and can rewrite it.
+ */
+const lines: readonly (readonly [string, object])[] = Object.entries(definitionsByLine);
+
+/** The schema of everything below the root key `hazelcast`. Undefined for a version that is newer than this plugin. */
+export function engineSchema(version: string): SchemaObject | undefined {
+  // Jet 4.5 has no schema for YAML. The schema of 5.0 is the closest, and 4.5 ignores the keys that 5.0 added.
+  const line = version.startsWith("4.") ? "5.0" : version.split(".", 2).join(".");
+  const index = lines.findIndex(([name]) => name === line);
+  if (index < 0) return undefined;
+  const definitions = Object.assign({}, ...lines.slice(0, index + 1).map(([, each]) => each));
+  return { $ref: "#/definitions/hazelcast", definitions };
+}
+
+/** The keys of the first two levels that the CRD accepts. @param value the schema of the values within sections */
+export function keyTableSchema(keys: Keys, value: SchemaObject = {}): SchemaObject {
+  const properties = Object.entries(keys).map(([key, decision]) => {
+    if (decision.kind !== "Section") return [key, {}];
+    const inner = Object.fromEntries(Object.keys(decision.keys).map((name) => [name, value]));
+    return [key, { type: "object", properties: inner, additionalProperties: decision.otherKeys === "Ignored" }];
+  });
+  return { type: "object", properties: Object.fromEntries(properties), additionalProperties: false };
+}

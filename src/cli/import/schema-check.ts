@@ -1,0 +1,150 @@
+import { Ajv, type ErrorObject, type SchemaObject, type ValidateFunction } from "ajv";
+import { closest, distance } from "fastest-levenshtein";
+import { isSecretName, redacted, withoutSecrets } from "../../text/secrets.ts";
+import type { Draft } from "./draft.ts";
+import { booleanOf, listOf, normalForm, type Tree, treeOf, valueAt } from "./tree.ts";
+
+/**
+ * Validates a tree against a JSON schema. It corrects what has only one possible meaning (the spelling of a key, a quoted number), drops
+ * unknown keys, and reports everything else as an error.
+ */
+
+export interface Check {
+  readonly validate: ValidateFunction;
+  /** Who defines the schema, such as "Hazelcast 5.7". */
+  readonly owner: string;
+  /** The name of a dotted path within the tree, for notes. */
+  describe(path: string): string;
+}
+
+export function compile(schema: SchemaObject): ValidateFunction {
+  // The schemas are ours and each is used once, so checking and optimizing them would only cost time.
+  const speed = { meta: false, validateSchema: false, inlineRefs: false, code: { optimize: false } };
+  return new Ajv({
+    allErrors: true,
+    verbose: true,
+    strict: false,
+    validateFormats: false,
+    ownProperties: true,
+    ...speed,
+  }).compile(schema);
+}
+
+/** Changes `tree` in place. Afterwards it is valid, or the draft has an error. */
+export function checkAgainstSchema(tree: Tree, check: Check, draft: Draft): void {
+  let errors = errorsOf(tree, check);
+  // A renamed section is only validated in the next round.
+  while (errors.filter((error) => repair(tree, error, check, draft)).length > 0) errors = errorsOf(tree, check);
+  const lines = new Map(errors.map((error) => [error.instancePath, error]));
+  for (const error of lines.values()) {
+    const path = pathOf(error);
+    draft.note("error", check.describe(path.join(".")), problemText(error, path.at(-1) ?? ""));
+  }
+}
+
+/** Leaves out the errors of single alternatives, because the error of their combination stands for them. */
+function errorsOf(tree: Tree, { validate }: Check): ErrorObject[] {
+  validate(tree);
+  const errors = (validate.errors ?? []).filter(({ propertyName }) => propertyName === undefined);
+  const isCombination = ({ keyword }: ErrorObject) => keyword === "anyOf" || keyword === "oneOf";
+  const combined = new Set(errors.filter(isCombination).map(({ instancePath }) => instancePath));
+  const isWithinCombination = ({ instancePath }: ErrorObject) =>
+    instancePath.split("/").some((_, index, keys) => combined.has(keys.slice(0, index + 1).join("/")));
+  return errors.filter((error) => isCombination(error) || !isWithinCombination(error));
+}
+
+const pathOf = ({ instancePath }: ErrorObject) =>
+  instancePath
+    .split("/")
+    .slice(1)
+    .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"));
+
+/** @returns whether the tree was changed */
+function repair(tree: Tree, error: ErrorObject, check: Check, draft: Draft): boolean {
+  const path = pathOf(error);
+  if (valueAt(tree, path) !== error.data) return false;
+  if (error.keyword === "additionalProperties" || error.keyword === "propertyNames") {
+    return repairKey(error, check, draft);
+  }
+  const value = corrected(error);
+  if (value === undefined) return false;
+  if (error.keyword === "enum") draft.note("changed", check.describe(path.join(".")), `is spelled ${value}`);
+  (valueAt(tree, path.slice(0, -1)) as Tree)[path.at(-1) ?? ""] = value;
+  return true;
+}
+
+function repairKey(error: ErrorObject, check: Check, draft: Draft): boolean {
+  const section = treeOf(error.data);
+  const key = String(error.params["additionalProperty"] ?? error.params["propertyName"]);
+  if (!Object.hasOwn(section, key)) return false;
+  const names = listOf(valueAt(error.schema, ["enum"])).map(String);
+  const known = names.length > 0 ? names : Object.keys(treeOf(error.parentSchema?.["properties"]));
+  const name = check.describe([...pathOf(error), key].join("."));
+  const respelled = known.find((each) => normalForm(each) === normalForm(key));
+  const similar = respelled ?? similarKey(key, known);
+  if (respelled !== undefined && !Object.hasOwn(section, respelled)) {
+    section[respelled] = section[key];
+    draft.note("changed", name, `is spelled ${respelled}`);
+  } else if (similar !== undefined) {
+    // Dropping a mistyped backup-count would silently weaken the cluster.
+    draft.note("error", name, `${check.owner} has no such key; did you mean ${similar}?`);
+  } else {
+    draft.note("dropped", name, `${check.owner} has no such key here`);
+  }
+  delete section[key];
+  return true;
+}
+
+function similarKey(key: string, known: readonly string[]): string | undefined {
+  if (known.length === 0 || key.length > 100) return undefined;
+  const candidate = closest(key, known);
+  return distance(key, candidate) <= (key.length > 5 ? 2 : 1) ? candidate : undefined;
+}
+
+/** The value in the type or spelling that the schema expects. Undefined if there is none. */
+function corrected({ keyword, data, schema }: ErrorObject): unknown {
+  if (typeof data === "object") return undefined;
+  if (keyword === "enum") {
+    return listOf(schema).find((each) => each !== data && String(each).toUpperCase() === String(data).toUpperCase());
+  }
+  const alternatives = keyword === "anyOf" ? listOf(schema).map((each) => treeOf(each)["type"]) : [];
+  const types = keyword === "type" ? [schema].flat() : alternatives;
+  if (typeof data !== "string") return types.includes("string") ? String(data) : undefined;
+  if (types.includes("string")) return undefined;
+  if (types.includes("boolean")) return booleanOf(data);
+  const isInteger = /^[+-]?\d+$/.test(data) && Number.isSafeInteger(Number(data));
+  if (types.includes("integer") && isInteger) return Number(data);
+  return types.includes("number") && /^[+-]?\d{1,15}(\.\d+)?$/.test(data) ? Number(data) : undefined;
+}
+
+const typeNames: Readonly<Record<string, string>> = {
+  object: "a section with keys",
+  array: "a list",
+  string: "a text",
+  integer: "a whole number of at most 15 digits",
+  number: "a number",
+  boolean: "true or false",
+};
+
+function problemText(error: ErrorObject, key: string): string {
+  const { keyword, data, schema, message } = error;
+  if (typeof data === "string" && data.includes("${")) {
+    return `${valueText(key, data)} has a variable that cannot be checked; replace it with its value`;
+  }
+  const subject = valueText(key, data);
+  if (keyword === "enum") return `${subject} must be one of ${listOf(schema).join(", ")}`;
+  if (keyword === "type")
+    return `${subject} must be ${[schema]
+      .flat()
+      .map((type) => typeNames[String(type)] ?? type)
+      .join(" or ")}`;
+  if (keyword === "anyOf" || keyword === "oneOf" || keyword === "not") {
+    return `${subject} must match this part of the schema: ${JSON.stringify({ [keyword]: schema }).slice(0, 300)}`;
+  }
+  return `${subject} ${message}`;
+}
+
+function valueText(key: string, value: unknown): string {
+  if (typeof value === "object") return Array.isArray(value) ? "this list" : "this section";
+  return isSecretName(key) ? redacted : withoutSecrets(JSON.stringify(value)).slice(0, 100);
+}

@@ -1,0 +1,129 @@
+import { toJSONSchema } from "zod";
+import { labelKey } from "../../api/fields.ts";
+import { jetClusterSpec } from "../../api/jet-cluster.ts";
+import { engineContainerName, ownPrefix, port } from "../../api/names.ts";
+import type { Draft } from "./draft.ts";
+import { checkAgainstSchema, compile } from "./schema-check.ts";
+import { listOf, type Tree, treeOf } from "./tree.ts";
+
+/** Checks the finished spec as the API server would: against the CRD's schema, and against those CEL rules that an import can break. */
+export function checkSpec(draft: Draft): void {
+  const describe = (path: string) => draft.describe(path);
+  checkAgainstSchema(draft.spec, { validate: compile(specSchema()), owner: "a JetCluster", describe }, draft);
+  const problems = [...keyProblems(draft), ...itemProblems(draft), ...valueProblems(draft)];
+  for (const [field, text] of problems) draft.note("error", describe(field), text);
+}
+
+function specSchema() {
+  return toJSONSchema(jetClusterSpec, {
+    target: "draft-7",
+    io: "input",
+    override({ jsonSchema: node }) {
+      // kubectl refuses unknown fields.
+      if (node.type === "object" && node.additionalProperties === undefined) node.additionalProperties = false;
+      if (node.propertyNames !== undefined) delete node.propertyNames;
+      removeNullable(node);
+    },
+  });
+}
+
+/** `nullable` is OpenAPI, not JSON Schema, and the spec has no nulls at this point. */
+function removeNullable(node: Tree): void {
+  delete node["nullable"];
+  for (const inner of Object.values(treeOf(node["properties"]))) removeNullable(treeOf(inner));
+}
+
+type Problem = readonly [field: string, text: string];
+
+const labelMaps = [
+  ...["podMetadata.labels", "podMetadata.annotations", "service.annotations", "serviceAccount.annotations"],
+  ...["scheduling.nodeSelector", "resources.requests", "resources.limits"],
+];
+
+function keyProblems(draft: Draft): Problem[] {
+  const keysOf = (field: string) => Object.keys(treeOf(draft.get(field)));
+  const label = labelKey();
+  return [
+    ...labelMaps.flatMap((field) =>
+      keysOf(field)
+        .filter((key) => !label.safeParse(key).success)
+        .map((key): Problem => [field, `the key "${key}" must be a name such as team or example.com/team`]),
+    ),
+    ...keysOf("config.properties")
+      .filter((key) => !/^[\w.-]{1,256}$/.test(key))
+      .map(
+        (key): Problem => ["config.properties", `the name "${key}" may only have letters, digits, ".", "_" and "-"`],
+      ),
+  ];
+}
+
+interface ItemRule {
+  readonly fields: readonly string[];
+  readonly text: string;
+  isBroken(item: Tree, earlier: readonly Tree[]): boolean;
+}
+
+const containers = ["podTemplate.spec.containers", "podTemplate.spec.initContainers"];
+const isEnginePort = ({ name, containerPort }: Tree) =>
+  containerPort === port.member || name === "member" || name === "metrics";
+
+const itemRules: readonly ItemRule[] = [
+  {
+    fields: containers,
+    text: `needs an image and a name that is not ${engineContainerName} and does not start with ${ownPrefix}`,
+    isBroken: ({ name, image }) =>
+      String(name).startsWith(ownPrefix) || (name === engineContainerName) !== (image === undefined),
+  },
+  {
+    fields: [...containers, "imagePullSecrets"],
+    text: "has the same name as an earlier item; names must be unique",
+    isBroken: ({ name }, earlier) => earlier.some((item) => item["name"] === name),
+  },
+  {
+    fields: ["podTemplate.spec.containers"],
+    text: `uses port ${port.member} or the port name member or metrics, which are the engine's; choose another`,
+    isBroken: ({ ports }) => listOf(ports).map(treeOf).some(isEnginePort),
+  },
+  {
+    fields: ["scheduling.tolerations"],
+    text: "needs a key, or the operator Exists",
+    isBroken: ({ key, operator }) => key === undefined && operator !== "Exists",
+  },
+  {
+    fields: ["scheduling.topologySpreadConstraints"],
+    text: "has the same topologyKey and whenUnsatisfiable as an earlier item; keep one of them",
+    isBroken: (item, earlier) =>
+      earlier.some((other) => ["topologyKey", "whenUnsatisfiable"].every((key) => other[key] === item[key])),
+  },
+  {
+    fields: ["env"],
+    text: "needs either a value, or a valueFrom with exactly one source",
+    isBroken: ({ value, valueFrom }) =>
+      valueFrom !== undefined && (value !== undefined || Object.keys(treeOf(valueFrom)).length !== 1),
+  },
+];
+
+/** No list of the spec is longer, and the schema has already reported one that is. */
+const maxItems = 64;
+
+function itemProblems(draft: Draft): Problem[] {
+  return itemRules.flatMap(({ fields, text, isBroken }) =>
+    fields.flatMap((field) => {
+      const items = listOf(draft.get(field)).slice(0, maxItems).map(treeOf);
+      return items.flatMap((item, index): Problem[] =>
+        isBroken(item, items.slice(0, index)) ? [[`${field}.${index}`, text]] : [],
+      );
+    }),
+  );
+}
+
+function valueProblems(draft: Draft): Problem[] {
+  const negative = ["resources.requests", "resources.limits"].flatMap((field) =>
+    Object.entries(treeOf(draft.get(field)))
+      .filter(([, amount]) => String(amount).startsWith("-"))
+      .map(([name, amount]): Problem => [`${field}.${name}`, `${amount} must not be negative`]),
+  );
+  const metricsPort = "monitoring.engineMetricsPort";
+  if (draft.get(metricsPort) !== port.member) return negative;
+  return [...negative, [metricsPort, `${port.member} is the members' own port; choose another`]];
+}

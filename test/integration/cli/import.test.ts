@@ -1,0 +1,86 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { fixture, importText, runImport } from "../../unit/cli/import/plugin.ts";
+import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
+import { codeBlocks } from "../../unit/docs/pages.ts";
+import { fileOfEngine } from "../api/engine-schemas.ts";
+import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
+import { startRendered } from "../desired/rendered-member.ts";
+
+let api: JetClusterServer;
+let directory: string;
+
+beforeAll(async () => {
+  directory = mkdtempSync(join(tmpdir(), "jet-import-"));
+  api = await startJetClusterServer();
+});
+afterAll(async () => {
+  rmSync(directory, { recursive: true });
+  await api?.stop();
+});
+
+/** Applies the output as a user would, and returns the spec that the API server stored. */
+async function applied({ code, printed, complained }: Awaited<ReturnType<typeof runImport>>) {
+  expect(code, complained).toBe(0);
+  const { spec } = JSON.parse(
+    await api.server.kubectl(["apply", "--validate=strict", "-o", "json", "-f", "-"], printed),
+  );
+  expect(spec).toMatchObject(parse(printed).spec);
+  return spec;
+}
+
+describe("the imported JetCluster applies at the first try, and a real member starts with its configuration", () => {
+  test.each([
+    ["hazelcast", { snapshotBackups: "2", user: "31" }],
+    ["chart-values", { snapshotBackups: "1", user: "31" }],
+    ["jet-chart-values", { snapshotBackups: "2" }],
+  ])("for %s.yaml", async (name, expected) => {
+    const spec = await applied(await runImport([fixture(`${name}.yaml`), `--name=${name}`]));
+    await using member = await startRendered(desiredContext({ version: spec.version, spec }));
+    expect(await member.started()).toMatchObject({ cluster: "shop", userBackups: "2", ...expected });
+  });
+
+  test("for the default configuration in the engine's jar", async () => {
+    const text = await fileOfEngine("com.hazelcast:hazelcast:5.7.0", "hazelcast-default.yaml");
+    const spec = await applied(await importText(text, "--name=engine-default"));
+    await using member = await startRendered(desiredContext({ version: spec.version, spec }));
+    expect(await member.started()).toMatchObject({ cluster: "dev" });
+  });
+});
+
+test("a real member reads an integer in spec.config.properties", async () => {
+  await using member = await startRendered(
+    desiredContext({ spec: { config: { properties: { "hazelcast.partition.count": 31 } } } }),
+  );
+  expect(await member.started()).toMatchObject({ user: "31" });
+});
+
+describe("docs/migration.md", () => {
+  const blocks = codeBlocks("docs/migration.md");
+  const [engineFile = "", manifest, chartValues = ""] = blocks
+    .filter(({ language }) => language === "yaml")
+    .map(({ code }) => code);
+  const [fileCommand = "", chartCommand = ""] = blocks.flatMap(
+    ({ code }) => code.match(/(?<=kubectl jet import )[^>\n]+/g) ?? [],
+  );
+
+  test("shows the real output for a hazelcast.yaml", async () => {
+    const [file = "", ...options] = fileCommand.trim().split(" ");
+    writeFileSync(join(directory, file), engineFile);
+    const result = await runImport([join(directory, file), ...options]);
+    expect(result).toEqual({
+      code: 0,
+      printed: manifest,
+      complained: blocks.find(({ language }) => language === "text")?.code,
+    });
+    await applied(result);
+  });
+
+  test("has a working command for Helm values", async () => {
+    const spec = await applied(await runImport(chartCommand.trim().split(" "), [Buffer.from(chartValues)]));
+    expect(spec).toMatchObject({ version: "5.5.0", replicas: 5, resources: { limits: { memory: "4Gi" } } });
+  });
+});
