@@ -72,7 +72,8 @@ export async function ensureBinaries(
   const links = binaryDirectoryOf(kubernetes);
   mkdirSync(links, { recursive: true });
   for (const name of names) {
-    const fileOf = name === "kubernetes" ? await kubernetesFiles(kubernetes, progress) : await toolFiles(name, progress);
+    const fileOf =
+      name === "kubernetes" ? await kubernetesFiles(kubernetes, progress) : await toolFiles(name, progress);
     for (const link of programs[name].links) linkTo(fileOf(link), join(links, link));
   }
 }
