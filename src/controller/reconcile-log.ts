@@ -4,7 +4,7 @@ import type { PassResult } from "./quiet-looks.ts";
 
 /** What a reconcile reports about its progress. */
 export interface ReconcileLog {
-  skipped(reason: "ClusterDeleted" | "CacheStale"): void;
+  skipped(cause: "ClusterDeleted" | "CacheStale"): void;
   planned(step: Step): void;
   /** The effect was carried out. This is logged immediately, at the info level. */
   acted(effect: string, description: string): void;
@@ -25,8 +25,8 @@ export function withReconcileLog(
     const logger = parent && forReconcile(parent, "jetcluster", key);
     let summary: Summary = { step: "Observe" };
     const log: ReconcileLog = {
-      skipped(reason) {
-        summary = { step: reason };
+      skipped(cause) {
+        summary = { step: cause };
       },
       planned(step) {
         summary = summaryOf(step);

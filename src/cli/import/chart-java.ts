@@ -15,7 +15,8 @@ export function importJavaOptions(key: string, options: unknown, draft: Draft): 
   // The spec takes one word for each option.
   const words = text.replace(/(--add-\w+)\s+/g, "$1=").split(/\s+/);
   const distinct = [...new Set(words)].filter((word) => word !== "");
-  if (distinct.length > maxOptions) draft.note("error", key, `has ${distinct.length} options; at most ${maxOptions} are read`);
+  if (distinct.length > maxOptions)
+    draft.note("error", key, `has ${distinct.length} options; at most ${maxOptions} are read`);
   else for (const option of distinct) importJavaOption(key, option, draft);
 }
 

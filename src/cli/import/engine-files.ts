@@ -5,7 +5,7 @@ import { ownedHazelcastJetKeys, ownedHazelcastKeys } from "../../api/owned.ts";
 import { isEngineMap } from "../../core/desired/owned-config.ts";
 import type { Draft } from "./draft.ts";
 import { checkRequirements } from "./engine-requirements.ts";
-import { engineSchema, keyTableSchema } from "./engine-schema.ts";
+import { engineSchema, isQuotedLong, keyTableSchema } from "./engine-schema.ts";
 import { takeManagedKeys } from "./managed-keys.ts";
 import { checkAgainstSchema, compile } from "./schema-check.ts";
 import { isTree, removeNulls, type Tree, take, treeOf } from "./tree.ts";
@@ -27,7 +27,11 @@ export function importHazelcast(file: EngineFile, version: string, draft: Draft)
   const schema = engineSchema(version);
   if (schema) {
     for (const each of [schema, keyTableSchema(hazelcastKeys)]) {
-      checkAgainstSchema(config, { validate: compile(each), owner: `Hazelcast ${version}`, describe }, draft);
+      checkAgainstSchema(
+        config,
+        { validate: compile(each), owner: `Hazelcast ${version}`, describe, tolerates: isQuotedLong },
+        draft,
+      );
     }
   } else {
     draft.note("warning", describe(""), `was not checked, because this plugin has no schema for Hazelcast ${version}`);

@@ -1,4 +1,4 @@
-import type { SchemaObject } from "ajv";
+import type { ErrorObject, SchemaObject } from "ajv";
 import type { Keys } from "../../api/engine-keys/decision.ts";
 import definitionsByLine from "./engine-schemas.json" with { type: "json" };
 
@@ -27,4 +27,10 @@ export function keyTableSchema(keys: Keys, value: SchemaObject = {}): SchemaObje
     return [key, { type: "object", properties: inner, additionalProperties: decision.otherKeys === "Ignored" }];
   });
   return { type: "object", properties: Object.fromEntries(properties), additionalProperties: false };
+}
+
+/** JavaScript would round a Java long such as 9223372036854775807, so it stays a text, which the engine accepts for a number. */
+export function isQuotedLong({ keyword, schema, data }: ErrorObject): boolean {
+  if (keyword !== "type" || schema !== "integer" || typeof data !== "string" || !/^\d{16,19}$/.test(data)) return false;
+  return BigInt(data) < 2n ** 63n;
 }

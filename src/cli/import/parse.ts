@@ -92,7 +92,11 @@ function checkNodes(document: Document.Parsed, fail: Fail): void {
 function checkKeys({ items, range }: YAMLMap, fail: Fail): void {
   const seen = new Set<string>();
   for (const { key } of items) {
-    if (!isScalar(key)) fail(range?.[0], "a key is a list, a mapping or an alias, but only plain keys are accepted; if this is a template, render it first");
+    if (!isScalar(key))
+      fail(
+        range?.[0],
+        "a key is a list, a mapping or an alias, but only plain keys are accepted; if this is a template, render it first",
+      );
     const name = key.source ?? String(key.value);
     if (name === "__proto__") fail(key.range?.[0], 'the key "__proto__" is not accepted; rename it');
     if (seen.has(name)) fail(key.range?.[0], `the key "${name}" appears twice in the same section; keep one of them`);

@@ -13,6 +13,8 @@ export interface Check {
   readonly validate: ValidateFunction;
   /** Who defines the schema, such as "Hazelcast 5.7". */
   readonly owner: string;
+  /** Returns true for a violation that the real consumer of the tree accepts. */
+  readonly tolerates?: (error: ErrorObject) => boolean;
   /** The name of a dotted path within the tree, for notes. */
   describe(path: string): string;
 }
@@ -43,9 +45,9 @@ export function checkAgainstSchema(tree: Tree, check: Check, draft: Draft): void
 }
 
 /** Leaves out the errors of single alternatives, because the error of their combination stands for them. */
-function errorsOf(tree: Tree, { validate }: Check): ErrorObject[] {
+function errorsOf(tree: Tree, { validate, tolerates }: Check): ErrorObject[] {
   validate(tree);
-  const errors = (validate.errors ?? []).filter(({ propertyName }) => propertyName === undefined);
+  const errors = (validate.errors ?? []).filter((error) => error.propertyName === undefined && !tolerates?.(error));
   const isCombination = ({ keyword }: ErrorObject) => keyword === "anyOf" || keyword === "oneOf";
   const combined = new Set(errors.filter(isCombination).map(({ instancePath }) => instancePath));
   const isWithinCombination = ({ instancePath }: ErrorObject) =>
@@ -121,7 +123,7 @@ const typeNames: Readonly<Record<string, string>> = {
   object: "a section with keys",
   array: "a list",
   string: "a text",
-  integer: "a whole number of at most 15 digits",
+  integer: "a whole number",
   number: "a number",
   boolean: "true or false",
 };

@@ -63,6 +63,11 @@ describe("a hazelcast.yaml", () => {
     expect(notesOf(result)).toContain("dropped vector-collection");
   });
 
+  test("keeps every digit of the largest Java long", async () => {
+    const { printed } = await importText("jet: {max-processor-accumulated-records: 9223372036854775807}");
+    expect(printed).toContain('max-processor-accumulated-records: "9223372036854775807"');
+  });
+
   test("gets spec.zoneAware for zone-aware partition groups", async () => {
     const spec = specOf(await importText("partition-group: {enabled: true, group-type: ZONE_AWARE}"));
     expect(spec).toEqual({ version: "5.7.0", clusterName: "dev", zoneAware: true });
