@@ -28,7 +28,7 @@ beforeAll(async () => {
   definition.spec.versions[0].schema.openAPIV3Schema.properties.spec["x-kubernetes-validations"] = rules.filter(
     ({ rule }: { rule: string }) => !rule.includes("config.hazelcast"),
   );
-  delete hazelcast["x-kubernetes-validations"];
+  delete definition.spec.versions[0].schema.openAPIV3Schema["x-kubernetes-validations"];
   const { network, map } = hazelcast.properties;
   hazelcast.properties = { network: { ...network, properties: {} }, map };
   const apply = (input: string) =>
