@@ -16,16 +16,19 @@ export interface OwnedKey extends Owned {
 const ownedOf = (keys: Keys): readonly OwnedKey[] =>
   ownedKeysOf(keys).map(({ path, decision }) => ({ path, ...decision }));
 
-/** Of `hazelcast.yaml`, below its root key `hazelcast`. */
+/** Keys of `hazelcast.yaml`, below the root key `hazelcast`. */
 export const ownedHazelcastKeys = ownedOf(hazelcastKeys);
 
-/** Of `hazelcast-jet.yaml` of stand-alone Jet 4.x, below its root key `hazelcast-jet`. */
+/** Keys of `hazelcast-jet.yaml` (standalone Jet 4.x), below the root key `hazelcast-jet`. */
 export const ownedHazelcastJetKeys = ownedOf(hazelcastJetKeys);
 
-/** The prefixes of the engine's internal maps. A user's configuration for them would override `spec.backupCount`. */
+/** Name prefixes of Hazelcast's internal maps. A more specific user pattern would override `spec.backupCount`. */
 export const engineMapPrefixes = ["__jet", "__sql"] as const;
 
-/** The internal maps with fixed names. The engine would prefer a pattern such as `*.records` to its own `__jet.*`. */
+/**
+ * Internal maps with fixed names. A pattern such as `*.records` would match one more closely than Hazelcast's
+ * `__jet.*`.
+ */
 export const engineMapNames = [
   "__jet.records",
   "__jet.executionRecords",
@@ -33,7 +36,7 @@ export const engineMapNames = [
   "__jet.results.metrics",
   "__jet.exportedSnapshotsCache",
 ] as const;
-/** A matching pattern of this length, including its `*`, takes precedence over the engine's own. */
+/** The pattern length, including the `*`, from which Hazelcast's own `__jet.*` no longer takes precedence. */
 export const closerPattern = "__jet.*".length;
 
 const reachable = "remove it, because the operator and the probes must be able to reach every member";
@@ -81,7 +84,7 @@ export function managedMessage(subject: string, property: string): string {
   return `${subject} is managed by the operator${condition}: ${ownedProperties[property]}`;
 }
 
-/** Environment variables of the member's container by name. */
+/** Environment variables of the `engine` container. */
 export const ownedEnvironment: Readonly<Record<string, string>> = {
   JAVA_OPTS: "use spec.jvm.options",
   JAVA_OPTS_DEFAULT: "use spec.jvm.options",
@@ -96,7 +99,7 @@ export const ownedEnvironment: Readonly<Record<string, string>> = {
   HAZELCAST_LICENSE_KEY: "use spec.licenseKeySecretRef",
 };
 
-/** The engine reads every `HZ_A_B` as the configuration key a.b, which would bypass the validation of keys. */
+/** Hazelcast reads any `HZ_A_B` variable as the configuration key a.b, which would bypass the validation of keys. */
 export const ownedEnvironmentPrefix = "HZ_";
 
 /** Prefixes of managed JVM options, in addition to `-D<owned property>=`. */

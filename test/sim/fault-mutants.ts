@@ -4,41 +4,49 @@ import { waitFor } from "../../src/core/plan/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client.ts";
 import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
 import type { KubeObject } from "../../src/kube/objects.ts";
-import { before, doing, type Mutant, seeing } from "./mutants.ts";
+import { before, doing, type Mutant, seeing, withoutLastCheck } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 
 /** Mistakes about what comes in between: another's command, a split, a hand edit, a refusal. */
 export const faultMutants: readonly Mutant[] = [
-  { name: "a stop does not look again before its end", plan: doing(unprovided), workloads: ["ACTIVE right before"] },
+  {
+    name: "a stop does not look again before its end",
+    caughtBy: "I8",
+    plan: doing(withoutLastCheck),
+    workloads: ["ACTIVE right before"],
+  },
   {
     name: "a start ends while a PASSIVE may still come",
+    caughtBy: "I6c",
     plan: seeing(nothingCompletes),
     workloads: ["ledger taken away while it stops"],
   },
   {
     name: "a refused PASSIVE is taken for one that left nothing behind",
+    caughtBy: "L3",
     plan: seeing(asIfChanged),
     workloads: ["on the way to PASSIVE", "as PASSIVE is asked for"],
   },
-  { name: "a PASSIVE side of a split is waited for", plan: waitedFor, workloads: ["side stays PASSIVE"] },
+  {
+    name: "a PASSIVE side of a split is waited for",
+    caughtBy: "L1",
+    plan: waitedFor,
+    workloads: ["side stays PASSIVE"],
+  },
   {
     name: "hand edits of the pod template are left",
+    caughtBy: "L3",
     client: unmended,
     workloads: ["pod template edited by hand"],
   },
   {
     name: "a refusal is taken for an outage",
+    caughtBy: "I22",
     client: asOutage,
     faults: ["writes fail"],
     workloads: ["grow", "stop and"],
   },
 ];
-
-function unprovided(effect: Effect): Effect {
-  if (effect.kind !== "Scale") return effect;
-  const { provided: _, ...bare } = effect;
-  return bare;
-}
 
 /** ACTIVE all the time, and as good as if the state had changed and come back. */
 function asIfChanged(observation: Observation): Observation {

@@ -1,3 +1,4 @@
+import { groupBy } from "../../lib/group-by.ts";
 import type { Rule } from "../fields.ts";
 import type { Keys } from "./decision.ts";
 import { fieldPath, hasKey, identifier, isThere, member, valueOfKey } from "./rule-language.ts";
@@ -31,8 +32,7 @@ export function unknownKeyRules(where: readonly string[], keys: Keys): Rule[] {
 /** The message for a key that is present in another spelling, and `otherwise` if there is no such key. */
 function whatWasMeant(path: readonly string[], misspellings: readonly Misspelling[], otherwise: string): string {
   if (misspellings.length === 0) return otherwise;
-  const texts = [...new Set(misspellings.map(({ says }) => says))].map((advice) => {
-    const spellings = misspellings.filter(({ says }) => says === advice);
+  const texts = [...groupBy(misspellings, ({ says }) => says)].map(([advice, spellings]) => {
     const found = spellings.map(({ name }) => `has(s.${identifier(name)})`).join(" || ");
     return `${found} ? '${path.join(".")}: ${advice.replaceAll("'", "\\'")}' : `;
   });

@@ -1,6 +1,7 @@
 import { mapStoresOf } from "../../api/map-stores.ts";
 import { childNames } from "../../api/names.ts";
 import type { ArchiveTask } from "../desired/archive-job.ts";
+import { podAdmissionHash } from "../desired/pod-admission.ts";
 import { userAccepted } from "../evidence/accept.ts";
 import { type ArchiveWork, runOf } from "../evidence/archive.ts";
 import { progressText } from "../evidence/archive-progress.ts";
@@ -73,20 +74,37 @@ function endBackup(observation: Observation): Step | undefined {
  * The request that makes a restore may be stuck on its way and come when clients have long been let in: what it writes would be
  * older than what they wrote. What was read to go back to an archive counts only as long as somebody wants to.
  */
-export function endUnwantedWork(observation: Observation, { operation }: Ledger): Step | undefined {
+export function endUnwantedWork(observation: Observation, { operation, stopped }: Ledger): Step | undefined {
   const { run, phase } = observation.archive?.work ?? {};
   // A user may start a backup at any time, also after the volume was cleared for this work.
   const late = phase === "Starting" || phase === "Ready" ? endBackup(observation) : undefined;
   if (late?.kind === "effect") return late;
+  const outdated = endOutdatedWork(observation);
+  if (outdated) return outdated;
   if (isBeingChecked(observation)) {
     const stillWanted = userAccepted(observation, "restore-archive");
     return stillWanted
       ? undefined
       : endWork(observation, "ending the check of the archive: the user no longer asks for it");
   }
+  // After an empty start no restore follows that would delete the download Job.
+  if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {
+    return endWork(observation, "deleting the Job that looked for a backup in the bucket");
+  }
   const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
   if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;
   return endWork(observation, "ending a restore that the spec no longer asks for");
+}
+
+/**
+ * Deletes a Job whose pod has not started after the user changed the admission or scheduling settings, for example to
+ * add a missing toleration. A Job's pod template is immutable, so only a new Job can pick up the correction.
+ */
+export function endOutdatedWork(observation: Observation): Step | undefined {
+  const { phase, address, admissionHash } = observation.archive?.work ?? {};
+  if (phase !== "Starting" || address !== undefined || admissionHash === undefined) return undefined;
+  if (admissionHash === podAdmissionHash(observation.cluster.spec)) return undefined;
+  return endWork(observation, "recreating the archive Job, because the pod settings changed before its pod started");
 }
 
 /** Somebody has accepted to go back to the archive, and all of it is read first, or has been. */
