@@ -1,5 +1,4 @@
 import type { Observation } from "../../src/core/evidence/observation.ts";
-import type { Effect } from "../../src/core/plan/step.ts";
 import { waitFor } from "../../src/core/plan/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client.ts";
 import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
