@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 
-export interface TestResult {
+interface TestResult {
   readonly name: string;
   readonly passed: boolean;
   readonly seconds: number;
