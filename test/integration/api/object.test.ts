@@ -205,7 +205,7 @@ describe("kubectl", () => {
   test.each([
     ["jet.spec.replicas", "Number of members: an odd number from 1 to 99"],
     ["jetcluster.spec.losslessRestart.mode", "HotRestart requires Hazelcast Enterprise"],
-    ["jetclusters.spec.config.hazelcast.network.join", "Not allowed, it belongs to the operator"],
+    ["jetclusters.spec.config.hazelcast.network.join", "Managed by the operator"],
     ["jet.spec.env.name", "Name of the variable. Must be unique."],
     ["jet.status.conditions.reason", "Machine-readable reason"],
   ])("explain %s tells what the field does", async (field, text) => {
