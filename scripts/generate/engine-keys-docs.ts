@@ -65,21 +65,21 @@ Keys of versions newer than ${newestKnownLine} are accepted, and changing them c
 
 ## Changes that cause a full restart
 
-Most changes cause a rolling restart, during which jobs keep running. All members must agree on the following keys, so changing one stops
+Most changes cause a rolling restart, during which jobs restart from their snapshots and the cluster stays available. All members must agree on the following keys, so changing one stops
 the whole cluster, [saves its state](lossless-restart.md) and starts it with the new value.
 
 | Key below \`spec.config\` | State | Reason |
 | --- | --- | --- |
 ${rows().join("\n")}
 
-If \`cp-subsystem.cp-member-count\` is above 0, every change causes a full restart, because a restarted member is no longer a CP member. The
-same happens to a pod that Kubernetes replaces. Once most of the original members have been replaced, CP data structures stop responding
+If \`cp-subsystem.cp-member-count\` is above 0, every change causes a full restart, because a restarted member is no longer a CP member. A
+pod that Kubernetes replaces is no longer a CP member either. Once most of the original members have been replaced, CP data structures stop responding
 until you restart the cluster with the annotation \`jet-operator.io/restart-at\`. From version 5.5, the CP subsystem needs a license.
 
 ## Keys that the operator manages
 
-The operator sets these keys itself. Values that agree with its own are accepted and have no effect. In the sections shown, every key is
-optional except for \`enabled: false\`, and a disabled section can have any other keys.
+The operator sets these keys itself. Values that agree with its own are accepted and have no effect. You can leave out any of them. If a section
+is shown with \`enabled: false\` and you include it, it must have that setting, and its other keys are then ignored.
 
 | Key below \`spec.config\` | Accepted | Otherwise |
 | --- | --- | --- |

@@ -112,7 +112,9 @@ async function built(name: ProgramName, progress: Progress): Promise<FileOf> {
 async function build(program: Program, file: string, progress: Progress): Promise<void> {
   mkdirSync(dirname(file), { recursive: true });
   const began = Date.now();
-  progress(`building ${program.directory} ${program.version} from source (${program.minutes} minutes, once)`);
+  progress(
+    `micromamba is missing or does not run, so ${program.directory} ${program.version} is built from source (${program.minutes} minutes, once)`,
+  );
   const ticker = setInterval(
     () => progress(`building ${program.directory}: ${Math.round((Date.now() - began) / 1000)} s`),
     20_000,
