@@ -154,12 +154,23 @@ export async function removeCgroups(node: NodePlan): Promise<void> {
 }
 
 function directoriesBelow(directory: string): string[] {
-  const children = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const entries = unlessRemoved(() => readdirSync(directory, { withFileTypes: true }));
+  const children = entries.filter((entry) => entry.isDirectory());
   return [...children.flatMap((child) => directoriesBelow(join(directory, child.name))), directory];
 }
 
 function pidsBelow(directory: string): string[] {
   return directoriesBelow(directory).flatMap((path) =>
-    readFileSync(join(path, "cgroup.procs"), "utf8").split("\n").filter(Boolean),
+    unlessRemoved(() => readFileSync(join(path, "cgroup.procs"), "utf8").split("\n").filter(Boolean)),
   );
+}
+
+/** The runtime removes the cgroup of a container that has just exited, possibly while we read it. */
+function unlessRemoved<T>(read: () => T[]): T[] {
+  try {
+    return read();
+  } catch (error) {
+    if (["ENOENT", "ENODEV"].includes((error as NodeJS.ErrnoException).code ?? "")) return [];
+    throw error;
+  }
 }

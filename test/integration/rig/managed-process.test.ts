@@ -14,7 +14,7 @@ const gone = (pid: number) =>
 
 describe("a process that a test starts", () => {
   test("ends with the test run, even when that is killed", async () => {
-    const module = JSON.stringify(join(import.meta.dirname, "managed-process.ts"));
+    const module = JSON.stringify(join(import.meta.dirname, "../managed-process.ts"));
     const log = JSON.stringify(join(directory, "log"));
     const program = `import { managedProcess } from ${module};
       const sleep = managedProcess(["sleep", "600"], ${log});
