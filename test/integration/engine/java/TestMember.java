@@ -26,8 +26,10 @@ import static com.hazelcast.jet.Util.entry;
  * {@code damage job} (takes one entry out of each of its snapshots),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
- * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path. What it says of jobs is the
- * engine's own Java API.
+ * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
+ * and the commands of {@link Settings}: {@code configure kind name setting…}, {@code configured kind name setting…},
+ * {@code index map type attribute…}, {@code indexes map}, {@code orders map count} and {@code sql statement}.
+ * What it says of jobs is the engine's own Java API.
  */
 public final class TestMember {
 
@@ -93,11 +95,27 @@ public final class TestMember {
                         Integer.parseInt(command[4]));
             case "view":
                 return Structures.view(jet.getMap(command[1]), command[2]);
+            case "configure":
+                return Settings.configure(jet.getHazelcastInstance(), command[1], command[2], from(3, command));
+            case "configured":
+                return Settings.show(jet.getHazelcastInstance(), command[1], command[2], from(3, command));
+            case "index":
+                return Settings.addIndex(jet.getMap(command[1]), command[2], from(3, command));
+            case "indexes":
+                return Settings.indexes(jet.getMap(command[1]));
+            case "orders":
+                return Settings.putOrders(jet.getMap(command[1]), Integer.parseInt(command[2]));
+            case "sql":
+                return Settings.sql(jet.getHazelcastInstance(), String.join(" ", from(1, command)));
             case "sample":
-                return sample(jet, Arrays.copyOfRange(command, 1, command.length));
+                return sample(jet, from(1, command));
             default:
                 throw new IllegalArgumentException(command[0]);
         }
+    }
+
+    private static String[] from(int start, String[] command) {
+        return Arrays.copyOfRange(command, start, command.length);
     }
 
     /** Entries whose content follows from the key. */
