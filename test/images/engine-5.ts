@@ -32,6 +32,7 @@ export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe
         await unpackDistribution(join(root, home), work, progress);
         if (version !== distribution) await replaceEngine(join(root, home), version, progress);
         await addCurl(root, progress);
+        addUser(root);
       };
       const [base] = await Promise.all([javaRoot(progress), addEngine()]);
       return { base, config: imageConfig };
@@ -79,6 +80,13 @@ async function addCurl(root: string, progress: Progress): Promise<void> {
   for (const name of ["bin", "lib", "lib64"]) symlinkSync(`usr/${name}`, join(root, name));
   for (const name of ["bin", "lib", "lib64"]) mkdirSync(join(root, "usr", name), { recursive: true });
   await copyProgram("/usr/bin/curl", root, "usr/bin/curl");
+}
+
+/** The public image has a system user named `hazelcast`, whose ID is not the one that members run as. */
+function addUser(root: string): void {
+  mkdirSync(join(root, "etc"), { recursive: true });
+  writeFileSync(join(root, "etc/passwd"), `root:x:0:0:root:/:/bin/sh\nhazelcast:x:100:101::${home}:/bin/sh\n`);
+  writeFileSync(join(root, "etc/group"), "root:x:0:\nhazelcast:x:101:\n");
 }
 
 async function replaceEngine(target: string, version: string, progress: Progress): Promise<void> {

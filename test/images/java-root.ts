@@ -57,8 +57,9 @@ function makeDirectories(root: string): void {
   for (const name of ["bin", "sbin", "lib", "lib64"]) symlinkSync(`usr/${name}`, join(root, name));
   mkdirSync(join(root, "tmp"));
   chmodSync(join(root, "tmp"), 0o1777);
-  writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/:/bin/sh\nhazelcast:x:1000:1000::/opt/hazelcast:/bin/sh\n");
-  writeFileSync(join(root, "etc/group"), "root:x:0:\nhazelcast:x:1000:\n");
+  // No public engine image has an entry for user 1000, which members run as.
+  writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/:/bin/sh\n");
+  writeFileSync(join(root, "etc/group"), "root:x:0:\n");
   writeFileSync(join(root, "etc/nsswitch.conf"), "passwd: files\ngroup: files\nhosts: files dns\n");
 }
 
@@ -69,7 +70,8 @@ async function addShell(root: string): Promise<void> {
   symlinkSync("bash", join(root, "usr/bin/sh"));
   for (const applet of (await run(["busybox", "--list"])).trim().split("\n")) {
     const link = join(root, "usr/bin", applet);
-    if (!existsSync(link)) symlinkSync("busybox", link);
+    // The public Jet 4.5 image has neither curl nor wget.
+    if (applet !== "wget" && !existsSync(link)) symlinkSync("busybox", link);
   }
 }
 
