@@ -10,6 +10,9 @@ const logLine = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d/;
 const stackLine = /^\s*(at \S+|\.\.\. \d+ more)/;
 /** Java's own, about modules and agents. */
 const warning = /^WARNING: /;
+/** The start script of Jet 4.5 prints a banner and traces its `java` command. Both can include the license key. */
+const startScriptLine =
+  /^(\++ |# (JAVA|JAVA_OPTS|CLASSPATH)=|#+$|Starting Hazelcast Jet\.$|Prometheus enabled on port )/;
 const schemaNote = /^\s*keyword location:/;
 /** From here on: how the start script is used, or the lines of a file around a mistake, with whatever is in them. */
 const noCause = /^(Usage: |\s*in reader, line )/;
@@ -34,7 +37,7 @@ export function lastWordsOf(text: string | undefined): string | undefined {
 }
 
 function isTelling(line: string): boolean {
-  return line.trim() !== "" && !stackLine.test(line) && !schemaNote.test(line) && !warning.test(line);
+  return line.trim() !== "" && ![stackLine, schemaNote, warning, startScriptLine].some((noise) => noise.test(line));
 }
 
 /** `Caused by: java.lang.IllegalStateException: no` → `IllegalStateException: no`; of a log line, what follows its source. */

@@ -5,6 +5,19 @@ const loading =
   "2026-01-01 12:00:00,000 [ INFO] [main] [c.h.i.c.AbstractConfigLocator]: Using configuration file at /x";
 const stack = `${"\tat com.hazelcast.config.YamlConfigBuilder.build(YamlConfigBuilder.java:138)\n".repeat(30)}`;
 
+const licenseOption = "-Dhazelcast.enterprise.license.key=yellowbird";
+const jetStartScript = [
+  "Prometheus enabled on port 8080",
+  "########################################",
+  "# JAVA=/usr/bin/java",
+  `# JAVA_OPTS=${licenseOption}`,
+  "# CLASSPATH=/opt/hazelcast-jet/lib",
+  "########################################",
+  "Starting Hazelcast Jet.",
+  "++ dirname /opt/hazelcast-jet/bin/jet-start",
+  `+ exec /usr/bin/java ${licenseOption} com.hazelcast.jet.server.JetMemberStarter`,
+].join("\n");
+
 /** As 5.7.0 and Java print them. */
 test.each<[string, string, string]>([
   [
@@ -34,6 +47,11 @@ test.each<[string, string, string]>([
     "Unrecognized VM option 'Foo=3'; Error: Could not create the Java Virtual Machine.",
   ],
   [
+    "an error after the banner and the trace of the Jet 4.5 start script",
+    `${jetStartScript}\nUnrecognized VM option 'Foo=3'`,
+    "Unrecognized VM option 'Foo=3'",
+  ],
+  [
     "nothing but its log",
     `${loading}\n2026-01-01 12:00:01,000 [ERROR] [main] [c.h.s.i.o.OperationRunner]: \u001b[31mdisk full\u001b[m\n${loading}`,
     "disk full",
@@ -42,9 +60,12 @@ test.each<[string, string, string]>([
   expect(lastWordsOf(text)).toBe(words);
 });
 
-test.each([undefined, "", `${loading}\n${loading}`, stack])("where no cause is told there is none", (text) => {
-  expect(lastWordsOf(text)).toBeUndefined();
-});
+test.each([undefined, "", `${loading}\n${loading}`, stack, jetStartScript])(
+  "where no cause is told there is none",
+  (text) => {
+    expect(lastWordsOf(text)).toBeUndefined();
+  },
+);
 
 test.each([
   ["a password in a setting", "java.io.IOException: keyStorePassword=hunter2 is wrong", "hunter2"],
