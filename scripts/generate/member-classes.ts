@@ -9,18 +9,21 @@ import type { Output } from "./output.ts";
 export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.38.0", console.log);
 /** The oldest engine: what links with it links with all. */
 const engine = "com.hazelcast.jet:hazelcast-jet:4.5.4";
-const sources = join(import.meta.dirname, "../../src/member");
+const top = join(import.meta.dirname, "../..");
 
-/** The classes of src/member, which reach members in their ConfigMap. Kept in the repository, so that the operator is built without Java. */
+/** The compiled classes are kept in the repository, so that the operator can be built without Java. */
 export const memberClassesOutputs: readonly Output[] = [
-  {
-    file: "src/core/desired/member-classes.json",
-    content: compiled,
-    inputs: ["src/member", "scripts/generate/member-classes.ts"],
-  },
+  // Members get these classes from their ConfigMap.
+  classesOutput("src/member/jetoperator", "src/core/desired/member-classes.json"),
+  // This class is part of an init container's command.
+  classesOutput("src/member/download", "src/core/desired/downloader-class.json"),
 ];
 
-async function compiled(): Promise<string> {
+function classesOutput(sources: string, file: string): Output {
+  return { file, content: () => compiled(join(top, sources)), inputs: [sources, "scripts/generate/member-classes.ts"] };
+}
+
+async function compiled(sources: string): Promise<string> {
   const classes = mkdtempSync(join(tmpdir(), "jet-member-classes-"));
   try {
     const [ecj, api] = [await memberCompiler(), await mavenArtifact(engine, console.log)];

@@ -2,6 +2,7 @@ import type { V1Container, V1EnvVar, V1Volume } from "@kubernetes/client-node";
 import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { classesPrefix } from "../../api/names.ts";
 import type { DesiredContext } from "./context.ts";
+import downloader from "./downloader-class.json" with { type: "json" };
 import { type PodPart, partsDirectory, shellCommand } from "./pod-part.ts";
 
 type Source = NonNullable<JetClusterSpec["classPath"]>[number];
@@ -26,14 +27,22 @@ function volumeOf({ configMap, persistentVolumeClaim: claim }: Source): Omit<V1V
   return claim ? { persistentVolumeClaim: { claimName: claim.claimName, readOnly: true } } : { emptyDir: {} };
 }
 
-/** Only a file with the right checksum gets a name that Java reads. In the background, so that the pod can be ended meanwhile. */
+/**
+ * The file gets a name that Java loads only after its checksum is verified. The download runs in the background, so
+ * that the shell can handle SIGTERM. The public Jet 4.5 image has neither curl nor wget, and uses src/member/download.
+ */
 const download = `
 if type curl >/dev/null 2>&1; then
   curl --fail --silent --show-error --location --globoff --retry 2 --connect-timeout 20 --speed-time 60 --output "$3.part" "$1" &
-else
+elif type wget >/dev/null 2>&1; then
   wget -q -O "$3.part" "$1" &
+else
+  mkdir -p "$3.downloader" && echo ${downloader["Download.class"]} | base64 -d >"$3.downloader/Download.class" || exit
+  "\${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx32m -XX:+UseSerialGC -XX:-UsePerfData -Djava.net.preferIPv6Addresses=system \\
+    -cp "$3.downloader" Download "$1" "$3.part" &
 fi
 wait $! || exit
+rm -rf "$3.downloader"
 read -r sum _ < <(sha256sum "$3.part")
 [ "$sum" = "$2" ] || { echo "the sha256 of the download begins with \${sum:0:16}, that of the spec with \${2:0:16}"; exit 1; }
 mv "$3.part" "$3"`;
