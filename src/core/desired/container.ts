@@ -2,6 +2,7 @@ import type { V1Container, V1EnvVar, V1Probe, V1ResourceRequirements } from "@ku
 import { keepsStateOnMemberVolumes } from "../../api/lossless-restart.ts";
 import { engineContainerName, port } from "../../api/names.ts";
 import type { DesiredContext } from "./context.ts";
+import { heapPercentOption, memoryLimitVariable } from "./heap.ts";
 import { ipFamilyJvmOptions } from "./ip-family.ts";
 import { isOwnedEnv, isOwnedJvmOption } from "./owned-config.ts";
 import type { PodPart } from "./pod-part.ts";
@@ -58,6 +59,7 @@ function environment(context: DesiredContext): V1EnvVar[] {
   return [
     { name: "JAVA_OPTS", value: [...javaOptions(context), ...ipFamilyJvmOptions(context)].join(" ") },
     { name: "PROMETHEUS_PORT", value: String(spec.monitoring.engineMetricsPort) },
+    memoryLimitVariable(),
     ...(platform ? [{ name: "HAZELCAST_CONFIG", value: `${configDirectory}/hazelcast.yaml` }] : []),
     ...(license
       ? [{ name: platform ? "HZ_LICENSEKEY" : "JET_LICENSE_KEY", valueFrom: { secretKeyRef: { ...license } } }]
@@ -67,9 +69,10 @@ function environment(context: DesiredContext): V1EnvVar[] {
   ];
 }
 
-/** Heap first, so that an option of the user's (`-Xmx`) wins; the places of the 4.x files last, so that none does. */
-function javaOptions({ cluster, engine }: DesiredContext): string[] {
-  const { heapPercent, options } = cluster.spec.jvm;
+/** The heap option is first, where `setMaxHeap` expects it. The paths of the 4.x files are last, so that nothing overrides them. */
+function javaOptions(context: DesiredContext): string[] {
+  const { cluster, engine } = context;
+  const { options } = cluster.spec.jvm;
   // The start scripts split at blanks: one entry may hold several options.
   const own = options.flatMap((option) => option.split(/\s+/)).filter((option) => option && !isOwnedJvmOption(option));
   const files = [
@@ -78,12 +81,7 @@ function javaOptions({ cluster, engine }: DesiredContext): string[] {
     `-Dhazelcast.config=${configDirectory}/hazelcast.yaml`,
     `-Dhazelcast.jet.config=${configDirectory}/hazelcast-jet.yaml`,
   ];
-  return [
-    `-XX:MaxRAMPercentage=${heapPercent}`,
-    ...threadPool(cluster),
-    ...own,
-    ...(engine.line === "jet" ? files : []),
-  ];
+  return [heapPercentOption(context), ...threadPool(cluster), ...own, ...(engine.line === "jet" ? files : [])];
 }
 
 /**

@@ -10,6 +10,7 @@ import { hashOf } from "./hash.ts";
 import { ipFamilyAnnotations } from "./ip-family.ts";
 import { memberClassesPart } from "./member-classes.ts";
 import { podAnnotations, podLabels, selectorLabels } from "./metadata.ts";
+import { defaultMemberId, passwdPart } from "./passwd.ts";
 import { placementPart } from "./placement.ts";
 import { podAdmission } from "./pod-admission.ts";
 import type { PodPart } from "./pod-part.ts";
@@ -48,6 +49,7 @@ function bareTemplate(context: DesiredContext): V1PodTemplateSpec {
     secretsPart(context),
     placementPart(context),
     identityPart(context),
+    passwdPart(context),
   ].filter((part) => part !== undefined);
   const spec = podSpec(context, parts);
   const ofParts = Object.assign({}, ...parts.map((part) => part.annotations));
@@ -76,9 +78,9 @@ function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec 
     ...podAdmission(spec).podSpec,
     securityContext: {
       runAsNonRoot: true,
-      runAsUser: 1000,
-      runAsGroup: 1000,
-      fsGroup: 1000,
+      runAsUser: defaultMemberId,
+      runAsGroup: defaultMemberId,
+      fsGroup: defaultMemberId,
       fsGroupChangePolicy: "OnRootMismatch",
       seccompProfile: { type: "RuntimeDefault" },
       ...given.securityContext,

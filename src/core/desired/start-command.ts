@@ -3,6 +3,7 @@ import { port } from "../../api/names.ts";
 import { defineMasked } from "./config-secrets.ts";
 import type { DesiredContext } from "./context.ts";
 import { givenEngine } from "./given-pod.ts";
+import { setMaxHeap } from "./heap.ts";
 import { memberService } from "./join.ts";
 
 /** Where Kubernetes looks for a container's last message, unless it is told otherwise. */
@@ -79,6 +80,12 @@ for name in \${!HZ_@} \${!MIN_HEAP_SIZE@} \${!MAX_HEAP_SIZE@}; do
 done
 `.trim();
 
+/**
+ * The start script of Jet 4.5 traces its `java` command, which includes the license key. On standard error, the trace
+ * would become part of the container's termination message.
+ */
+const discardTrace = "exec 5>/dev/null\nexport BASH_XTRACEFD=5";
+
 /** Standard output first: its filter must not hold the pipe of the last words open. */
 const keepMaskedLastWords = [defineMasked, "exec > >(masked)", keepLastWords, "exec 3> >(masked >&3)"].join("\n");
 
@@ -89,9 +96,11 @@ export function startCommand(context: DesiredContext, classPath: readonly string
     "trap 'exit 143' TERM",
     ...(keepsStateOnMemberVolumes(context) ? [] : [waitUntilActive]),
     ...(givenEngine(spec).envFrom ? [dropOwnedVariables] : []),
+    setMaxHeap(context),
     // After what the image and spec.env put there.
     ...(classPath.length > 0 ? [`export CLASSPATH="\${CLASSPATH:+$CLASSPATH:}${classPath.join(":")}"`] : []),
     spec.config?.secrets?.length ? keepMaskedLastWords : keepLastWords,
+    ...(context.engine.line === "jet" ? [discardTrace] : []),
     runEngine,
   ].join("\n");
   return ["bash", "-c", script, memberService(context), ...startScript[context.engine.line]];

@@ -64,6 +64,10 @@ describe("left as it is", () => {
     ["replicas, which have a step of their own", (live) => Object.assign(live.spec!, { replicas: 9 })],
     ["a defaulted field", (live) => Object.assign(podSpec(live), { schedulerName: "default-scheduler" })],
     [
+      "the default file mode of a downward API volume",
+      (live) => Object.assign(podSpec(live).volumes!.find((it) => it.downwardAPI)!.downwardAPI!, { defaultMode: 420 }),
+    ],
+    [
       "an annotation that does no harm",
       (live) => Object.assign(live.spec!.template.metadata!.annotations!, { "a/restarted": "x" }),
     ],

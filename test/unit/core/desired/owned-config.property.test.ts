@@ -141,6 +141,7 @@ describe("the user's configuration", () => {
         expect(all.map(({ name }) => name).filter((name) => name !== "MINE")).toEqual([
           "JAVA_OPTS",
           "PROMETHEUS_PORT",
+          "JET_OPERATOR_MEMORY_LIMIT_MIB",
           "HAZELCAST_CONFIG",
         ]);
         expect(all.at(0)?.value).toMatch(/^-XX:MaxRAMPercentage=60( |$)/);

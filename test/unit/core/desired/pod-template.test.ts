@@ -60,6 +60,9 @@ describe("a member's container", () => {
     expect(envOf(spec)).toEqual({
       JAVA_OPTS: "-XX:MaxRAMPercentage=70 -XX:+UseZGC -Dmine=1",
       PROMETHEUS_PORT: "8080",
+      JET_OPERATOR_MEMORY_LIMIT_MIB: {
+        resourceFieldRef: { containerName: "engine", resource: "limits.memory", divisor: "1Mi" },
+      },
       HAZELCAST_CONFIG: "/etc/hazelcast/hazelcast.yaml",
     });
     expect(envOf(spec, "4.5.4")["JAVA_OPTS"]).toBe(
@@ -79,7 +82,13 @@ describe("a member's container", () => {
   test("adds the user's variables after its own", () => {
     const env = [{ name: "REGION", valueFrom: { configMapKeyRef: { name: "site", key: "region" } } }];
     const names = containerOf({ env })?.env?.map(({ name }) => name);
-    expect(names).toEqual(["JAVA_OPTS", "PROMETHEUS_PORT", "HAZELCAST_CONFIG", "REGION"]);
+    expect(names).toEqual([
+      "JAVA_OPTS",
+      "PROMETHEUS_PORT",
+      "JET_OPERATOR_MEMORY_LIMIT_MIB",
+      "HAZELCAST_CONFIG",
+      "REGION",
+    ]);
   });
 
   test("names its ports and serves metrics where the spec says", () => {
@@ -270,11 +279,13 @@ describe("a member's pod", () => {
       },
       { name: "tmp", emptyDir: {} },
       { name: "logs", emptyDir: {} },
+      { name: "jet-operator-passwd", downwardAPI: expect.anything() },
     ]);
     expect(containers?.[0]?.volumeMounts).toEqual([
       { name: "config", mountPath: "/etc/hazelcast", readOnly: true },
       { name: "tmp", mountPath: "/tmp" },
       { name: "logs", mountPath: "/opt/hazelcast-jet/logs" },
+      { name: "jet-operator-passwd", mountPath: "/etc/passwd", subPath: "passwd", readOnly: true },
     ]);
   });
 
