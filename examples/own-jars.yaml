@@ -2,7 +2,11 @@
 #
 #   FROM docker.io/hazelcast/hazelcast:5.7.0
 #   COPY build/libs/*.jar /opt/hazelcast/bin/user-lib/
+#   USER root
+#   RUN echo 'member:x:1000:1000::/tmp:/bin/sh' >>/etc/passwd
+#   USER 1000
 #
+# Members run as user 1000. The Hadoop connectors (S3, Parquet) fail unless /etc/passwd has an entry for that user.
 # A job's own classes are uploaded with the job and do not need to be in the image.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
