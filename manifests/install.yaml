@@ -476,7 +476,7 @@ spec:
                               maxLength: 253
                         maps:
                           type: object
-                          description: Selects the maps that are saved along with job state. By default, all maps are saved.
+                          description: Selects the maps that are saved along with job state. By default, all maps without a `map-store` are saved.
                           default:
                             exclude: []
                           properties:
@@ -484,6 +484,15 @@ spec:
                               type: array
                               description: Names of maps to exclude. `*` matches any characters.
                               default: []
+                              maxItems: 256
+                              x-kubernetes-list-type: set
+                              items:
+                                type: string
+                                minLength: 1
+                                maxLength: 1024
+                            include:
+                              type: array
+                              description: Names of maps to save although they have a `map-store`, for example one whose class is only a MapLoader. A restore puts their entries, so a MapStore writes them again. `*` matches any characters.
                               maxItems: 256
                               x-kubernetes-list-type: set
                               items:
@@ -554,7 +563,7 @@ spec:
                       x-kubernetes-list-type: set
                       items:
                         type: string
-                        pattern: ^(job|light job|event journal|map configuration|map|queue|list|set|multimap|replicated map|ringbuffer|cache|PN counter|cardinality estimator|durable executor|scheduled executor|CP atomic long|CP atomic reference|CP countdown latch|CP lock|CP semaphore)\/.+$
+                        pattern: ^(job|light job|event journal|map configuration|configuration|indexes|uploaded classes|SQL catalog|map|queue|list|set|multimap|replicated map|ringbuffer|cache|PN counter|cardinality estimator|durable executor|scheduled executor|CP atomic long|CP atomic reference|CP countdown latch|CP lock|CP semaphore)\/.+$
                         minLength: 1
                         maxLength: 1024
                 backup:
@@ -4703,7 +4712,7 @@ spec:
                   maxLength: 1024
                 quorum:
                   type: object
-                  description: Shows whether the cluster has a majority of its members.
+                  description: Shows whether enough members are connected.
                   required:
                     - base
                     - needed
@@ -4717,10 +4726,14 @@ spec:
                       format: int32
                     needed:
                       type: integer
-                      description: "Number of members needed for a quorum: more than half of base."
+                      description: "Number of members needed for a quorum: more than half of base, or what neededBy needs."
                       minimum: 0
                       maximum: 2147483647
                       format: int32
+                    neededBy:
+                      type: string
+                      description: The job or split-brain protection that needs more than a majority.
+                      maxLength: 1024
                     live:
                       type: integer
                       description: Number of members in the largest view.
@@ -4729,7 +4742,7 @@ spec:
                       format: int32
                 quorumSummary:
                   type: string
-                  description: Live members and quorum base, such as `3 of 3`.
+                  description: Live members and quorum base, such as `3 of 3` or `3 of 3, 3 needed`.
                   maxLength: 128
                 jobs:
                   type: array
@@ -4823,6 +4836,10 @@ spec:
                       command:
                         type: string
                         description: Command that submits the job. Run it in a pod that can reach the cluster, and replace JAR with your jar and its arguments.
+                        maxLength: 4096
+                      statement:
+                        type: string
+                        description: "For an SQL job: the CREATE JOB statement that starts it from its state."
                         maxLength: 4096
                 operation:
                   type: object
@@ -4928,7 +4945,7 @@ spec:
                       maxLength: 64
                     message:
                       type: string
-                      description: Why the operation was aborted. After a successful stop, lists the jobs that could not be suspended.
+                      description: Why the operation was aborted. After a stop or a start, lists the data that was dropped and the jobs that could not be suspended.
                       maxLength: 4096
                 blockedBy:
                   type: array
@@ -4969,6 +4986,30 @@ spec:
                         description: When the check first failed.
                         format: date-time
                         maxLength: 64
+                acceptances:
+                  type: array
+                  description: What the operator asks you to accept.
+                  maxItems: 64
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required:
+                      - action
+                      - value
+                      - explainedBy
+                    properties:
+                      action:
+                        type: string
+                        description: The action, as `kubectl jet accept` takes it.
+                        maxLength: 128
+                      value:
+                        type: string
+                        description: The value of the accept annotation that confirms it.
+                        maxLength: 1024
+                      explainedBy:
+                        type: string
+                        description: The check in blockedBy, or the condition, that explains it.
+                        maxLength: 128
                 notKept:
                   type: array
                   description: Data that a stop would lose, or that was lost if the cluster is stopped. Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.
@@ -5078,6 +5119,22 @@ spec:
                     location:
                       type: string
                       description: URL of the backup, such as `s3://bucket/prefix/generation-…`.
+                      maxLength: 4096
+                lastBackupFailure:
+                  type: object
+                  description: Set from a failed backup until a later one succeeds.
+                  required:
+                    - since
+                    - message
+                  properties:
+                    since:
+                      type: string
+                      description: When backups began to fail.
+                      format: date-time
+                      maxLength: 64
+                    message:
+                      type: string
+                      description: The latest cause.
                       maxLength: 4096
                 pendingTemplate:
                   type: object

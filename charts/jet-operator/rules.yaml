@@ -73,8 +73,8 @@ groups:
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has lost its quorum.
           description: >-
-            The cluster no longer has a majority of its members (quorum margin {{ $value }}). Jobs with split-brain
-            protection do not run until enough members return.
+            Too few members are connected (quorum margin {{ $value }}). Jobs with split-brain protection do not run
+            until enough members return. The QuorumMet condition shows how many are needed.
       - alert: JetClusterNoMargin
         expr: >-
           jetcluster_quorum_margin == 0 and on (namespace, name) jetcluster_quorum_base > 1
@@ -86,7 +86,17 @@ groups:
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} cannot lose another member.
           description: >-
-            If one more member fails, jobs with split-brain protection stop until it returns.
+            If one more member fails, jobs with split-brain protection stop until it returns. The QuorumMet condition
+            shows whether a job needs more than a majority, and how to lower its quorum.
+      - alert: JetClusterStateLost
+        expr: jetcluster_state_lost == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has a {{ $labels.certainty }} loss of state.
+          description: >-
+            Jobs or data were lost, or more members failed at once than there are partition backups. Run
+            `kubectl jet why` to see what happened. The alert fires until you restore a backup or acknowledge the loss.
       - alert: JetClusterSnapshotsIncomplete
         expr: jetcluster_job_snapshots{state="Incomplete"} > 0
         for: 5m
@@ -109,9 +119,9 @@ groups:
             condition's message lists the jobs and what to do.
       - alert: JetClusterDataNotKept
         # Jobs, queries and configuration are excluded because users choose not to persist them. Maps, queues and
-        # ringbuffers are excluded because they are listed only if an external store holds their contents.
+        # ringbuffers are excluded because they are listed only if they have an external store.
         expr: >-
-          sum by (namespace, name) (jetcluster_not_kept{kind!~"job|light job|event journal|map configuration|map|queue|ringbuffer"}) > 0
+          sum by (namespace, name) (jetcluster_not_kept{kind!~"job|light job|event journal|map configuration|configuration|indexes|map|queue|ringbuffer"}) > 0
         for: 1h
         labels:
           severity: info

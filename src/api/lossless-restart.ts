@@ -70,8 +70,19 @@ const archive = z
           .max(256)
           .meta({ ...listSet, description: "Names of maps to exclude. `*` matches any characters." })
           .default([]),
+        include: z
+          .array(text(1_024))
+          .max(256)
+          .meta({
+            ...listSet,
+            description:
+              "Names of maps to save although they have a `map-store`, for example one whose class is only a MapLoader. A restore puts their entries, so a MapStore writes them again. `*` matches any characters.",
+          })
+          .exactOptional(),
       })
-      .describe("Selects the maps that are saved along with job state. By default, all maps are saved.")
+      .describe(
+        "Selects the maps that are saved along with job state. By default, all maps without a `map-store` are saved.",
+      )
       .prefault({}),
     keep: z.int().min(1).max(10).default(2).describe("Number of archives to keep. The oldest is deleted first."),
     resources: z

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { appliedName } from "../hazelcast/config-pattern.ts";
 import type { JetClusterSpec } from "./jet-cluster.ts";
 import { isObject, mapConfigsOf } from "./map-configs.ts";
 
@@ -21,22 +22,8 @@ export function mapStoresOf(spec: Pick<JetClusterSpec, "config">): MapStores {
   return stores.some(([, stored]) => stored) ? Object.fromEntries(stores) : {};
 }
 
-/**
- * Hazelcast applies exactly one configuration to a map: the one with its exact name, otherwise the pattern that matches
- * the most characters, otherwise `default` (`ConfigUtils.lookupByPattern`, `MatchingPointConfigPatternMatcher`).
- */
 export function hasMapStore(stores: MapStores, map: string): boolean {
-  const name = map.split("@", 1)[0] ?? "";
-  if (Object.hasOwn(stores, name)) return stores[name] === true;
-  let most = -1;
-  let stored = stores["default"] === true;
-  for (const [pattern, its] of Object.entries(stores)) {
-    const common = inCommon(pattern, name);
-    if (common <= most) continue;
-    most = common;
-    stored = its;
-  }
-  return stored;
+  return stores[appliedName(map, (name) => Object.hasOwn(stores, name), Object.keys(stores))] === true;
 }
 
 /** Parses the StatefulSet's annotation. Returns undefined if it is missing or invalid. */
@@ -47,16 +34,6 @@ export function readMapStores(text: string | undefined): MapStores | undefined {
   } catch {
     return undefined;
   }
-}
-
-/**
- * Returns the number of literal characters matched, or -1 if there is no wildcard or no match. Only the first `*` is a
- * wildcard.
- */
-function inCommon(pattern: string, name: string): number {
-  const star = pattern.indexOf("*");
-  const [start, end] = [pattern.slice(0, Math.max(0, star)), pattern.slice(star + 1)];
-  return star >= 0 && name.startsWith(start) && name.endsWith(end) ? start.length + end.length : -1;
 }
 
 function hasStore(store: unknown): boolean {

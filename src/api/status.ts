@@ -182,12 +182,17 @@ export const status = z
         base: count().describe(
           "Cluster size that the quorum is based on: the largest size since the last completed scale-down.",
         ),
-        needed: count().describe("Number of members needed for a quorum: more than half of base."),
+        needed: count().describe(
+          "Number of members needed for a quorum: more than half of base, or what neededBy needs.",
+        ),
+        neededBy: name().describe("The job or split-brain protection that needs more than a majority.").exactOptional(),
         live: count().describe("Number of members in the largest view."),
       })
-      .describe("Shows whether the cluster has a majority of its members.")
+      .describe("Shows whether enough members are connected.")
       .exactOptional(),
-    quorumSummary: word().describe("Live members and quorum base, such as `3 of 3`.").exactOptional(),
+    quorumSummary: word()
+      .describe("Live members and quorum base, such as `3 of 3` or `3 of 3, 3 needed`.")
+      .exactOptional(),
     jobs: z
       .array(job)
       .max(statusLimit.jobs)
@@ -213,6 +218,9 @@ export const status = z
               "Command that submits the job. Run it in a pod that can reach the cluster, and replace JAR with your jar and its arguments.",
             )
             .exactOptional(),
+          statement: said()
+            .describe("For an SQL job: the CREATE JOB statement that starts it from its state.")
+            .exactOptional(),
         }),
       )
       .max(statusLimit.jobs)
@@ -230,7 +238,7 @@ export const status = z
         finishedAt: time().describe("When the operation ended."),
         message: said()
           .describe(
-            "Why the operation was aborted. After a successful stop, lists the jobs that could not be suspended.",
+            "Why the operation was aborted. After a stop or a start, lists the data that was dropped and the jobs that could not be suspended.",
           )
           .exactOptional(),
       })
@@ -240,6 +248,17 @@ export const status = z
       .array(blockedBy)
       .max(statusLimit.blockedBy)
       .meta({ ...atomic, description: "Failed checks that block the operator's next step." })
+      .exactOptional(),
+    acceptances: z
+      .array(
+        z.object({
+          action: word().describe("The action, as `kubectl jet accept` takes it."),
+          value: name().describe("The value of the accept annotation that confirms it."),
+          explainedBy: word().describe("The check in blockedBy, or the condition, that explains it."),
+        }),
+      )
+      .max(statusLimit.blockedBy)
+      .meta({ ...atomic, description: "What the operator asks you to accept." })
       .exactOptional(),
     notKept: z
       .array(notKept)
@@ -285,6 +304,10 @@ export const status = z
       .describe(
         "The newest backup that was uploaded to object storage. It is older than `archive` after a stop or while uploads are failing.",
       )
+      .exactOptional(),
+    lastBackupFailure: z
+      .object({ since: time().describe("When backups began to fail."), message: said().describe("The latest cause.") })
+      .describe("Set from a failed backup until a later one succeeds.")
       .exactOptional(),
     pendingTemplate: z
       .object({

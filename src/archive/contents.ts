@@ -3,6 +3,7 @@ import { hasMapStore, type MapStores } from "../api/map-stores.ts";
 import { structures } from "../api/structures.ts";
 import type { JobId } from "../engine/job-id.ts";
 import { type DistributedObject, isStructureKind, type NamedStructure } from "../engine/maps.ts";
+import type { DeclaredNames } from "../hazelcast/structure-config.ts";
 import type { MapKind } from "./manifest.ts";
 
 export const recordsMap = "__jet.records";
@@ -53,6 +54,10 @@ export interface Choice {
   /** Names of maps; `*` stands for any characters. The engine's own maps are never left out. */
   readonly exclude: readonly string[];
   readonly mapStores: MapStores;
+  /** Maps to archive although they have a `map-store`. */
+  readonly include?: readonly string[];
+  /** Configurations with other names were added by clients. Without this list, no configuration is saved. */
+  readonly declared?: DeclaredNames | undefined;
 }
 
 export interface ChosenMap {
@@ -110,10 +115,12 @@ function mapKindOf(name: string): MapKind | undefined {
   return name.startsWith("__jet.") ? "results" : "user";
 }
 
-function reasonAgainst(name: string, { exclude, mapStores }: Choice): string | undefined {
-  if (matchesAny(exclude, name)) return "left out by losslessRestart.archive.maps.exclude";
-  if (hasMapStore(mapStores, name)) {
-    return "it has a MapStore: its content is in the store, and writing it back would write into the store";
+export const excludedByUser = "left out by losslessRestart.archive.maps.exclude";
+
+function reasonAgainst(name: string, { exclude, include = [], mapStores }: Choice): string | undefined {
+  if (matchesAny(exclude, name)) return excludedByUser;
+  if (hasMapStore(mapStores, name) && !matchesAny(include, name)) {
+    return "it has a map-store and is not listed in losslessRestart.archive.maps.include";
   }
   return undefined;
 }

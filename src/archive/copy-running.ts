@@ -23,6 +23,7 @@ import { type ArchivedMap, type ArchivedStructure, type Manifest, versionFor } f
 import { paceOf } from "./pace.ts";
 import { Meter } from "./progress.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
+import { addedIndexes, saveRunTimeConfig } from "./run-time-config.ts";
 import { type CopiedJob, type CopiedJobs, copyJobs, type Times } from "./running-jobs.ts";
 import { type CopyRequest, checkSame, headOf, sized } from "./save.ts";
 import { lightJobs } from "./saved-jobs.ts";
@@ -96,14 +97,21 @@ async function copyAll(
     (entries > 0 || kind === "user") && !ofEnded.has(name);
   const copied = [...records.maps, ...snapshots, ...others.maps];
   await copier.discard([...copied, ...others.structures].filter((each) => !isKept(each)));
-  const { formatVersion, ...held } = versionFor(others.structures.filter(isKept), { since });
+  const added = await saveRunTimeConfig(maps, choice.declared, await addedIndexes(maps));
+  const { formatVersion, ...held } = versionFor(others.structures.filter(isKept), { since }, added.runTime);
   return {
     formatVersion,
     ...headOf(before, request, generation),
     jobs: records.jobs.map(({ archived }) => archived),
     schemas: copier.schemas,
     maps: copied.filter(isKept),
-    notArchived: [...others.leftOut, ...jobs.leftOut.values(), ...records.leftOut, ...(await lightJobs(cluster))],
+    notArchived: [
+      ...others.leftOut,
+      ...added.leftOut,
+      ...jobs.leftOut.values(),
+      ...records.leftOut,
+      ...(await lightJobs(cluster)),
+    ],
     ...held,
   };
 }

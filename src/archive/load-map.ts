@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { recordToRestore } from "../engine/job-data.ts";
 import type { ClusterMaps, RawEntries } from "../engine/maps.ts";
+import { lookupIn } from "../hazelcast/structure-config.ts";
 import { readMapFile } from "./block-reader.ts";
 import { ContentSum } from "./content-sum.ts";
 import { isKnownByName } from "./contents.ts";
@@ -74,11 +75,13 @@ function notAllWritten({ name, entries }: ArchivedMap, found: string): never {
 
 /**
  * Entries that a user's map throws away by itself: by age, or because there are too many. And results of jobs that were cancelled here,
- * as the user was told to before this restore could begin.
+ * as the user was told to before this restore could begin. A MapLoader may add entries of its own.
  */
 async function isExplained(maps: ClusterMaps, { name, kind, entries }: ArchivedMap, found: number): Promise<boolean> {
   if (kind === "results") return found > entries;
-  return kind === "user" && found < entries && (await maps.forgetsEntries(name));
+  if (kind !== "user") return false;
+  if (found < entries) return await maps.forgetsEntries(name);
+  return lookupIn(await maps.configs())("map", name)?.settings["map-store@enabled"] === "true";
 }
 
 interface Written {

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterMaps, NamedStructure } from "../engine/maps.ts";
+import { lookupIn, type StructureConfig, sectionOf } from "../hazelcast/structure-config.ts";
 import { readMapFile } from "./block-reader.ts";
 import { ContentSum } from "./content-sum.ts";
 import type { LoadOptions } from "./load-map.ts";
@@ -14,10 +15,11 @@ import { ArchiveRefusedError } from "./refusal.ts";
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function loadStructure(
-  { structures }: ClusterMaps,
+  maps: ClusterMaps,
   archived: ArchivedStructure & NamedStructure,
   { generation, signal, meter, renew }: LoadOptions,
 ): Promise<void> {
+  const { structures } = maps;
   const { directory, manifest, digests } = generation;
   const written = new ContentSum();
   await structures.makeEmpty(archived);
@@ -35,12 +37,28 @@ export async function loadStructure(
   const there = await contentOnceThere(structures, archived, written.entries);
   if (String(there) === String(written)) return;
   const { kind, name, entries } = archived;
-  // A ringbuffer has the newest where it is smaller by now, or its items expire.
-  const isShorter = kind === "ringbuffer" && there.entries < entries;
-  if (isShorter && (await structures.ringbufferWrites(name)) === entries) return;
   const observed = `${kind} ${name} has ${there.entries} entries after ${entries} archived ones were written`;
-  const remedy = `keep clients out, let its configuration have room for ${entries} (max-size), and repeat the restore`;
-  throw new ArchiveRefusedError("NotAllWritten", observed, remedy);
+  const settings = await settingsOf(maps, archived);
+  const tooSmall = there.entries < entries ? neededSetting(archived, settings) : undefined;
+  if (tooSmall !== undefined) throw new ArchiveRefusedError("TooSmall", observed, `it needs ${tooSmall}`);
+  const mayExpire = kind === "ringbuffer" && there.entries < entries && settings["time-to-live-seconds"] !== "0";
+  if (mayExpire && (await structures.ringbufferWrites(name)) === entries) return;
+  throw new ArchiveRefusedError("NotAllWritten", observed, "keep clients out, and repeat the restore");
+}
+
+type Settings = StructureConfig["settings"];
+
+async function settingsOf(maps: ClusterMaps, { kind, name }: NamedStructure): Promise<Settings> {
+  // The ringbuffer of a reliable topic uses the configuration with the topic's name.
+  return lookupIn(await maps.configs())(sectionOf(kind), name.replace(/^_hz_rb_/, ""))?.settings ?? {};
+}
+
+/** Returns the setting that keeps the data structure from holding all archived entries, with the value that it needs. */
+function neededSetting({ kind, entries }: ArchivedStructure, settings: Settings): string | undefined {
+  if (kind === "multimap")
+    return settings["value-collection-type"] === "SET" ? "value-collection-type: LIST" : undefined;
+  const limit = kind === "ringbuffer" ? "capacity" : "max-size";
+  return Number(settings[limit]) < entries ? `${limit}: ${entries} or more` : undefined;
 }
 
 const replicationMillis = 30_000;

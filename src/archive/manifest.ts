@@ -1,13 +1,14 @@
 import { createHash } from "node:crypto";
 import * as z from "zod";
 import type { StructureKind } from "../engine/maps.ts";
+import { indexDefinition, structureConfig } from "../hazelcast/structure-config.ts";
 import { DamagedFileError, UnknownFormatError } from "./errors.ts";
 
 /**
  * What a generation holds, written last: a directory without it is no archive. People may read it; every byte of it is
  * checked by its last field.
  */
-const versions = [1, 2, 3] as const;
+const versions = [1, 2, 3, 4] as const;
 /** What a map is to the engine, and with it when a restore writes it (docs/lossless-restart.md). */
 const mapKinds = ["records", "executionRecords", "resources", "snapshot", "results", "sql", "user"] as const;
 /** Entries of a map that end by age or idleness, with their times: `expiry-format.ts`. */
@@ -83,7 +84,7 @@ const schema = z.strictObject({
 const notArchived = z.strictObject({ name: z.string(), kind: z.string(), reason: z.string() });
 
 const content = z.strictObject({
-  /** 2 only where there are structures, and 3 only where it is `live`: an operator that knows no later version than 1 reads all else. */
+  /** The lowest version that can hold the content, so that older operators can read as many archives as possible. */
   formatVersion: z.literal(versions),
   engine: z.strictObject({
     /** In full, e.g. `5.7.0`. */
@@ -116,13 +117,23 @@ const content = z.strictObject({
     .optional(),
   /** The cluster ran while it was copied: each entry is as it was at some moment between this one and `createdAt`. */
   live: z.strictObject({ since: z.iso.datetime() }).optional(),
+  /** The configurations and indexes that applications added while the cluster ran. */
+  runTime: z
+    .strictObject({
+      configs: z.array(structureConfig).readonly(),
+      indexes: z.array(z.strictObject({ map: z.string(), index: indexDefinition })).readonly(),
+    })
+    .optional(),
 });
 
 const manifest = content
-  .refine(({ formatVersion, structures, live }) => formatVersion === leastVersion({ structures, live }), {
-    path: ["formatVersion"],
-    message: "not the first version that can hold this",
-  })
+  .refine(
+    ({ formatVersion, structures, live, runTime }) => formatVersion === leastVersion({ structures, live, runTime }),
+    {
+      path: ["formatVersion"],
+      message: "not the first version that can hold this",
+    },
+  )
   .refine((all) => allDiffer(archivedIn(all).flatMap(({ files }) => files.map(({ path }) => path))), {
     path: ["maps"],
     message: "a file is named twice",
@@ -150,18 +161,24 @@ export function storedBytesOf(content: Manifest): number {
     .reduce((all, file) => all + file.storedBytes, 0);
 }
 
-type Versioned = Pick<Manifest, "structures" | "live">;
+type Versioned = Pick<Manifest, "structures" | "live" | "runTime">;
 
 /** With the version that holds them: version 1 holds maps of a cluster that stood still, and nothing else. */
 export function versionFor(
   all: readonly ArchivedStructure[],
   live?: Manifest["live"],
+  runTime?: Manifest["runTime"],
 ): Pick<Manifest, "formatVersion"> & Versioned {
-  const held: Versioned = { ...(all.length > 0 && { structures: [...all] }), ...(live && { live }) };
+  const held: Versioned = {
+    ...(all.length > 0 && { structures: [...all] }),
+    ...(live && { live }),
+    ...(runTime && { runTime }),
+  };
   return { formatVersion: leastVersion(held), ...held };
 }
 
-function leastVersion({ structures, live }: { [K in keyof Versioned]: Versioned[K] | undefined }) {
+function leastVersion({ structures, live, runTime }: { [K in keyof Versioned]: Versioned[K] | undefined }) {
+  if (runTime) return 4;
   if (live) return 3;
   return structures ? 2 : 1;
 }

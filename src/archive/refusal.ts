@@ -34,4 +34,7 @@ export type RefusalReason =
   | "OtherJobs"
   | "JobWentOn"
   | "NotTakenOver"
-  | "NotAllWritten";
+  | "NotAllWritten"
+  | "TooSmall"
+  | "DataNotRestorable"
+  | "UnwrittenEntries";

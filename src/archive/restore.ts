@@ -1,17 +1,23 @@
+import { matchesAny } from "../api/map-name.ts";
 import { hasMapStore, type MapStores } from "../api/map-stores.ts";
 import { withPlatformDates } from "../engine/java-dates.ts";
 import { engineLine, isPlatform } from "../engine/server-version.ts";
+import { isCatalogCompatible, sqlCatalog } from "../hazelcast/sql-catalog.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "./cluster.ts";
 import { executionRecordsMap, recordsMap } from "./contents.ts";
 import { loadSnapshots, snapshotsToExport, summaryOf } from "./exported-snapshots.ts";
 import type { VerifiedGeneration } from "./keep-generation.ts";
 import { type LoadOptions, loadMap } from "./load-map.ts";
 import { loadStructure } from "./load-structure.ts";
-import { type ArchivedMap, expiringKind, type Manifest, type MapKind } from "./manifest.ts";
+import { type ArchivedMap, type ArchivedStructure, expiringKind, type Manifest, type MapKind } from "./manifest.ts";
 import { Meter, type OnProgress } from "./progress.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
 import { refuseJobs, refuseOtherJobs, takenOver } from "./restored-jobs.ts";
+import { restoreConfigs, restoreIndexes } from "./run-time-config.ts";
 import { isStored } from "./stored-structures.ts";
+import { refuseUnrestorable, tryToRestore, type Unrestorable } from "./unrestorable.ts";
+
+const lostCatalog = `SQL catalog/${sqlCatalog}`;
 
 /** Undefined: as their records, which only the same line of the engine can read. */
 export type RestoredAs = "AsSnapshots" | undefined;
@@ -28,6 +34,10 @@ export interface RestoreRequest {
   /** What becomes of the jobs. */
   readonly jobs?: RestoredAs;
   readonly mapStores: MapStores;
+  /** Maps to restore although they have a `map-store`. */
+  readonly include?: readonly string[];
+  /** `Skip`: the user has accepted a start without the data structures that the members reject. */
+  readonly unrestorable?: "Fail" | "Skip";
   readonly signal: AbortSignal;
   readonly onProgress: OnProgress;
 }
@@ -37,6 +47,8 @@ export interface Restored {
   readonly exportedSnapshots?: number;
   /** The same: names of the others, which begin anew. Absent: there are none. */
   readonly withoutState?: readonly string[];
+  /** What is in the archive but was not restored, as `kind/name`. */
+  readonly skipped?: readonly string[];
 }
 
 /**
@@ -53,15 +65,17 @@ export async function restoreCluster(request: RestoreRequest, generation: Verifi
 /** The same, into a cluster that is open. */
 export async function restoreInto(
   cluster: OpenCluster,
-  { streams, mostQuorum, jobs, mapStores, signal, onProgress }: Omit<RestoreRequest, "cluster">,
+  request: Omit<RestoreRequest, "cluster">,
   generation: VerifiedGeneration,
 ): Promise<Restored> {
+  const { streams, mostQuorum, jobs, signal, onProgress } = request;
   const { manifest } = generation;
   const engineVersion = await refuseOtherCluster(cluster, manifest, jobs);
-  await refuseNewStores(cluster, manifest, mapStores);
+  if (manifest.runTime) await restoreConfigs(cluster.maps, manifest.runTime);
+  await refuseNewStores(cluster, manifest, request);
   const exported = jobs && (await snapshotsToExport(generation));
-  const others = exported ? manifest.maps.filter(({ kind }) => kind === "user" || kind === "sql") : manifest.maps;
-  const loaded = [...others, ...(manifest.structures ?? []), ...(exported ?? []).map(({ map }) => map)];
+  const data = dataToRestore(manifest, engineVersion, jobs);
+  const loaded = [...data.maps, ...data.structures, ...(exported ?? []).map(({ map }) => map)];
   const total = loaded.reduce((sum, { entries }) => sum + entries, 0);
   const renew = isPlatform(engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
   const meter = new Meter("restoring", total, onProgress);
@@ -76,14 +90,18 @@ export async function restoreInto(
       manifest.jobs.map(({ id }) => id),
     );
   }
-  await loadOthers(cluster, others, options);
+  // The user's data comes first because it is large, and no job needs to be checked while it is written.
+  const failed = await loadUserData(cluster, data, options);
+  if (request.unrestorable !== "Skip") refuseUnrestorable(failed);
+  await loadEngineMaps(cluster, data, options);
   if (exported) {
     await loadSnapshots(cluster.maps, exported, options);
     // One that was submitted meanwhile has begun without its state, or with half of it.
     await refuseJobs(cluster);
   }
   options.meter.end();
-  return exported ? summaryOf(exported, manifest) : {};
+  const skipped = [...failed.map(({ kind, name }) => `${kind}/${name}`), ...(data.lacksCatalog ? [lostCatalog] : [])];
+  return { ...(exported && summaryOf(exported, manifest)), ...(skipped.length > 0 && { skipped }) };
 }
 
 /** @returns the version that the cluster runs. @throws ArchiveRefusedError */
@@ -111,19 +129,20 @@ async function refuseOtherCluster({ maps }: OpenCluster, manifest: Manifest, job
 async function refuseNewStores(
   { maps: { structures } }: OpenCluster,
   manifest: Manifest,
-  mapStores: MapStores,
+  { mapStores, include = [] }: Pick<RestoreRequest, "mapStores" | "include">,
 ): Promise<void> {
   const stored: { readonly name: string }[] = manifest.maps.filter(
-    ({ name, kind, entries }) => kind === "user" && entries > 0 && hasMapStore(mapStores, name),
+    ({ name, kind, entries }) =>
+      kind === "user" && entries > 0 && hasMapStore(mapStores, name) && !matchesAny(include, name),
   );
   for (const { kind, name } of manifest.structures ?? []) {
     if (kind !== expiringKind && (await isStored(structures, { kind, name }))) stored.push({ name });
   }
   if (stored.length === 0) return;
   const names = stored.map(({ name }) => name).join(", ");
-  const observed = `${names} had no MapStore when it was archived, and has one now: its entries would be written into it`;
+  const observed = `${names} has a store now, into which the restore would write the archived entries`;
   const remedy =
-    "set spec.suspend: true, take the map-store out of spec.config, set suspend: false; add it again when the map is empty";
+    "remove the store from spec.config, or list the map in spec.losslessRestart.archive.maps.include to allow the writes";
   throw new ArchiveRefusedError("MapStoreAdded", observed, remedy);
 }
 
@@ -138,17 +157,49 @@ async function loadRecords(cluster: OpenCluster, options: LoadOptions): Promise<
   }
 }
 
-/** Users' maps first: they are large, and no job needs to be looked at while they are written. */
-const order: readonly MapKind[] = ["user", "resources", "snapshot", "results", "sql"];
-
-async function loadOthers(cluster: OpenCluster, maps: readonly ArchivedMap[], options: LoadOptions): Promise<void> {
-  const { structures = [] } = options.generation.manifest;
-  for (const structure of structures) {
+/** Restores the user's data structures and maps. One that the members reject does not keep the others from being restored. */
+async function loadUserData({ maps }: OpenCluster, data: Data, options: LoadOptions): Promise<Unrestorable[]> {
+  const indexes = Map.groupBy(options.generation.manifest.runTime?.indexes ?? [], ({ map }) => map);
+  const failed: (Unrestorable | undefined)[] = [];
+  for (const structure of data.structures) {
     const { kind } = structure;
-    // With their map.
-    if (kind !== expiringKind) await loadStructure(cluster.maps, { ...structure, kind }, options);
+    // Expiring entries are restored with their map.
+    if (kind === expiringKind) continue;
+    failed.push(await tryToRestore(structure, () => loadStructure(maps, { ...structure, kind }, options)));
   }
+  for (const map of data.maps.filter(({ kind }) => kind === "user")) {
+    const load = async () => {
+      await restoreIndexes(maps, map.name, indexes.get(map.name) ?? []);
+      await loadMap(maps, map, options);
+    };
+    failed.push(await tryToRestore({ kind: "map", name: map.name }, load));
+  }
+  return failed.filter((each) => each !== undefined);
+}
+
+const order: readonly MapKind[] = ["resources", "snapshot", "results", "sql"];
+
+async function loadEngineMaps(cluster: OpenCluster, { maps }: Data, options: LoadOptions): Promise<void> {
   for (const kind of order) {
     for (const map of maps.filter((each) => each.kind === kind)) await loadMap(cluster.maps, map, options);
   }
+}
+
+interface Data {
+  readonly maps: readonly ArchivedMap[];
+  readonly structures: readonly ArchivedStructure[];
+  /** Whether the archive has an SQL catalog that this version of Hazelcast cannot use. */
+  readonly lacksCatalog: boolean;
+}
+
+/** Another minor version gets only the user's data, and the SQL catalog if it is known to read it. */
+function dataToRestore({ maps, structures = [], engine }: Manifest, engineVersion: string, jobs: RestoredAs): Data {
+  if (!jobs) return { maps, structures, lacksCatalog: false };
+  const keepsCatalog = isCatalogCompatible(engine.version, engineVersion);
+  const isKept = ({ name }: { readonly name: string }) => keepsCatalog || !name.startsWith("__sql.");
+  return {
+    maps: maps.filter(({ kind }) => kind === "user" || kind === "sql").filter(isKept),
+    structures: structures.filter(isKept),
+    lacksCatalog: ![...maps, ...structures].every(isKept),
+  };
 }

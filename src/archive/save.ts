@@ -16,6 +16,7 @@ import { jobIdsOf } from "./job-records.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionFor } from "./manifest.ts";
 import { Meter, type OnProgress } from "./progress.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
+import { type AddedIndexes, saveRunTimeConfig } from "./run-time-config.ts";
 import { type CountedMap, checkCounts } from "./saved-counts.ts";
 import { type CopiedMaps, checkJobs, damagedSnapshots, lightJobs, type NotedJob, savedJobs } from "./saved-jobs.ts";
 
@@ -43,6 +44,8 @@ export interface SaveRequest extends CopyRequest {
   readonly busy: readonly JobId[];
   /** Whether one job's damaged snapshot is a reason to save nothing. */
   readonly snapshots: "Whole" | "Any";
+  /** Listed before the cluster became PASSIVE. */
+  readonly indexes?: AddedIndexes;
 }
 
 /**
@@ -79,14 +82,22 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   const damaged = damagedSnapshots(jobs, copied, request.snapshots);
   if (isOpen) await checkUnchanged(cluster, jobs);
   if (isOpen && request.clients === "Gone") await refuseClients(cluster);
-  const { formatVersion, ...held } = versionFor(copied.structures);
+  const added = await saveRunTimeConfig(maps, request.choice.declared, request.indexes ?? []);
+  const { formatVersion, ...held } = versionFor(copied.structures, undefined, added.runTime);
   return {
     formatVersion,
     ...headOf(before, request, generation),
     jobs: jobs.map(({ archived }) => archived),
     schemas: copied.schemas,
     maps: copied.maps.filter(({ entries, kind }) => entries > 0 || kind === "user"),
-    notArchived: [...leftOut, ...filled.leftOut, ...doneAgain(jobs), ...damaged, ...(await lightJobs(cluster))],
+    notArchived: [
+      ...leftOut,
+      ...filled.leftOut,
+      ...added.leftOut,
+      ...doneAgain(jobs),
+      ...damaged,
+      ...(await lightJobs(cluster)),
+    ],
     ...held,
   };
 }

@@ -3,6 +3,7 @@ import { printableLine, printableText } from "../terminal/printable.ts";
 import { wrap } from "../terminal/wrap.ts";
 import { namespacedName } from "./clusters.ts";
 import type { Obstacle } from "./obstacles.ts";
+import { offerCommand, offersOf } from "./offers.ts";
 import type { Session } from "./session.ts";
 import { agoText, painted, type Terminal } from "./terminal.ts";
 
@@ -23,18 +24,31 @@ export function commandsIn({ kubectl }: Session, { status }: JetCluster): (text:
   return (text) => beside(text, longestFirst);
 }
 
-export function withOptions(
-  session: Session,
-  cluster: JetCluster,
+/** Replaces each long `kubectl annotate` command that accepts something with the plugin's own command. */
+export function withAcceptCommands(session: Session, cluster: JetCluster, obstacle: Obstacle): Obstacle {
+  const { name, namespace } = cluster.metadata;
+  const shorten = (text: string) =>
+    offersOf(cluster).reduce((shortened, offer) => {
+      const short = session.plugin(`accept ${name} ${offer.action} -n ${namespace}`);
+      return shortened.replaceAll(session.kubectl(offerCommand(cluster, offer)), () => short);
+    }, text);
+  return withTexts(obstacle, shorten);
+}
+
+export function withOptions(session: Session, cluster: JetCluster, obstacle: Obstacle): Obstacle {
+  return withTexts(obstacle, commandsIn(session, cluster));
+}
+
+function withTexts(
   { command, otherCommands, remedy, ...obstacle }: Obstacle,
+  change: (text: string) => string,
 ): Obstacle {
-  const kubectl = commandsIn(session, cluster);
   return {
     ...obstacle,
-    observed: kubectl(obstacle.observed),
-    ...(remedy !== undefined && { remedy: kubectl(remedy) }),
-    ...(command !== undefined && { command: kubectl(command) }),
-    ...(otherCommands && { otherCommands: otherCommands.map(kubectl) }),
+    observed: change(obstacle.observed),
+    ...(remedy !== undefined && { remedy: change(remedy) }),
+    ...(command !== undefined && { command: change(command) }),
+    ...(otherCommands && { otherCommands: otherCommands.map((other) => change(other)) }),
   };
 }
 

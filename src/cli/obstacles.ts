@@ -15,11 +15,11 @@ export interface Obstacle {
   readonly since?: string;
 }
 
-/** Conditions that no step of the operator waits for: jobs that need a person, state that is lost, clients that cannot connect. */
-const lasting = ["StateLost", "JobsHealthy", "ExternalAccessReady"] as const;
+/** Trouble that no step of the operator waits for: jobs that need a person, lost state, failing backups and unreachable members. */
+const lasting = ["StateLost", "JobsHealthy", "BackedUp", "ExternalAccessReady"];
 
-/** What is as it was asked for, and may cost state one day. */
-const risky = ["LosslessReady", "JobsProtected", "MinorityLossSafe", "ZoneLossSafe", "SecretsCurrent"] as const;
+/** These conditions describe what the operator is doing. They never report trouble of their own. */
+const progress = ["Ready", "Reconciling", "Stalled", "Suspended"];
 
 const operatorCommand = "kubectl get deployments -A -l app.kubernetes.io/part-of=jet-operator";
 
@@ -28,16 +28,22 @@ export function obstaclesOf(cluster: JetCluster): Obstacle[] {
   const others = lasting
     .flatMap((type) => conditionOf(cluster, type) ?? [])
     .filter((condition) => isBad(condition) && !told.some(({ check }) => isTold(condition, check)));
+  // Between two attempts of a stop or a restore, only Stalled remembers that the previous one failed.
+  const stalled = conditionOf(cluster, "Stalled");
+  const retried = stalled?.status === "True" && !told.some(({ check }) => check === stalled.reason) ? [stalled] : [];
   return [
     ...unseen(cluster),
     ...told.map((each) => withChoice(cluster, each)),
-    ...others.map((condition) => obstacleOf(cluster, condition)),
+    ...[...retried, ...others].map((condition) => obstacleOf(cluster, condition)),
   ];
 }
 
-/** Ready for a stop, a split or a lost node? Of a cluster that is not in order yet that is nothing to speak of. */
-export function risksOf(cluster: JetCluster): Condition[] {
-  return risky.flatMap((type) => conditionOf(cluster, type) ?? []).filter(({ status }) => status === "False");
+/** Every other condition that reports trouble, including those that a newer operator adds. */
+export function risksOf({ status }: JetCluster): Condition[] {
+  const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
+  return (status?.conditions ?? [])
+    .filter(({ type }) => !lasting.includes(type) && !progress.includes(type))
+    .filter((condition) => isBad(condition) || hasHighQuorum(condition));
 }
 
 /** Status speaks of no spec, or of an earlier one. An operator that runs takes an edit up within a second. */
@@ -62,9 +68,7 @@ function unseen({ metadata, status }: JetCluster): Obstacle[] {
 }
 
 function withChoice(cluster: JetCluster, blockedBy: BlockedBy): Obstacle {
-  const offered = offersOf({ ...cluster, status: { blockedBy: [blockedBy] } }).map((offer) =>
-    offerCommand(cluster, offer),
-  );
+  const offered = offersOf(cluster, blockedBy.check).map((offer) => offerCommand(cluster, offer));
   const otherCommands = offered.filter((command) => command !== blockedBy.command);
   return { ...blockedBy, ...(otherCommands.length > 0 && { otherCommands }) };
 }
@@ -81,6 +85,6 @@ function isTold({ type, reason }: Condition, check: string): boolean {
 /** The message has all that helps; an acceptance that it offers is its command. */
 function obstacleOf(cluster: JetCluster, condition: Condition): Obstacle {
   const { reason: check, message: observed, lastTransitionTime: since } = condition;
-  const [offer] = offersOf({ ...cluster, status: { conditions: [condition] } });
-  return { check, observed, ...(offer && { command: offerCommand(cluster, offer) }), since };
+  const [command, ...otherCommands] = offersOf(cluster, condition.type).map((offer) => offerCommand(cluster, offer));
+  return { check, observed, ...(command && { command }), ...(otherCommands.length > 0 && { otherCommands }), since };
 }

@@ -13,31 +13,23 @@ export const meaningOf: Record<AcceptedAction, string> = {
 
 export interface Offer {
   readonly action: AcceptedAction;
-  /** Of the annotation. */
+  /** The value of the annotation. */
   readonly value: string;
 }
 
 /**
- * What the operator asks to be accepted, as status has it: anything else would lie there and accept the next loss, before the user has
- * seen it. An offer for an earlier version of the spec counts no more.
+ * Returns what the operator asks the user to accept. Any other annotation would accept the next loss before the user has
+ * seen it. An offer for an earlier version of the spec no longer counts.
+ * @param explainedBy Limits the result to the offers of one failed check or condition.
  */
-export function offersOf({ metadata, status }: JetCluster): Offer[] {
-  const texts = [
-    ...(status?.blockedBy ?? []).flatMap(({ command = "", remedy }) => [command, remedy]),
-    ...(status?.conditions ?? []).map(({ message }) => message),
-  ];
-  const begin = `${annotation.accept}=${metadata.uid}/${metadata.generation}/`;
-  const found = new Map<AcceptedAction, Offer>();
-  for (const text of texts) {
-    for (const rest of text.split(begin).slice(1)) {
-      // Not where the text was cut in the middle of it.
-      const [, action = "", again = ""] = /^([a-z-]+)(\/\d+)?(?![\w/…-])/.exec(rest) ?? [];
-      if (isAction(action) && !found.has(action)) {
-        found.set(action, { action, value: `${metadata.uid}/${metadata.generation}/${action}${again}` });
-      }
-    }
+export function offersOf({ metadata, status }: JetCluster, explainedBy?: string): Offer[] {
+  const offers = new Map<AcceptedAction, Offer>();
+  for (const { action, value, ...offer } of status?.acceptances ?? []) {
+    const isCurrent = value.startsWith(`${metadata.uid}/${metadata.generation}/`);
+    const isAskedFor = explainedBy === undefined || offer.explainedBy === explainedBy;
+    if (isAction(action) && isCurrent && isAskedFor) offers.set(action, { action, value });
   }
-  return [...found.values()];
+  return [...offers.values()];
 }
 
 export const isAction = (text: string): text is AcceptedAction => Object.hasOwn(meaningOf, text);

@@ -4,7 +4,7 @@ import { sizeText } from "../terminal/size.ts";
 import type { Cell } from "../terminal/table.ts";
 import { conditionOf, namespacedName } from "./clusters.ts";
 import { jobRows } from "./jobs.ts";
-import { obstaclesOf } from "./obstacles.ts";
+import { obstaclesOf, risksOf } from "./obstacles.ts";
 import {
   agoText,
   coloured,
@@ -22,7 +22,7 @@ const jobsShown = 10;
 export function wordOf(terminal: Terminal, cluster: JetCluster): Cell {
   const ready = conditionOf(cluster, "Ready");
   const word = ready?.reason ?? "Unknown";
-  if (ready?.status === "True") return coloured(terminal, "green", word);
+  if (ready?.status === "True") return coloured(terminal, word === "Ready" ? "green" : "red", word);
   const isStuck = conditionOf(cluster, "Stalled")?.status === "True";
   return coloured(terminal, isStuck ? "red" : "yellow", word);
 }
@@ -34,14 +34,16 @@ export function screenOf(terminal: Terminal, cluster: JetCluster, now: number, p
   const { namespace, name } = cluster.metadata;
   const obstacles = obstaclesOf(cluster);
   const jobs = jobRows([cluster]);
+  const risks = risksOf(cluster).map(({ type, reason }) => [printableText(type), printableText(reason)]);
   const more = jobs.length - jobsShown;
   const parts = [
     `${painted(terminal, "bold", namespacedName(cluster))}: ${paintedCell(wordOf(terminal, cluster))}\n${factsText(terminal, factRows(cluster, now))}`,
     memberText(terminal, cluster.status),
     jobs.length > 0 && rowsText(terminal, [["JOB", "STATUS", "PROTECTED", "REASON"], ...jobs.slice(0, jobsShown)]),
     more > 0 && `… and ${more} more: ${plugin(`jobs ${name} -n ${namespace}`)}\n`,
-    obstacles.length > 0 &&
-      `${waitsText(terminal, obstacles, now)}What helps: ${plugin(`why ${name} -n ${namespace}`)}\n`,
+    risks.length > 0 && rowsText(terminal, [["RISK", "REASON"], ...risks]),
+    obstacles.length > 0 && waitsText(terminal, obstacles, now),
+    obstacles.length + risks.length > 0 && `What helps: ${plugin(`why ${name} -n ${namespace}`)}\n`,
   ];
   return `${parts.filter((part) => part !== false && part !== "").join("\n")}`;
 }
@@ -51,16 +53,18 @@ function factRows(cluster: JetCluster, now: number): [string, string][] {
   const { version, clusterState, quorum, jobsSummary, archive, operation, lastOperation, pendingTemplate } = status;
   const asked = spec.suspend || spec.replicas === 0 ? "to be stopped" : `${spec.replicas} asked for`;
   const ready = `${status.readyMembers ?? 0} of ${status.replicas ?? 0} ready`;
+  const neededBy = quorum?.neededBy === undefined ? "" : ` by ${quorum.neededBy}`;
   const rows: [string, string | undefined | false][] = [
     ["Version", version],
     ["Members", `${ready}, ${asked}${clusterState === undefined ? "" : `, ${clusterState}`}`],
-    ["Quorum", quorum && `${quorum.live} of ${quorum.base} in one view, ${quorum.needed} needed`],
+    ["Quorum", quorum && `${quorum.live} of ${quorum.base} in one view, ${quorum.needed} needed${neededBy}`],
     ["Jobs", jobsSummary && `${jobsSummary} running`],
     [
       "Archive",
       archive &&
         `${archive.generation}, verified ${agoText(archive.verifiedAt, now)} ago, ${sizeText(archive.bytes)}, ${archive.jobs} jobs`,
     ],
+    ["Backups", spec.backup && backupText(cluster, now)],
     ["Operation", operation && operationText(operation, now)],
     [
       "Last operation",
@@ -70,6 +74,16 @@ function factRows(cluster: JetCluster, now: number): [string, string][] {
     ["Restart", pendingTemplate?.reason],
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));
+}
+
+function backupText({ spec, status = {} }: JetCluster, now: number): string {
+  const { archive, backupInBucket, lastBackupFailure } = status;
+  const age = (since: string | undefined) => (since === undefined ? "none" : `${agoText(since, now)} old`);
+  return [
+    `on the volume: ${age(archive?.copiedSince ?? archive?.verifiedAt)}`,
+    ...(spec.backup?.to ? [`in the bucket: ${age(backupInBucket?.copiedSince)}`] : []),
+    ...(lastBackupFailure ? [`failing for ${agoText(lastBackupFailure.since, now)}`] : []),
+  ].join("; ");
 }
 
 function operationText(

@@ -1,7 +1,7 @@
 import type { Condition, JetCluster } from "../api/jet-cluster.ts";
 import { clustersOf, namespacedName } from "./clusters.ts";
 import { defineCommand } from "./command.ts";
-import { commandsIn, obstacleText, paragraph, withOptions } from "./obstacle-text.ts";
+import { commandsIn, obstacleText, paragraph, withAcceptCommands, withOptions } from "./obstacle-text.ts";
 import { type Obstacle, obstaclesOf, risksOf } from "./obstacles.ts";
 import { jsonText, painted, type Terminal } from "./terminal.ts";
 
@@ -31,8 +31,9 @@ Ends with 3 when something stands in the way. Without a name: all JetClusters.`,
       await terminal.print(jsonText({ clusters }));
     } else {
       for (const { cluster, obstacles, risks } of found) {
+        const shown = obstacles.map((obstacle) => withAcceptCommands(session, cluster, obstacle));
         await terminal.print(
-          [clusterText(terminal, cluster, obstacles, now), ...risks.map((risk) => riskText(terminal, risk))].join(""),
+          [clusterText(terminal, cluster, shown, now), ...risks.map((risk) => riskText(terminal, risk))].join(""),
         );
       }
     }
@@ -46,6 +47,6 @@ function clusterText(terminal: Terminal, cluster: JetCluster, obstacles: readonl
   return obstacles.map((obstacle) => obstacleText(terminal, cluster, obstacle, now)).join("");
 }
 
-function riskText(terminal: Terminal, { type, reason, message }: Condition): string {
-  return paragraph(terminal, "Risk", `${type} is False (${reason}): ${message}`);
+function riskText(terminal: Terminal, { type, status, reason, message }: Condition): string {
+  return paragraph(terminal, "Risk", `${type} is ${status} (${reason}): ${message}`);
 }

@@ -356,6 +356,7 @@ function factsOf(job: Job, details: JobDetails | undefined, completeness: Comple
     quorum: record?.quorumSize,
     suspension: suspension && (suspension.by === "User" ? "" : suspension.cause),
     failure: job.failure,
+    ...(job.statement !== undefined && { statement: job.statement }),
     autoScaling: config?.autoScaling,
     snapshotInterval: config?.snapshotIntervalMillis,
     snapshot: snapshotOf(record),

@@ -148,7 +148,8 @@ export function createObserver(parts: ObserverParts): Observer {
       const seenAfter = look(cluster);
       const pending = pendingObjects(seenAfter);
       const events = await parts.troubles.observe(key, pending, signal);
-      const sizeQuestion = { cluster, clusterName: runningName(seen), members: wholeAtRest(seen, members) };
+      const running = { clusterName: runningName(seen), config: seen.config?.running, engine: runningEngine(seen) };
+      const sizeQuestion = { cluster, ...running, members: wholeAtRest(seen, members) };
       sizeQuestions.set(key, sizeQuestion);
       const stateSize = parts.stateSize.observe(key, sizeQuestion);
       // Asking takes time: caches and clock are read again, so that all facts are of one moment.
@@ -353,7 +354,7 @@ function rememberDeletions(elapsed: () => number) {
   };
 }
 
-type Hashes = Pick<Observation, "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith">;
+type Hashes = Pick<Observation, "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith" | "config">;
 
 /** Rendering a cluster takes a millisecond and is asked for several times a pass: it is done again only when it can differ. */
 function rememberHashes(render: ObserverParts["hashes"]) {

@@ -11,8 +11,10 @@ import { memberServicesWanted } from "../core/evidence/placement.ts";
 import { isAtRest } from "../core/ledger.ts";
 import { endings } from "../core/plan/endings.ts";
 import { ledgerOf } from "../core/plan/evidence.ts";
+import { isHealthy } from "../core/plan/gates.ts";
 import { plan as planOf } from "../core/plan/plan.ts";
 import { objectOf, underRefusals, waitsForChildren } from "../core/plan/refused.ts";
+import { isRefusedEdit } from "../core/plan/refused-edit.ts";
 import { backupSource } from "../core/plan/running-backups.ts";
 import type { Step } from "../core/plan/step.ts";
 import { assess } from "../core/status/assessment.ts";
@@ -177,7 +179,8 @@ function isHandsOff(step: Step): boolean {
 
 function contextOf(parts: ReconcilerParts, { observation }: Pass, step: Step): DesiredContext {
   const ledger = ledgerOf(observation);
-  const atRest = step.kind === "done" || underRefusals(observation, step).step.kind === "done";
+  const isDone = step.kind === "done" || underRefusals(observation, step).step.kind === "done";
+  const atRest = isDone || (isRefusedEdit(step) && isHealthy(observation) && !ledger?.stateLost);
   const quiet = atRest && (!ledger || isAtRest(ledger));
   return {
     ...parts.desired,

@@ -1,8 +1,9 @@
 import type { JetCluster } from "../api/jet-cluster.ts";
-import { usesArchive } from "../api/lossless-restart.ts";
 import { port } from "../api/names.ts";
-import { structuresNotKept } from "../core/evidence/not-kept.ts";
-import type { KnownMember } from "../core/evidence/observation.ts";
+import type { Engine } from "../core/evidence/capabilities.ts";
+import { withFewerBackups } from "../core/evidence/few-backups.ts";
+import { sqlObjectCount, structuresNotKept } from "../core/evidence/not-kept.ts";
+import type { ConfigFacts, KnownMember } from "../core/evidence/observation.ts";
 import { isNews, type StateFacts, stateSizeOf } from "../core/evidence/state-size.ts";
 import { ipOf } from "../core/evidence/views.ts";
 import type { MapFigureSource } from "../engine/map-figures.ts";
@@ -12,7 +13,7 @@ import type { MapFigureSource } from "../engine/map-figures.ts";
  * answered stays the same until it has changed by much: status does not move with every entry. No pass waits for an answer.
  */
 export interface StateSizeSource {
-  /** @returns what was answered last; undefined where no archive is wanted, and before anything was answered */
+  /** @returns what was answered last; undefined before anything was answered */
   observe(key: string, question: SizeQuestion): StateFacts | undefined;
   forget(key: string): void;
   /** Ends what is being asked. */
@@ -23,6 +24,9 @@ export interface SizeQuestion {
   readonly cluster: JetCluster;
   /** What the members call their cluster now. */
   readonly clusterName: string;
+  /** The configuration and the version that the members run with. */
+  readonly config?: ConfigFacts | undefined;
+  readonly engine?: Engine;
   /** All of a whole cluster at rest; none: nothing is asked now. */
   readonly members: readonly KnownMember[];
 }
@@ -67,19 +71,16 @@ export function createStateSizeSource(
     const facts = newer(before?.facts, found, before?.about === about);
     const stands = before && found.known ? Math.min(everyMillis, 2 * before.stands) : firstMillis;
     looks.set(key, { at: now(), stands, about, facts });
-    if (facts !== before?.facts) changed(key);
+    if (facts !== before?.facts || about !== before.about) changed(key);
   };
   return {
     observe(key, question) {
       const { members } = question;
-      if (!usesArchive(question)) {
-        forget(key);
-        return undefined;
-      }
       const last = looks.get(key);
       const due = members.length > 0 && !asking.has(key) && !(last && isFresh(last, question, now()));
       if (due) void begin(key, question);
-      return last?.facts;
+      const isOutdated = last !== undefined && asking.has(key) && last.about !== aboutOf(question);
+      return isOutdated ? { ...last.facts, outdated: true } : last?.facts;
     },
     forget,
     stop() {
@@ -92,8 +93,8 @@ export function createStateSizeSource(
 function newer(last: StateFacts | undefined, found: StateFacts, sameQuestion: boolean): StateFacts {
   if (!last?.known) return found;
   if (!found.known) return last;
-  const { notKept = last.notKept } = found;
-  const whole = notKept ? { ...found, notKept } : found;
+  // The members may report their maps but fail to answer the other questions.
+  const whole = found.notKept ? found : { ...last, ...found };
   return sameQuestion && !isNews(last, whole) ? last : whole;
 }
 
@@ -114,7 +115,7 @@ function isFresh({ at, stands, about }: Look, question: SizeQuestion, now: numbe
 
 async function ask(
   figures: MapFigureSource,
-  { cluster, clusterName, members }: SizeQuestion,
+  { cluster, clusterName, members, config, engine }: SizeQuestion,
   signal: AbortSignal,
 ): Promise<StateFacts> {
   const asked = members.flatMap(({ uuid, view }) => {
@@ -124,6 +125,14 @@ async function ask(
   const answer = await figures.read(asked, signal);
   if (!answer.known) return answer;
   const { maps, others } = answer.value;
-  const notKept = others.known && structuresNotKept({ maps, ...others.value }, cluster.spec);
-  return { known: true, ...stateSizeOf(maps, cluster.spec), ...(notKept && { notKept }) };
+  const size = { known: true, ...stateSizeOf(maps, cluster.spec) } as const;
+  if (!others.known) return size;
+  const held = { maps, ...others.value };
+  const [fewBackups, sqlObjects] = [withFewerBackups(held, cluster.spec.backupCount), sqlObjectCount(held)];
+  return {
+    ...size,
+    notKept: structuresNotKept(held, cluster.spec, { config, line: engine?.line }),
+    ...(fewBackups.length > 0 && { fewBackups }),
+    ...(sqlObjects > 0 && { sqlObjects }),
+  };
 }

@@ -88,6 +88,7 @@ export function beginArchive(
     accepted?: string | undefined;
     /** Jobs that it does not wait for. */
     busy?: readonly BusyJob[];
+    dropsUnwritten?: boolean;
   },
   at: string,
 ): Ledger {
@@ -96,8 +97,9 @@ export function beginArchive(
   // has its time, and does not ask.
   const lossy = stop.accepted !== undefined || stop.because === "Remove";
   const begun = { ...operationOf(stopping, "Stop"), ...(lossy && { lossAccepted: true }) };
+  const unwritten = stop.dropsUnwritten ? { dropsUnwritten: true as const } : {};
   const busy = stop.busy?.length ? { busy: [...stop.busy] } : {};
-  return { ...stopping, operation: { ...begun, step: "Preparing", archive: stop.nonce, ...busy } };
+  return { ...stopping, operation: { ...begun, step: "Preparing", archive: stop.nonce, ...busy, ...unwritten } };
 }
 
 /**
@@ -192,6 +194,7 @@ export function halt(
       because: stop.because,
       lossless: stop.lossless,
       ...(stop.archive && busy?.length && { busy }),
+      ...(stop.archive?.dropped && { dropped: stop.archive.dropped }),
     },
   };
 }
@@ -212,11 +215,12 @@ export function returnToArchive(
 
 /** Every pod is gone. @param message what somebody may miss after the next start. */
 export function finishStop(ledger: Ledger, at: string, message?: string): Ledger {
-  const { operation: ended, members: _, groups: __, clusterId: ___, partLost: ____, jobs, ...rest } = advanced(ledger);
+  const { operation: ended, members: _, groups: __, clusterId: ___, partLost, jobs, ...rest } = advanced(ledger);
   if (ended?.kind !== "Stop") throw new Error("no stop that could end");
   return {
     ...rest,
     ...(ended.lossless && jobs && { jobs }),
+    ...(ended.lossless && partLost && { earlierLoss: { says: partLost.says, certain: partLost.certain } }),
     stopped: { lossless: ended.lossless ?? false, at },
     lastOperation: { kind: "Stop", result: "Succeeded", finishedAt: at, ...(message !== undefined && { message }) },
   };
@@ -253,13 +257,34 @@ interface Filling {
 
 /** From the archive: any size, the jobs that ran go on afterwards. Only a new cluster that holds nothing is filled. */
 export function beginRestore(ledger: Ledger, size: number, filling: Filling, at: string): Ledger {
-  const { toSubmit: _, submitAgain, ...starting } = beginStart(ledger, size, at);
+  const { toSubmit: _, statements, submitAgain, ...starting } = beginStart(ledger, size, at);
   const operation = { ...operationOf(starting, "Start"), ...filledBy(filling) };
   const names = toSubmitFrom(filling);
-  const next = { ...usedUp(filling.accepted), ...(names.length > 0 && { toSubmit: names }), operation };
+  const toSubmit = names.length > 0 && { toSubmit: names, ...statementsOf(names, filling, statements) };
+  const next = { ...usedUp(filling.accepted), ...toSubmit, operation };
   if (!filling.asSnapshots) return { ...waitingIn(filling), ...starting, ...next };
   const { jobs: __, ...rest } = starting;
   return { ...rest, ...(submitAgain !== undefined && { submitAgain }), ...next };
+}
+
+function statementsOf(names: readonly string[], { archive }: Filling, earlier = {}): Pick<Ledger, "statements"> {
+  const archived = archive.jobs.flatMap(({ id, name = id, statement }) =>
+    statement === undefined ? [] : [[name, statement]],
+  );
+  const all = Object.entries<string>({ ...earlier, ...Object.fromEntries(archived) });
+  const wanted = all.filter(([name]) => names.includes(name));
+  return wanted.length > 0 ? { statements: Object.fromEntries(wanted) } : {};
+}
+
+/** The user has accepted a start without the data structures that the members reject. */
+export function skipUnrestorable(ledger: Ledger, accepted: string): Ledger {
+  return { ...advanced(ledger), accepted, operation: { ...operationOf(ledger, "Start"), skipsUnrestorable: true } };
+}
+
+/** Records what the restore skipped, in the same write as its end. */
+export function withSkipped(ledger: Ledger, dropped: readonly string[] | undefined): Ledger {
+  const { dropped: _, ...operation } = operationOf(ledger, "Start");
+  return { ...ledger, operation: { ...operation, ...(dropped && { dropped: [...dropped] }) } };
 }
 
 /** How that entry of `toSubmit` ends which stands for jobs whose names are not known. */

@@ -162,7 +162,7 @@ export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: str
  * One whole view of exactly ordinals 0…size−1 was seen, all safe. The only place where Q may fall: nobody else is left who could count
  * (reliability: the set matters, not the number). After a stop that was given up members may be missing.
  */
-export function finishOperation(ledger: Ledger, size: number, at: string): Ledger {
+export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
   const { operation, changing: _, submitAgain, ...rest } = advanced(ledger);
   const ended = underWay(ledger);
   const abandoned = ended?.step === "Withdrawing" || ended?.kind === "Stop";
@@ -176,6 +176,7 @@ export function finishOperation(ledger: Ledger, size: number, at: string): Ledge
         kind: ended.kind,
         result: abandoned ? "Abandoned" : "Succeeded",
         finishedAt: at,
+        ...(message !== undefined && { message }),
         ...(abandoned && ended.failure !== undefined && { message: ended.failure }),
         ...(abandoned && ended.refusal !== undefined && { refusal: ended.refusal }),
         ...(abandoned && ended.refusedJob !== undefined && { refusedJob: ended.refusedJob }),
@@ -252,7 +253,7 @@ export function rememberJobs(ledger: Ledger, jobs: JobMemory | undefined): Ledge
 export function takeNoteOfJobs(ledger: Ledger, accepted: string): Ledger {
   const { jobs } = ledger;
   const waiting = jobs?.waiting.filter((job) => job.snapshots.length > 0) ?? [];
-  const { partLost: _, ...rest } = rememberJobs(ledger, jobs && { ...jobs, waiting, vanished: [] });
+  const { partLost: _, earlierLoss: __, ...rest } = rememberJobs(ledger, jobs && { ...jobs, waiting, vanished: [] });
   return { ...rest, accepted };
 }
 
@@ -264,8 +265,8 @@ export function acceptSubmitAgain(ledger: Ledger, version: string | undefined, a
 
 /** Some of the jobs whose state was kept have been submitted again, or are not needed, as accepted. @param left the others */
 export function noteSubmitted(ledger: Ledger, left: readonly string[], accepted?: string): Ledger {
-  const { toSubmit: _, ...rest } = { ...advanced(ledger), ...usedUp(accepted) };
-  return left.length > 0 ? { ...rest, toSubmit: [...left] } : rest;
+  const { toSubmit: _, statements, ...rest } = { ...advanced(ledger), ...usedUp(accepted) };
+  return left.length > 0 ? { ...rest, toSubmit: [...left], ...(statements && { statements }) } : rest;
 }
 
 /** A part of the state was lost, or may have been: nothing is saved over the archive before somebody has decided. */
@@ -275,7 +276,7 @@ export function notePartLoss(ledger: Ledger, partLost: NonNullable<Ledger["partL
 
 /** The user has taken note of a loss, by this acceptance. */
 export function acceptLoss(ledger: Ledger, accepted: string): Ledger {
-  const { stateLost: _, ...rest } = advanced(ledger);
+  const { stateLost: _, earlierLoss: __, ...rest } = advanced(ledger);
   return { ...rest, accepted };
 }
 

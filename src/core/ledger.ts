@@ -87,6 +87,8 @@ const archivedJob = z.object({
   quorum: z.int().min(0),
   /** What was known when it was saved of why it was suspended although its user did not ask for it. */
   waits: waitingJob.omit({ id: true, name: true }).optional(),
+  /** The CREATE JOB statement of an SQL job. It is empty if the ledger has no room for it. */
+  statement: z.string().optional(),
 });
 
 /** An archive that was saved and verified. The ledger names it, never the volume: a restore takes exactly this one. */
@@ -127,6 +129,10 @@ export const archive = z.object({
   jobs: z.array(archivedJob),
   /** Jobs of which it has only state, since an upgrade before it: see `toSubmit` of the ledger. */
   toSubmit: z.array(z.string()).optional(),
+  /** The number of objects in its SQL catalog. */
+  sqlObjects: z.int().min(0).optional(),
+  /** What the stop that wrote it did not save, as `kind/name`. */
+  dropped: z.array(z.string()).optional(),
 });
 
 const operation = z.object({
@@ -160,6 +166,12 @@ const operation = z.object({
   mostQuorum: z.int().min(1).optional(),
   /** The archive is of another line of the engine: its jobs' state comes back, and they do not. */
   asSnapshots: z.literal(true).optional(),
+  /** Stop: the user has given up the entries that write-behind MapStores cannot write. */
+  dropsUnwritten: z.literal(true).optional(),
+  /** Start: the user has accepted a start without the data structures that the members reject. */
+  skipsUnrestorable: z.literal(true).optional(),
+  /** What this stop did not save, or what this start did not restore, as `kind/name`. */
+  dropped: z.array(z.string()).optional(),
   /** Grow, Shrink: the StatefulSet's template is to reach the other members, too. */
   retemplated: z.literal(true).optional(),
   /** Why it was given up, where it was. */
@@ -270,6 +282,8 @@ const ledgerSchema = z.object({
   toSubmit: z.array(z.string()).optional(),
   /** Those of them that have no state, as the last such restore has said. */
   withoutState: z.array(z.string()).optional(),
+  /** The statements of the SQL jobs among them, by job name. */
+  statements: z.record(z.string(), z.string()).optional(),
   /** The newest backup in a bucket. The archive of a stop, and a backup that the bucket refused, are on the volume alone. */
   inBucket: z.object({ at: z.string(), location: z.string() }).optional(),
   /**
@@ -301,6 +315,8 @@ const ledgerSchema = z.object({
    * something was found missing; else only members were, more at once than there are backups.
    */
   partLost: z.object({ at: z.string(), says: z.string(), certain: z.boolean() }).optional(),
+  /** A possible loss from before the last stop that the user has not acknowledged. It is only reported. */
+  earlierLoss: z.object({ says: z.string(), certain: z.boolean() }).optional(),
   /** The acceptance that was used last: it counts once. */
   accepted: z.string().optional(),
   jobs: jobMemory.optional(),

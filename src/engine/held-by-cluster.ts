@@ -1,8 +1,11 @@
+import { sqlCatalog } from "../hazelcast/sql-catalog.ts";
+import type { StructureConfig } from "../hazelcast/structure-config.ts";
 import { type HeldObject, plainName } from "./held-objects.ts";
-import { type Configured, mapsIn, storesIn } from "./maps/member-config.ts";
+import { type Configured, storesIn } from "./maps/member-config.ts";
+import { structureConfigsIn } from "./maps/structure-configs.ts";
 import type { Conversation } from "./protocol/connection.ts";
 import { structListAt } from "./protocol/fields.ts";
-import { distributedObjects } from "./protocol/map-messages.ts";
+import { distributedObjects, mapService, mapSize } from "./protocol/map-messages.ts";
 import type { Message } from "./protocol/message.ts";
 import { clusterMetadata, jobSummaries } from "./protocol/messages.ts";
 import { memberConfig } from "./protocol/structure-messages.ts";
@@ -17,11 +20,11 @@ interface LightJob {
 
 /** What any one member can say for all of them. */
 export interface HeldByCluster {
-  /** All that the engine lists by name, maps included. Of scheduled executors it has the amount, which no metric tells. */
+  /** All that the engine lists by name, maps included. Of scheduled executors and the SQL catalog it has the amount, which no metric tells. */
   readonly objects: readonly HeldObject[];
   readonly lightJobs: readonly LightJob[];
-  /** Names and patterns of maps that have a configuration, also one that a client added. */
-  readonly configuredMaps: readonly string[];
+  /** The configurations of data structures, including those that clients added. */
+  readonly configs: readonly StructureConfig[];
   /** By kind: which have their content in a store outside of the cluster. */
   readonly stores: Readonly<Record<string, Configured>>;
 }
@@ -37,10 +40,11 @@ export async function heldByCluster(talk: Conversation): Promise<HeldByCluster> 
   const objects: HeldObject[] = [];
   for (const { service, name } of named) {
     const amount = service === scheduledExecutors ? await talk.ask(tasksOf(name)) : undefined;
-    objects.push({ service, name: plainName(name), amount });
+    const catalogSize = service === mapService && name === sqlCatalog ? await talk.ask(mapSize(name)) : undefined;
+    objects.push({ service, name: plainName(name), amount: amount ?? catalogSize });
   }
   const stores = { queue: storesIn(config, "queue"), ringbuffer: storesIn(config, "ringbuffer") };
-  return { objects, lightJobs: light, configuredMaps: mapsIn(config), stores };
+  return { objects, lightJobs: light, configs: structureConfigsIn(config), stores };
 }
 
 /** Also those that are done, as long as they are not disposed of. */

@@ -48,6 +48,8 @@ export interface Job {
   readonly suspension: Suspension | undefined;
   /** Of a failed job: the first characters of the engine's words (from 5.2 on). */
   readonly failure: string | undefined;
+  /** The CREATE JOB statement of an SQL job that has not ended. */
+  readonly statement?: string;
 }
 
 export interface JobList {
@@ -92,6 +94,9 @@ async function bySummary(talk: Conversation): Promise<Job[]> {
       userCancelled: summary.userCancelled,
       suspension: status === "SUSPENDED" ? await suspensionOfSummary(talk, summary) : undefined,
       failure: status === "FAILED" && summary.failure ? excerpt(summary.failure) : undefined,
+      ...(summary.statement !== undefined &&
+        !summary.light &&
+        summary.completedAt === 0 && { statement: summary.statement }),
     });
   }
   return jobs;

@@ -5,8 +5,7 @@ import { type HeldObject, keyOf, measuredObjects, metricsOfObjects } from "./hel
 import { type Asked, asker, settle } from "./jobs.ts";
 import { readMetricsBlob } from "./metrics-blob.ts";
 import type { Conversation, ConversationLimits } from "./protocol/connection.ts";
-import { bytesAt, type Field, longField, uuidField } from "./protocol/fields.ts";
-import type { Message } from "./protocol/message.ts";
+import { newestMetrics } from "./protocol/metrics-messages.ts";
 
 /** What the members hold of one map as the owners of its entries, backups left out, by the engine's own statistics. */
 export interface MapFigures {
@@ -14,10 +13,12 @@ export interface MapFigures {
   readonly entries: number;
   /** Memory of these entries: keys, values, and what the engine needs to keep them. */
   readonly ownedBytes: number;
+  /** The number of indexes. Absent if there are none. */
+  readonly indexes?: number;
 }
 
 /** What members hold beside maps. */
-interface OtherFigures extends Pick<HeldByCluster, "lightJobs" | "configuredMaps" | "stores"> {
+interface OtherFigures extends Pick<HeldByCluster, "lightJobs" | "configs" | "stores"> {
   readonly objects: readonly HeldObject[];
 }
 
@@ -71,7 +72,12 @@ export function createMapFigures(options: MapFigureOptions = {}): MapFigureSourc
         all.push(answer.value.measurements);
         held ??= answer.value.held;
       }
-      return known({ maps: summed(all.flatMap(mapsIn)), others: othersOf(held, measuredObjects(all)) });
+      const indexes = indexCounts(all[0] ?? []);
+      const maps = summed(all.flatMap(mapsIn)).map((map) => {
+        const count = indexes.get(map.name);
+        return count === undefined ? map : { ...map, indexes: count };
+      });
+      return known({ maps, others: othersOf(held, measuredObjects(all)) });
     },
   };
 }
@@ -93,7 +99,7 @@ async function saidForAll(talk: Conversation): Promise<Said> {
 
 /** The engine's list has all names but those of the CP subsystem, and the metrics have the amounts. */
 function othersOf(held: Answer<HeldByCluster> | undefined, measured: readonly HeldObject[]): Answer<OtherFigures> {
-  if (!held) return known({ objects: [], lightJobs: [], configuredMaps: [], stores: {} });
+  if (!held) return known({ objects: [], lightJobs: [], configs: [], stores: {} });
   if (!held.known) return held;
   const objects = new Map(measured.map((object) => [keyOf(object), object]));
   for (const object of held.value.objects) {
@@ -103,24 +109,24 @@ function othersOf(held: Answer<HeldByCluster> | undefined, measured: readonly He
   return known({ ...held.value, objects: [...objects.values()] });
 }
 
-/** Blobs of the rounds that a member still has, oldest first. It answers for itself alone. */
-function collectedMetrics(memberUuid: string): Message<readonly Buffer[]> {
-  const fromTheFirst = longField(0n);
-  const read = (_: Buffer, fields: readonly Field[]) => {
-    const blobs = fields[0];
-    return Array.isArray(blobs) ? blobs.map((_, index) => bytesAt(blobs, index)) : [];
-  };
-  return { type: 0x200100, fixed: [uuidField(memberUuid), fromTheFirst], read };
-}
-
 type Measurements = ReturnType<typeof readMetricsBlob>;
 
 const metricsOfMaps = ["ownedEntryCount", "ownedEntryMemoryCost"];
+/** Every index has this metric. */
+const indexMetric = "insertCount";
+
+function indexCounts(measurements: Measurements): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { prefix, metric, subject } of measurements) {
+    if (prefix === "map.index" && metric === indexMetric) counts.set(subject, (counts.get(subject) ?? 0) + 1);
+  }
+  return counts;
+}
 
 /** Undefined: nothing was collected. @throws MalformedError */
 async function measurementsOf(talk: Conversation): Promise<Measurements | undefined> {
-  const newest = (await talk.ask(collectedMetrics(talk.peer.memberUuid))).at(-1);
-  return newest && readMetricsBlob(newest, [...metricsOfMaps, ...metricsOfObjects]);
+  const newest = await talk.ask(newestMetrics(talk.peer.memberUuid));
+  return newest && readMetricsBlob(newest.blob, [...metricsOfMaps, indexMetric, ...metricsOfObjects]);
 }
 
 function mapsIn(measurements: Measurements): MapFigures[] {

@@ -1,22 +1,29 @@
+import type { IndexDefinition, RestorableConfig, StructureConfig } from "../hazelcast/structure-config.ts";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "./addresses.ts";
 import { isNotTrusted, metadataOf } from "./cluster-metadata.ts";
 import { type JobId, parseJobId } from "./job-id.ts";
+import { type DirtyEntries, dirtyEntries } from "./maps/dirty-entries.ts";
 import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./maps/expiry.ts";
 import { type CopyLimits, defaultCopyLimits } from "./maps/limits.ts";
 import { expiringMapsIn } from "./maps/member-config.ts";
 import { createMapReader, type MapReader } from "./maps/reader.ts";
+import { structureConfigsIn } from "./maps/structure-configs.ts";
 import { type ClusterStructures, clusterStructures } from "./maps/structures.ts";
 import { type ClusterSight, lookFromAll } from "./maps/view.ts";
 import { createMapWriter, type MapWriter } from "./maps/writer.ts";
 import { type Channel, openChannel } from "./protocol/channel.ts";
+import { addConfig, addIndex, mapIndexes } from "./protocol/config-messages.ts";
 import { type ConversationRequest, converse } from "./protocol/connection.ts";
 import { partitionOf } from "./protocol/data.ts";
+import { NoAnswerError } from "./protocol/errors.ts";
 import {
   createProxy,
   type DistributedObject,
   distributedObjects,
+  flushMap,
   mapForgets,
   mapKeys,
+  mapService,
   mapSize,
 } from "./protocol/map-messages.ts";
 import { clusterMetadata, joinJob, ping } from "./protocol/messages.ts";
@@ -29,12 +36,10 @@ export type { EntriesByExpiry, ExpiringEntry } from "./maps/expiry.ts";
 export type { ClusterStructures, NamedStructure } from "./maps/structures.ts";
 export type { ClusterSight } from "./maps/view.ts";
 export { ClusterNotWholeError } from "./maps/view.ts";
-export type { DistributedObject } from "./protocol/map-messages.ts";
+export { type DistributedObject, mapService } from "./protocol/map-messages.ts";
 export type { EntryPlaces, OwnedEntries, RawEntries, RawEntry } from "./protocol/raw-entries.ts";
 export type { CompactSchema } from "./protocol/schema-messages.ts";
 export { isStructureKind, type StructureKind } from "./protocol/structure-messages.ts";
-
-const mapService = "hz:impl:mapService";
 
 export interface ClusterMapsOptions {
   readonly clusterName: string;
@@ -70,6 +75,15 @@ export interface ClusterMaps {
   expiry(name: string, options?: ExpiryOptions): MapExpiry;
   /** Map configurations by their names, which may be patterns, and whether entries expire by them. None where members do not trust our address. */
   expiringMaps(): Promise<Readonly<Record<string, boolean>>>;
+  /** The current configurations of data structures. Empty if the members do not trust our address. */
+  configs(): Promise<readonly StructureConfig[]>;
+  addConfig(config: RestorableConfig): Promise<void>;
+  /** Empty on Jet 4.5, and if the members do not trust our address. The cluster must not be PASSIVE. */
+  indexes(name: string): Promise<readonly IndexDefinition[]>;
+  addIndex(name: string, index: IndexDefinition): Promise<void>;
+  /** Resolves to false if the map's MapStore has not written its queue in time. The cluster must not be PASSIVE. */
+  flush(name: string, withinMillis: number): Promise<boolean>;
+  dirtyEntries(): Promise<DirtyEntries>;
   /** Makes the map known to every member: its configuration applies, its name is listed. */
   makeProxy(name: string): Promise<void>;
   /** Removes the map with all that is in it, on every member. */
@@ -133,7 +147,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
   let config: Promise<string> | undefined;
   // A map's own configuration cannot be asked for in a PASSIVE cluster, the member's can.
   const configured = () => {
-    config ??= channels.any.ask(memberConfig).catch((error) => (isNotTrusted(error) ? "" : Promise.reject(error)));
+    config ??= channels.any.ask(memberConfig).catch(ifNotTrusted(""));
     return config;
   };
   return {
@@ -157,6 +171,15 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     writer: (name) => createMapWriter(target(name), cluster.limits),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
     expiringMaps: async () => expiringMapsIn(await configured()),
+    configs: async () => structureConfigsIn(await channels.any.ask(memberConfig).catch(ifNotTrusted(""))),
+    async addConfig(added) {
+      await channels.any.ask(addConfig(added));
+      config = undefined;
+    },
+    indexes: (name) => channels.any.ask(mapIndexes(name)).catch(ifNotTrusted([])),
+    addIndex: (name, index) => channels.any.ask(addIndex(name, index)),
+    flush: (name, withinMillis) => flush(conversation(cluster, channels.any.address), name, withinMillis),
+    dirtyEntries: () => dirtyEntries(channels.all),
     async makeProxy(name) {
       await Promise.all(channels.all.map((channel) => channel.ask(createProxy({ service: mapService, name }))));
     },
@@ -171,6 +194,24 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       streaming: { ...cluster, batchBytes },
     }),
   };
+}
+
+function ifNotTrusted<T>(fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (isNotTrusted(error)) return fallback;
+    throw error;
+  };
+}
+
+/** Uses a connection of its own, because a flush that takes too long is abandoned together with its connection. */
+async function flush(request: ConversationRequest, name: string, totalMillis: number): Promise<boolean> {
+  try {
+    await converse({ ...request, limits: { ...request.limits, totalMillis } }, (talk) => talk.ask(flushMap(name)));
+    return true;
+  } catch (error) {
+    if (error instanceof NoAnswerError && !request.signal.aborted) return false;
+    throw error;
+  }
 }
 
 function refuseAddresses({ members, addresses = podAddressPolicy() }: ClusterMapsOptions): void {

@@ -26,6 +26,8 @@ export interface ClusterFacts {
   readonly conditions: readonly { readonly type: string; readonly status: "True" | "False" | "Unknown" }[];
   /** How many things of each kind a stop of all members would lose, without what the spec accepts. */
   readonly notKept: Readonly<Record<string, number>>;
+  /** Set while a loss of state has not been acknowledged. */
+  readonly loss?: "certain" | "possible";
   readonly blockedBy: readonly string[];
   readonly jobs: Readonly<Record<string, number>>;
   /** Jobs with large state by whether their snapshots hold all of it. */
@@ -69,11 +71,19 @@ export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus)
     backups: backupsOf(status),
     conditions: (status.conditions ?? []).map(({ type, status: is }) => ({ type, status: is })),
     notKept: countBy((status.notKept ?? []).map(({ kind }) => kind)),
+    ...lossOf(status),
     blockedBy: (status.blockedBy ?? []).map(({ check }) => check),
     jobs: countBy((status.jobs ?? []).map((job) => job.status)),
     snapshots: countBy((status.jobs ?? []).flatMap(({ snapshot }) => snapshot?.state ?? [])),
     incomplete: (status.jobs ?? []).flatMap(incompleteSnapshot),
   };
+}
+
+/** StateLost is also Unknown while members are merely unreachable, which is not a loss. */
+function lossOf({ conditions = [] }: JetClusterStatus): Pick<ClusterFacts, "loss"> {
+  const lost = conditions.find(({ type }) => type === "StateLost");
+  if (lost?.status === "True") return { loss: "certain" };
+  return lost?.reason === "StatePartlyLost" ? { loss: "possible" } : {};
 }
 
 function backupsOf({ archive, backupInBucket }: JetClusterStatus): ClusterFacts["backups"] {

@@ -42,8 +42,10 @@ const measures: readonly Measure[] = [
     ["state"],
   ),
   measure("quorum_base", "Cluster size that the quorum is based on.", (c) => one(c.quorum?.base)),
-  measure("quorum_needed", "Number of members needed for a quorum, which is more than half of the base.", (c) =>
-    one(c.quorum?.needed),
+  measure(
+    "quorum_needed",
+    "Number of members needed for a quorum, which is more than half of the base, or the higher number that a protected job or data structure needs.",
+    (c) => one(c.quorum?.needed),
   ),
   measure("quorum_live", "Number of members in the largest member list.", (c) => one(c.quorum?.live)),
   measure(
@@ -91,6 +93,12 @@ const measures: readonly Measure[] = [
     "Status conditions: 1 for the current status of each condition (True, False or Unknown) and 0 for the others.",
     conditionSamples,
     ["condition", "status"],
+  ),
+  measure(
+    "state_lost",
+    "Has the value 1 from a `certain` or `possible` loss of jobs or data until you acknowledge it. Absent otherwise.",
+    (c) => (c.loss ? [[{ certainty: c.loss }, 1]] : []),
+    ["certainty"],
   ),
   measure(
     "not_kept",

@@ -4,9 +4,11 @@ import * as z from "zod";
 import { type MapStores, readMapStores } from "../../api/map-stores.ts";
 import type { MemberAddress } from "../../engine/addresses.ts";
 import type { JobId } from "../../engine/job-id.ts";
+import { type DeclaredNames, declaredNames } from "../../hazelcast/structure-config.ts";
 import { UsageError } from "../command/arguments.ts";
 import type { RestoredAs } from "../restore.ts";
 import type { VolumeOwner } from "../volume.ts";
+import { defaultPatienceMillis } from "../write-behind.ts";
 
 export interface MemberService {
   readonly name: string;
@@ -23,6 +25,8 @@ interface Common {
   readonly nonce: string;
   /** By the members' configuration as it is now. */
   readonly mapStores: MapStores;
+  /** Maps to save and restore although they have a `map-store`. */
+  readonly include: readonly string[];
   readonly healthPort: number;
 }
 
@@ -36,6 +40,8 @@ export interface Archiving extends Common {
   /** Nonce of the archive that the cluster has until then, which stays beside these. */
   readonly noted?: string;
   readonly exclude: readonly string[];
+  /** The configurations in the members' file. All others were added at run time. */
+  readonly declared?: DeclaredNames;
   /** `Any`: all others are saved although there is no whole snapshot of one job. */
   readonly snapshots: "Whole" | "Any";
 }
@@ -46,6 +52,9 @@ export interface SaveTask extends Archiving {
   readonly clients: "Gone" | "Any";
   /** Jobs that are saved as of their last whole snapshot, although they do not come to rest. */
   readonly busy: readonly JobId[];
+  /** `Drop`: the stop continues even if write-behind MapStores cannot write their queues. */
+  readonly unwritten: "Fail" | "Drop";
+  readonly storePatienceMillis: number;
 }
 
 /** Of a cluster that goes on working. */
@@ -69,6 +78,7 @@ export interface RestoreTask extends Common {
   /** No job needs more members than these afterwards: the user has accepted it. */
   readonly mostQuorum?: number;
   readonly jobs?: RestoredAs;
+  readonly unrestorable: "Fail" | "Skip";
 }
 
 export type Task = SaveTask | BackupTask | RestoreTask;
@@ -86,6 +96,11 @@ const flags = {
     generation: text,
     member: list,
     exclude: list,
+    include: list,
+    declared: text,
+    unwritten: text,
+    unrestorable: text,
+    "store-patience-millis": text,
     busy: list,
     clients: text,
     snapshots: text,
@@ -123,6 +138,18 @@ const mapStores = z
     return z.NEVER;
   });
 
+const declared = z
+  .string()
+  .transform((given, context): unknown => {
+    try {
+      return JSON.parse(given);
+    } catch {
+      context.addIssue({ code: "custom", message: "must be JSON that lists configuration names by section" });
+      return z.NEVER;
+    }
+  })
+  .pipe(declaredNames);
+
 const word = z.string().min(1);
 const nonce = z.string().regex(/^[0-9a-f]{16}$/);
 const common = {
@@ -134,6 +161,7 @@ const common = {
   nonce,
   "health-port": number(1, 65_535),
   "map-stores": mapStores,
+  include: z.array(word).default([]),
 };
 const archiving = {
   ...common,
@@ -142,6 +170,7 @@ const archiving = {
   keep: number(1, 10),
   noted: nonce.optional(),
   exclude: z.array(word).default([]),
+  declared: declared.optional(),
   snapshots: z.enum(["Whole", "Any"]).default("Whole"),
 };
 const service = z
@@ -172,6 +201,8 @@ const save = z.strictObject({
   ...archiving,
   busy: z.array(word).default([]),
   clients: z.enum(["Gone", "Any"]).default("Gone"),
+  unwritten: z.enum(["Fail", "Drop"]).default("Fail"),
+  "store-patience-millis": number(1, 3_600_000).default(defaultPatienceMillis),
 });
 const restore = z.strictObject({
   ...common,
@@ -179,6 +210,7 @@ const restore = z.strictObject({
   digest: z.string().regex(/^[0-9a-f]{64}$/),
   "most-quorum": number(1, 99).optional(),
   jobs: z.literal("AsSnapshots").optional(),
+  unrestorable: z.enum(["Fail", "Skip"]).default("Fail"),
 });
 const accepted = {
   save: save.transform((given) => ({ does: "save" as const, ...given })),
@@ -207,14 +239,16 @@ export function parseTask(does: Task["does"], argv: readonly string[]): Task {
     nonce: data.nonce,
     healthPort: data["health-port"],
     mapStores: data["map-stores"],
+    include: data.include,
   };
   if (data.does === "restore" || data.does === "check") {
-    const { generation, digest, "most-quorum": mostQuorum, jobs } = data;
+    const { generation, digest, "most-quorum": mostQuorum, jobs, unrestorable } = data;
     const lowered = mostQuorum === undefined ? {} : { mostQuorum };
-    return { does: data.does, ...shared, generation, digest, ...lowered, ...(jobs && { jobs }) };
+    return { does: data.does, ...shared, generation, digest, unrestorable, ...lowered, ...(jobs && { jobs }) };
   }
   const { uid, size = data.member.length, keep, noted, exclude, snapshots } = data;
-  const archived = { ...shared, uid, size, keep, ...(noted !== undefined && { noted }), exclude, snapshots };
+  const optional = { ...(noted !== undefined && { noted }), ...(data.declared && { declared: data.declared }) };
+  const archived = { ...shared, uid, size, keep, exclude, snapshots, ...optional };
   if (data.does === "backup") {
     const {
       "bytes-per-second": bytesPerSecond,
@@ -229,8 +263,8 @@ export function parseTask(does: Task["does"], argv: readonly string[]): Task {
     };
     return { does: "backup", ...archived, ...chosen, ...limits };
   }
-  const { busy, clients } = data;
-  return { does: "save", ...archived, busy, clients };
+  const { busy, clients, unwritten, "store-patience-millis": storePatienceMillis } = data;
+  return { does: "save", ...archived, busy, clients, unwritten, storePatienceMillis };
 }
 
 function valuesOf(argv: readonly string[]): Record<string, unknown> {

@@ -17,12 +17,14 @@ export async function noteJobs(cluster: OpenCluster): Promise<NotedJob[]> {
 /**
  * Waits until the cluster is in a state in which it is copied. Until the operator keeps clients out, more jobs may come: these are noted, too. One that was suspended when it was first seen counts as suspended, whatever the cause: only the operator knows
  * which ones it has suspended itself, and lets no others go on after a restore.
+ * @param whileWaiting Called after each list of jobs, as long as the cluster has not stopped.
  * @returns the noted jobs, and those that came since
  */
 export async function untilStill(
   cluster: OpenCluster,
   noted: readonly NotedJob[],
   busy: readonly JobId[],
+  whileWaiting: () => Promise<void> = async () => {},
 ): Promise<NotedJob[]> {
   const all = new Map(noted.map((job) => [job.id, job]));
   for (let asks = 0; ; asks += 1) {
@@ -35,6 +37,7 @@ export async function untilStill(
       if (tellsMore(job, all.get(job.id))) all.set(job.id, job);
     }
     if (state && isStill(state, busy)) return [...all.values()];
+    if (isDue && asks > 0) await whileWaiting();
     await pause(askMillis, undefined, { signal: cluster.signal });
   }
 }

@@ -3,7 +3,7 @@ import type { Manifest } from "../manifest.ts";
 import { Meter } from "../progress.ts";
 import { type Restored, restoreCluster } from "../restore.ts";
 import type { RestoreTask } from "./arguments.ts";
-import { fitting, resultOf, type Saved, totalOf } from "./result.ts";
+import { fitting, resultOf, type Saved, shortList, totalOf } from "./result.ts";
 import type { SaveOptions } from "./save-work.ts";
 import { streams } from "./streams.ts";
 
@@ -13,7 +13,7 @@ import { streams } from "./streams.ts";
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
 export async function restore(task: RestoreTask, { access, health, signal }: SaveOptions): Promise<Saved> {
-  const { directory, owner, nonce, digest, mostQuorum, jobs, mapStores } = task;
+  const { directory, owner, nonce, digest, mostQuorum, jobs, mapStores, include, unrestorable } = task;
   const noted = { number: task.generation, nonce, digest };
   const began = performance.now();
   let meter: Meter | undefined;
@@ -27,11 +27,12 @@ export async function restore(task: RestoreTask, { access, health, signal }: Sav
   if (task.does === "check") return resultOf({ ...noted, manifest: generation.manifest }, began);
   health.ready();
   const lowered = mostQuorum === undefined ? {} : { mostQuorum };
-  const options = { streams: streams.restore, mapStores, signal, onProgress: health.progress };
+  const options = { streams: streams.restore, mapStores, include, unrestorable, signal, onProgress: health.progress };
   const request = { cluster: access, ...options, ...lowered, ...(jobs && { jobs }) };
   const restored = await restoreCluster(request, generation);
   const { manifest } = generation;
-  return { ...resultOf({ ...noted, manifest }, began), ...jobsRestored(manifest, restored) };
+  const skipped = restored.skipped && { dropped: shortList(restored.skipped) };
+  return { ...resultOf({ ...noted, manifest }, began), ...jobsRestored(manifest, restored), ...skipped };
 }
 
 /** One list of jobs and no more: last words that are cut cannot be read, and the archive would be restored again and again. */

@@ -1,3 +1,4 @@
+import { sqlCatalog } from "../../hazelcast/sql-catalog.ts";
 import type { ArchiveName } from "../keep-generation.ts";
 import { archivedIn, type Manifest, storedBytesOf } from "../manifest.ts";
 
@@ -28,6 +29,10 @@ export interface Saved {
   readonly exportedSnapshots?: number;
   /** The same: the jobs that have none, as many as there is room for. */
   readonly withoutState?: readonly string[];
+  /** The number of objects in the SQL catalog. Absent if there are none. */
+  readonly sqlObjects?: number;
+  /** What a stop did not save, or what a restore skipped, as `kind/name`. See `shortList`. */
+  readonly dropped?: readonly string[];
   /** Of the files on the volume. */
   readonly storedBytes: number;
   /** Of a save: the same of each older archive that `keep` leaves beside it, newest first. */
@@ -41,6 +46,7 @@ export function resultOf(
   { number, nonce, digest, manifest }: ArchiveName & { readonly manifest: Manifest },
   began: number,
 ): Saved {
+  const catalog = archivedIn(manifest).find(({ name }) => name === sqlCatalog);
   return {
     ...{ generation: number, nonce, digest },
     clusterId: manifest.cluster.id,
@@ -53,18 +59,25 @@ export function resultOf(
     ...(manifest.live && { since: manifest.live.since }),
     quorum: Math.max(0, ...manifest.jobs.map((job) => job.quorum)),
     names: fitting(manifest.jobs.map(({ id, name = id }) => name)),
+    ...(catalog && { sqlObjects: catalog.entries }),
     storedBytes: storedBytesOf(manifest),
     millis: Math.round(performance.now() - began),
   };
 }
 
 /** The first of them, as many as half of a pod's last words hold. */
-export function fitting(names: readonly string[]): string[] {
-  let left = 2_000;
+export function fitting(names: readonly string[], bytes = 2_000): string[] {
+  let left = bytes;
   return names.filter((name) => {
     left -= Buffer.byteLength(JSON.stringify(name)) + 1;
     return left >= 0;
   });
+}
+
+/** Shortens a list to what the termination message has room for beside the jobs. A last entry counts what was cut. */
+export function shortList(items: readonly string[]): string[] {
+  const shown = fitting(items, 600);
+  return shown.length < items.length ? [...shown, `and ${items.length - shown.length} more`] : shown;
 }
 
 /** Of all maps and structures. */

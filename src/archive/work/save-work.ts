@@ -1,16 +1,20 @@
+import { plainName } from "../../engine/held-objects.ts";
 import { type ClusterAccess, openCluster } from "../cluster.ts";
+import { excludedByUser } from "../contents.ts";
 import type { FileWork } from "../file-work.ts";
 import type { Generation } from "../generations.ts";
 import { keepGeneration } from "../keep-generation.ts";
 import type { Manifest } from "../manifest.ts";
 import { Meter } from "../progress.ts";
+import { type AddedIndexes, addedIndexes } from "../run-time-config.ts";
 import { type CopyRequest, copyCluster } from "../save.ts";
 import type { NotedJob } from "../saved-jobs.ts";
 import { startSecondThread } from "../second-thread.ts";
+import { drainQueues, flushSlowMaps, refuseUnwritten, type Unwritten } from "../write-behind.ts";
 import type { Archiving, SaveTask } from "./arguments.ts";
 import type { WorkHealth } from "./health.ts";
 import { noteJobs, untilStill } from "./noted-jobs.ts";
-import { resultOf, type Saved, totalOf } from "./result.ts";
+import { resultOf, type Saved, shortList, totalOf } from "./result.ts";
 import { makeRoom } from "./room.ts";
 import { streams } from "./streams.ts";
 
@@ -28,12 +32,19 @@ export interface SaveOptions {
 export async function save(task: SaveTask, options: SaveOptions): Promise<Saved> {
   const older = await makeRoom(task);
   await using files = startSecondThread();
-  const noted = await standingStill(task, options);
+  const { unwritten, ...before } = await standingStill(task, options);
   const { busy, clients, snapshots } = task;
-  return await keepCopy(task, options, {
+  const dropped = unwritten.map((map) => `unwritten entries/${map}`);
+  const saved = await keepCopy(task, options, {
     ...{ files, older },
-    copy: (request, generation) => copyCluster({ ...request, noted, busy, clients, snapshots }, generation),
+    async copy(request, generation) {
+      const manifest = await copyCluster({ ...request, ...before, busy, clients, snapshots }, generation);
+      const lost = manifest.notArchived.filter(({ reason }) => reason !== excludedByUser);
+      dropped.push(...lost.map(({ kind, name }) => `${kind}/${plainName(name)}`));
+      return manifest;
+    },
   });
+  return dropped.length > 0 ? { ...saved, dropped: shortList(dropped) } : saved;
 }
 
 interface Copying {
@@ -49,10 +60,10 @@ export async function keepCopy(
   { access, health, signal }: SaveOptions,
   { files, older, copy }: Copying,
 ): Promise<Saved> {
-  const { directory, owner, nonce, noted, uid, size: formedSize, exclude, mapStores } = task;
+  const { directory, owner, nonce, noted, uid, size: formedSize, exclude, include, mapStores, declared } = task;
   const began = performance.now();
   const copied = { files, streams: streams.save, signal, onProgress: health.progress };
-  const request = { cluster: access, uid, formedSize, choice: { exclude, mapStores }, ...copied };
+  const request = { cluster: access, uid, formedSize, choice: { exclude, include, mapStores, declared }, ...copied };
   let meter: Meter | undefined;
   const kept = await keepGeneration({ directory, owner }, task.keep, {
     ...{ nonce, signal, files, noted },
@@ -69,11 +80,41 @@ export async function keepCopy(
 
 /**
  * Says that all members are reached, and waits for the operator: it suspends the jobs and then changes the cluster's state.
- * @returns the jobs of the cluster
+ * @throws ArchiveRefusedError if a write-behind MapStore cannot write its queue, unless the user has accepted that
  */
-async function standingStill({ busy }: SaveTask, { access, health, signal }: SaveOptions): Promise<NotedJob[]> {
+async function standingStill(task: SaveTask, { access, health, signal }: SaveOptions): Promise<StoppedCluster> {
   using cluster = await openCluster(access, signal);
-  const noted = await noteJobs(cluster);
+  const { maps } = cluster;
+  const patience = { patienceMillis: task.storePatienceMillis, signal };
+  const checked = (unwritten: Unwritten) => {
+    if (task.unwritten === "Fail") refuseUnwritten(unwritten);
+    return unwritten.keys();
+  };
+  const jobs = await noteJobs(cluster);
+  let indexes: AddedIndexes = [];
+  // A PASSIVE cluster rejects this request and a flush. It is PASSIVE already if an earlier Job of this stop was replaced.
+  const unlessPassive = async <T>(request: () => Promise<T>) => {
+    try {
+      return await request();
+    } catch (error) {
+      if (["PASSIVE", "IN_TRANSITION"].includes(await maps.state())) return undefined;
+      throw error;
+    }
+  };
+  const listIndexes = async () => {
+    indexes = (await unlessPassive(() => addedIndexes(maps))) ?? indexes;
+  };
+  const unflushed = checked((await unlessPassive(() => flushSlowMaps(maps, patience))) ?? new Map());
+  await listIndexes();
   health.ready();
-  return await untilStill(cluster, noted, busy);
+  const noted = await untilStill(cluster, jobs, task.busy, listIndexes);
+  const unwritten = new Set([...unflushed, ...checked(await drainQueues(maps, patience))]);
+  return { noted, indexes, unwritten: [...unwritten] };
+}
+
+interface StoppedCluster {
+  readonly noted: readonly NotedJob[];
+  readonly indexes: AddedIndexes;
+  /** Maps whose write-behind queues will be lost. */
+  readonly unwritten: readonly string[];
 }

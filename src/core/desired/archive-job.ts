@@ -1,6 +1,7 @@
 import type { V1Job } from "@kubernetes/client-node";
 import type { MapStores } from "../../api/map-stores.ts";
 import { annotation, archiveContainerName, childNames, port } from "../../api/names.ts";
+import type { DeclaredNames } from "../../hazelcast/structure-config.ts";
 import { type ArchiveWorkKind, runOf } from "../evidence/archive.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
 import type { DesiredContext } from "./context.ts";
@@ -34,6 +35,12 @@ export interface ArchiveTask {
   readonly clients?: "Any";
   /** Of a save, for the same reason: a damaged snapshot of one job does not matter. */
   readonly snapshots?: "Any";
+  /** For a save: the configurations in the members' file. All others were added at run time. */
+  readonly declared?: DeclaredNames;
+  /** For a save: the entries that write-behind MapStores cannot write are given up. */
+  readonly dropsUnwritten?: true;
+  /** For a restore: the data structures that the members reject are skipped. */
+  readonly skipsUnrestorable?: true;
 }
 
 /** A save waits until the jobs are suspended, which may take hours; the planner watches the time that the cluster stands still. */
@@ -95,12 +102,21 @@ function argumentsOf(context: DesiredContext, task: ArchiveTask): string[] {
     `--name=${context.cluster.metadata.name}`,
     `--health-port=${port.archiveHealth}`,
     `--map-stores=${JSON.stringify(task.mapStores)}`,
+    ...(archive.maps.include ?? []).map((name) => `--include=${name}`),
     ...task.members.map((host) => `--member=${host.includes(":") ? `[${host}]` : host}:${port.member}`),
   ];
   if (task.does !== "save") {
     const lowered = task.mostQuorum === undefined ? [] : [`--most-quorum=${task.mostQuorum}`];
     const named = [`--generation=${task.generation}`, `--digest=${task.digest}`];
-    return [task.does, ...common, ...named, ...lowered, ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : [])];
+    const skipped = task.skipsUnrestorable ? ["--unrestorable=Skip"] : [];
+    return [
+      task.does,
+      ...common,
+      ...named,
+      ...lowered,
+      ...skipped,
+      ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : []),
+    ];
   }
   return [
     "save",
@@ -113,5 +129,7 @@ function argumentsOf(context: DesiredContext, task: ArchiveTask): string[] {
     ...(task.busy ?? []).map((id) => `--busy=${id}`),
     ...(task.clients === undefined ? [] : [`--clients=${task.clients}`]),
     ...(task.snapshots === undefined ? [] : [`--snapshots=${task.snapshots}`]),
+    ...(task.declared ? [`--declared=${JSON.stringify(task.declared)}`] : []),
+    ...(task.dropsUnwritten ? ["--unwritten=Drop"] : []),
   ];
 }

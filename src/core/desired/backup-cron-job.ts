@@ -121,5 +121,7 @@ function argumentsOf(context: DesiredContext, source: BackupSource): string[] {
     ...(clusterId === undefined ? [] : [`--cluster-id=${clusterId}`]),
     ...(bytes === undefined ? [] : [`--bytes-per-second=${Math.min(mostBytes, Math.round(bytes))}`]),
     ...spec.losslessRestart.archive.maps.exclude.map((name) => `--exclude=${name}`),
+    ...(spec.losslessRestart.archive.maps.include ?? []).map((name) => `--include=${name}`),
+    ...(source.declared ? [`--declared=${JSON.stringify(source.declared)}`] : []),
   ];
 }

@@ -3,6 +3,7 @@ import type { JetCluster } from "../../api/jet-cluster.ts";
 import { usesArchive } from "../../api/lossless-restart.ts";
 import type { MapStores } from "../../api/map-stores.ts";
 import type { IpFamily } from "../../api/network.ts";
+import type { DeclaredNames } from "../../hazelcast/structure-config.ts";
 import type { Engine } from "../evidence/capabilities.ts";
 
 /** All that the children of one cluster are made from. Equal contexts give equal objects, byte for byte. */
@@ -46,6 +47,7 @@ export interface BackupSource {
   readonly clusterName: string;
   /** By their own configuration: the spec may have been edited since. */
   readonly mapStores: MapStores;
+  readonly declared?: DeclaredNames;
   /** The engine's id of their cluster. Undefined: there is none, or it has lost what earlier backups have, so that none is made by itself. */
   readonly clusterId: string | undefined;
   /** Nonce of what a person may want to go back to: where it is a backup it stays whatever `keep` says. */

@@ -2,6 +2,7 @@ import type { JetCluster } from "../../api/jet-cluster.ts";
 import type { Engine } from "../evidence/capabilities.ts";
 import type { Observation } from "../evidence/observation.ts";
 import { readConfiguration, savedWith, sharedChanges } from "./config-changes.ts";
+import { configFacts } from "./config-facts.ts";
 import type { DesiredContext, OperatorsPart } from "./context.ts";
 import { type EngineFiles, engineFiles } from "./engine-config.ts";
 import { templateHash } from "./pod-template.ts";
@@ -9,7 +10,7 @@ import { restartHash, specHash } from "./spec-hash.ts";
 
 export type DesiredHashes = Pick<
   Observation,
-  "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith"
+  "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith" | "config"
 >;
 
 /**
@@ -28,7 +29,9 @@ export function desiredHashes(
   const wanted = readConfiguration(files);
   // Mostly the very one that is wanted: to read it takes longer than to compare it.
   const read = running && (areSame(running, files) ? wanted : readConfiguration(running));
+  const wantedFacts = configFacts(wanted);
   return {
+    config: { running: read === wanted ? wantedFacts : read && configFacts(read), wanted: wantedFacts },
     specHash: specHash(context),
     restartHash: restartHash(context),
     templateHash: templateHash(context),

@@ -65,7 +65,7 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWork {
   const ends = newestFirst.map(endsOf);
   const [{ copied, sent, isOnItsWay } = {}] = ends;
   const hasFailedForGood = job.status?.conditions?.some((c) => hasFailed.includes(c.type) && c.status === "True");
-  const failure = ends.flatMap((each) => each.failure ?? [])[0];
+  const { failure, failedIn } = ends.find((each) => each.failure) ?? {};
   // It is good on the volume, whatever becomes of its way to the bucket.
   const result = copied?.exitCode === 0 ? readArchiveResult(copied.message) : undefined;
   const location = sent?.exitCode === 0 ? readArchiveResult(sent.message)?.location : undefined;
@@ -82,6 +82,7 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWork {
         : hasFailedForGood
           ? work.trouble
           : undefined,
+    ...(failedIn && !isDone && { failedIn }),
     result: result && { ...result, ...(location !== undefined && { location }) },
     ...unstartedOf(job, newestFirst[0]),
   };
@@ -97,14 +98,18 @@ function unstartedOf(job: V1Job, pod: V1Pod | undefined): Pick<ArchiveWork, "uns
   return { unstarted: { since, why: keptBack(job, pod) ?? state?.waiting?.message?.slice(0, messageLimit) } };
 }
 
-function endsOf({ status }: V1Pod) {
+function endsOf({ metadata, status }: V1Pod) {
   const { initContainerStatuses = [], containerStatuses = [] } = status ?? {};
   const endOf = (container: string) =>
     [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container)?.state?.terminated;
   const [copied, sent] = [endOf(archiveContainerName), endOf(uploadContainerName)];
   const isToGo = containerStatuses.some(({ name }) => name === uploadContainerName);
   const failure = [copied, sent].find((step) => step && step.exitCode !== 0);
-  return { copied, sent, failure, isOnItsWay: isToGo && sent?.exitCode !== 0 };
+  const failedIn = {
+    pod: metadata?.name ?? "",
+    container: failure === copied ? archiveContainerName : uploadContainerName,
+  };
+  return { copied, sent, failure, failedIn, isOnItsWay: isToGo && sent?.exitCode !== 0 };
 }
 
 const createdAt = ({ metadata }: V1Pod) => timeOf(metadata?.creationTimestamp) ?? 0;

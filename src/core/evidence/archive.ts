@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { Archive, BusyJob, WaitingJob } from "../ledger.ts";
 import type { Stamp } from "../stamp.ts";
 import type { JobFacts, Millis, Observation } from "./observation.ts";
+import { recordedStatements } from "./sql-statement.ts";
 
 /** The cluster's archive volume and the Job that works on it now. Undefined in the observation where the mode is another. */
 export interface ArchiveFacts {
@@ -56,6 +57,8 @@ export interface ArchiveWork {
   readonly refusal?: string | undefined;
   readonly refusedJob?: string | undefined;
   readonly result: ArchiveResult | undefined;
+  /** The container of a backup whose log explains `trouble`. */
+  readonly failedIn?: { readonly pod: string; readonly container: string };
   /** Set when a download found that the bucket has no backup yet. */
   readonly noBackup?: true;
   /** Of a backup: none of its containers has run yet, and why, where its pod says so. */
@@ -98,6 +101,10 @@ const result = z.object({
   rested: z.array(z.string()).optional(),
   /** Of one that was restored into another line of the engine: jobs that have no state to go on from. */
   withoutState: z.array(z.string()).optional(),
+  /** What a stop did not save, or what a restore skipped, as `kind/name`. */
+  dropped: z.array(z.string()).optional(),
+  /** The number of objects in the archive's SQL catalog. */
+  sqlObjects: z.int().min(0).optional(),
 });
 
 /** What a Job that ended well says of its work, as its pod's last words (at most 4 kB, so no list of jobs or maps is in it). */
@@ -129,7 +136,7 @@ export function readRefusal(text: string | undefined): Pick<ArchiveWork, "refusa
 }
 
 /** What an archive says of a job. */
-export type ArchivedFacts = Pick<JobFacts, "id" | "name"> & { readonly quorum: number };
+export type ArchivedFacts = Pick<JobFacts, "id" | "name" | "statement"> & { readonly quorum: number };
 
 /** What the operator knows of jobs that it saves. */
 interface KnownOfJobs {
@@ -148,12 +155,14 @@ export function archivedJobs(
 ): Archive["jobs"] {
   const asOf = new Map(busy.map(({ id, name: _, ...since }) => [id, since]));
   const reasons = new Map(waiting.map(({ id, name: _, ...waits }) => [id, waits]));
+  const statements = recordedStatements(jobs);
   return jobs.map(({ id, name, quorum }) => {
+    const statement = statements.get(id);
     const isRunning = ran.includes(id);
     const waits = isRunning ? undefined : reasons.get(id);
     const left = asOf.get(id);
     const known = { ran: isRunning, quorum, ...(waits && { waits }), ...(left && { busy: left }) };
-    return { id, ...(name !== undefined && { name }), ...known };
+    return { id, ...(name !== undefined && { name }), ...known, ...(statement !== undefined && { statement }) };
   });
 }
 
@@ -171,6 +180,7 @@ export function archiveOf(
     ...(olderStoredBytes && { olderStoredBytes }),
     ...(millis !== undefined && { millis }),
     ...(location !== undefined && { location }),
+    ...(saved.sqlObjects !== undefined && { sqlObjects: saved.sqlObjects }),
     ...known,
   };
 }

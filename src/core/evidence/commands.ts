@@ -54,6 +54,10 @@ export function previousLogCommand({ namespace, name }: PodRef): string {
   return `kubectl logs -n ${namespace} ${name} --previous`;
 }
 
+export function logCommand({ namespace, name }: Ref, container: string): string {
+  return `kubectl logs -n ${namespace} ${name} -c ${container}`;
+}
+
 /** Runs a command of the engine's own tools where the member is. */
 export function execCommand({ namespace, name }: Ref, command: string): string {
   return `kubectl exec -n ${namespace} ${name} -c ${engineContainerName} -- ${command}`;

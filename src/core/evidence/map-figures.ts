@@ -7,6 +7,8 @@ export interface MapFigures {
   readonly name: string;
   readonly entries: number;
   readonly ownedBytes: number;
+  /** The number of indexes. Absent if there are none. */
+  readonly indexes?: number;
 }
 
 const ownMaps = ["__jet.", "__sql."];
@@ -16,11 +18,12 @@ export function isOwnMap(name: string): boolean {
   return ownMaps.some((start) => name.startsWith(start));
 }
 
-/** Users' maps with entries that an archive leaves out, because their content is in a store, unless they are excluded anyway. */
+/** Users' maps with entries that an archive leaves out because they have a `map-store`, and that the spec does not list. */
 export function mapsWithStore(maps: readonly MapFigures[], spec: JetClusterSpec): MapFigures[] {
-  const { exclude } = spec.losslessRestart.archive.maps;
+  const { exclude, include = [] } = spec.losslessRestart.archive.maps;
   const stores = mapStoresOf(spec);
+  const listed = [...exclude, ...include];
   return maps.filter(
-    ({ name, entries }) => entries > 0 && !isOwnMap(name) && !matchesAny(exclude, name) && hasMapStore(stores, name),
+    ({ name, entries }) => entries > 0 && !isOwnMap(name) && !matchesAny(listed, name) && hasMapStore(stores, name),
   );
 }

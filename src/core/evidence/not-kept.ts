@@ -1,10 +1,21 @@
 import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { isObject, mapConfigsOf } from "../../api/map-configs.ts";
+import { matchesAny } from "../../api/map-name.ts";
 import { hasMapStore, type MapStores } from "../../api/map-stores.ts";
 import { structures } from "../../api/structures.ts";
+import { sqlCatalog } from "../../hazelcast/sql-catalog.ts";
+import {
+  addedAtRunTime,
+  isInternal,
+  isRestorable,
+  lookupIn,
+  type StructureConfig,
+  sectionOf,
+} from "../../hazelcast/structure-config.ts";
+import type { Engine } from "./capabilities.ts";
 import { unfinishedJobs } from "./jobs.ts";
 import { type MapFigures, mapsWithStore } from "./map-figures.ts";
-import type { Observation } from "./observation.ts";
+import type { ConfigFacts, Observation } from "./observation.ts";
 
 /** Something in the members' memory that a stop of all of them does not keep. */
 export interface NotKept {
@@ -21,8 +32,8 @@ export interface HeldState {
   /** By the engine's services. */
   readonly objects: readonly { readonly service: string; readonly name: string; readonly amount: number | undefined }[];
   readonly lightJobs: readonly { readonly name: string; readonly runsMillis: number }[];
-  /** Maps that the members have a configuration for, by name or pattern. */
-  readonly configuredMaps: readonly string[];
+  /** The configurations of data structures, including those that clients added. */
+  readonly configs: readonly StructureConfig[];
   /** By kind: configurations with and without a store that has the content. */
   readonly stores: Readonly<Record<string, MapStores>>;
 }
@@ -31,8 +42,7 @@ export interface HeldState {
 const lastingMillis = 60_000;
 
 /** All but jobs and event journals, which are known without a question of its own. */
-export function structuresNotKept(held: HeldState, spec: JetClusterSpec): NotKept[] {
-  const configured = mapConfigsOf(spec);
+export function structuresNotKept(held: HeldState, spec: JetClusterSpec, { config, line }: Running = {}): NotKept[] {
   const found: NotKept[] = [
     ...mapsWithStore(held.maps, spec).map(({ name, entries }) => ({ kind: "map", name, amount: rounded(entries) })),
     ...held.objects.flatMap(({ service, name, amount }) => {
@@ -44,11 +54,63 @@ export function structuresNotKept(held: HeldState, spec: JetClusterSpec): NotKep
     ...held.lightJobs
       .filter(({ runsMillis }) => runsMillis >= lastingMillis)
       .map(({ name }) => ({ kind: "light job", name })),
-    ...held.configuredMaps
-      .filter((name) => !(name.startsWith("__") || name === "default" || Object.hasOwn(configured, name)))
-      .map((name) => ({ kind: "map configuration", name })),
+    ...(config ? configsNotKept(held, config) : []),
+    ...(config?.loadsClientClasses ? needingClasses(held, spec) : []),
+    ...(line === "jet" ? addedIndexes(held) : []),
   ];
   return found.sort(byKindAndName);
+}
+
+/** What the members run with. */
+interface Running {
+  readonly config?: ConfigFacts | undefined;
+  readonly line?: Engine["line"] | undefined;
+}
+
+function configsNotKept({ configs }: HeldState, { declared }: ConfigFacts): NotKept[] {
+  return addedAtRunTime(configs, declared)
+    .filter((config): boolean => !isRestorable(config))
+    .map(({ section, name }) =>
+      section === "map" ? { kind: "map configuration", name } : { kind: "configuration", name: `${section}/${name}` },
+    );
+}
+
+/** Members deserialize the values of these data structures when they are written, so a restore needs their classes. */
+function needingClasses(held: HeldState, { losslessRestart }: JetClusterSpec): NotKept[] {
+  const configOf = lookupIn(held.configs);
+  const indexed = new Set(held.maps.flatMap(({ name, indexes }) => (indexes ? [name] : [])));
+  const deserializes = ({ kind, name }: NotKept) => {
+    const { settings = {}, indexes = [] } = configOf(sectionOf(kind), name) ?? {};
+    if (kind === "map" && matchesAny(losslessRestart.archive.maps.exclude, name)) return false;
+    if (kind === "map" && (indexes.length > 0 || indexed.has(name))) return true;
+    const isObject = settings["in-memory-format"] === "OBJECT" || settings["binary"] === "false";
+    return isObject || settings["priority-comparator-class-name"] !== undefined;
+  };
+  return filledStructures(held)
+    .filter((structure) => !isInternal(structure.name) && deserializes(structure))
+    .map(({ kind, name }) => ({ kind: "uploaded classes", name: kind === "map" ? name : `${kind}/${name}` }));
+}
+
+/** Jet 4.5 reports how many indexes a map has, but not their definitions, so those added at run time cannot be saved. */
+function addedIndexes({ maps, configs }: HeldState): NotKept[] {
+  const configOf = lookupIn(configs);
+  return maps.flatMap(({ name, indexes = 0 }) => {
+    const amount = indexes - (configOf("map", name)?.indexes.length ?? 0);
+    return amount > 0 && !isInternal(name) ? [{ kind: "indexes", name, amount }] : [];
+  });
+}
+
+/** The data structures that have content, or whose size Hazelcast does not report. */
+export function filledStructures({ maps, objects }: HeldState): NotKept[] {
+  const others = objects.flatMap(({ service, name, amount }) => {
+    const kind = structures[service]?.kind;
+    return kind === undefined || kind === "map" || amount === 0 ? [] : [{ kind, name }];
+  });
+  return [...maps.filter(({ entries }) => entries > 0).map(({ name }) => ({ kind: "map", name })), ...others];
+}
+
+export function sqlObjectCount({ objects }: HeldState): number {
+  return objects.reduce((sum, { name, amount = 0 }) => (name === sqlCatalog ? sum + amount : sum), 0);
 }
 
 /** Jobs without a processing guarantee, the engine's default, have no snapshots. Undefined while the jobs are not known. */
@@ -76,6 +138,23 @@ export function journalsNotKept(spec: JetClusterSpec): NotKept[] {
   return Object.entries(mapConfigsOf(spec)).flatMap(([name, { "event-journal": journal }]) =>
     isObject(journal) && String(journal["enabled"]) !== "false" ? [{ kind: "event journal", name }] : [],
   );
+}
+
+/** These are not lost by a stop. They can keep a later restore from being complete. */
+const risksOfRestore = ["uploaded classes", "SQL catalog"];
+const droppedAtMost = 50;
+
+/**
+ * Lists what a stop loses and the spec does not accept, as `kind/name`. The status knows what only metrics show, and the
+ * archive Job knows what was created in the last minutes.
+ */
+export function droppedByStop({ cluster: { spec, status } }: Observation, leftOut: readonly string[] = []): string[] {
+  const known = (status?.notKept ?? []).filter(({ kind }) => !risksOfRestore.includes(kind));
+  const all = new Set([...known.map(({ kind, name }) => `${kind}/${name.slice(0, 200)}`), ...leftOut]);
+  const lost = [...all].filter((item) => !matchesAny(spec.losslessRestart.mayLose ?? [], item));
+  return lost.length > droppedAtMost
+    ? [...lost.slice(0, droppedAtMost), `and ${lost.length - droppedAtMost} more`]
+    : lost;
 }
 
 const few = 10;

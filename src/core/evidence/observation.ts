@@ -2,6 +2,7 @@ import type { SavedWith } from "../../api/engine-keys/saved-with.ts";
 import type { JetCluster } from "../../api/jet-cluster.ts";
 import type { MapStores } from "../../api/map-stores.ts";
 import type { IpFamily } from "../../api/network.ts";
+import type { DeclaredNames } from "../../hazelcast/structure-config.ts";
 import type { LedgerReading } from "../ledger.ts";
 import type { Stamp } from "../stamp.ts";
 import type { ArchiveFacts } from "./archive.ts";
@@ -60,8 +61,23 @@ export interface Observation {
   readonly sharedChanges: readonly SharedChange[];
   /** What the members' serialization saves with now, where that is known, and would with the spec. */
   readonly savedWith: { readonly running: SavedWith | undefined; readonly wanted: SavedWith };
+  /** The configuration file that the members have read, and the one that the spec gives them. Undefined if unknown. */
+  readonly config?: { readonly running: ConfigFacts | undefined; readonly wanted: ConfigFacts | undefined };
   /** Hash of the pod template that this operator would write. */
   readonly templateHash: string;
+}
+
+export interface ConfigFacts {
+  readonly declared: DeclaredNames;
+  /** User code deployment is enabled, so the members may use classes that they lose when they stop. */
+  readonly loadsClientClasses: boolean;
+  /** The split-brain protection of data structures that needs the most members. */
+  readonly protection?: Protection;
+}
+
+export interface Protection {
+  readonly name: string;
+  readonly minimum: number;
 }
 
 export interface SharedChange {
@@ -271,6 +287,8 @@ export interface JobFacts {
   readonly suspension: string | undefined;
   /** Why it failed, in the engine's words; undefined where it has not, or the engine does not say (before 5.2). */
   readonly failure: string | undefined;
+  /** The CREATE JOB statement of an SQL job. */
+  readonly statement?: string;
   /** False: the engine does not start it again by itself after it has lost a member or its master. */
   readonly autoScaling: boolean | undefined;
   /** Milliseconds between two snapshots. */

@@ -46,7 +46,8 @@ function computeSeats(observation: Observation): readonly Seat[] {
     .map((ordinal) => {
       const pod = pods.find((each) => each.ordinal === ordinal);
       if (!pod) return { ordinal, pod, phase: phaseOfMissing(ordinal, observation), membership: "None" };
-      return { ordinal, pod, phase: phaseOf(pod, observation.now), membership: membershipOf(pod) };
+      const phase = lacksVolumeSource(pod, observation) ? "CannotStart" : phaseOf(pod, observation.now);
+      return { ordinal, pod, phase, membership: membershipOf(pod) };
     });
 }
 
@@ -56,6 +57,12 @@ export function phaseOf(pod: PodFacts, now: Millis): Phase {
   if (pod.down) return "Crashing";
   if (pod.trouble === undefined && !pod.ready && recent) return "Starting";
   return pod.address === undefined ? "Pending" : "Running";
+}
+
+/** The pod mounts a ConfigMap or a Secret that does not exist, so there is no reason to give it time to start. */
+function lacksVolumeSource({ name, uid, address, terminating }: PodFacts, observation: Observation): boolean {
+  const trouble = address === undefined && !terminating ? troubleOf(observation, `Pod/${name}`, uid) : undefined;
+  return trouble !== undefined && /(secret|configmap) "[^"]*" not found/.test(trouble);
 }
 
 /** Where one pod is refused Kubernetes does not try the others that are missing, and says nothing of them. */

@@ -2,6 +2,7 @@ import { roomForNext } from "../../api/archive-room.ts";
 import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { matchesAny } from "../../api/map-name.ts";
 import type { Archive } from "../ledger.ts";
+import type { FewBackups } from "./few-backups.ts";
 import { isOwnMap, type MapFigures, mapsWithStore } from "./map-figures.ts";
 import { isOtherLoss, type NotKept } from "./not-kept.ts";
 
@@ -15,6 +16,9 @@ export interface StateSize {
   readonly users: boolean;
   /** What it would lose, beside jobs and event journals. Absent where the members did not tell. */
   readonly notKept?: readonly NotKept[];
+  readonly fewBackups?: readonly FewBackups[];
+  /** The number of mappings, views and other objects in the SQL catalog. */
+  readonly sqlObjects?: number;
 }
 
 interface LackingMap {
@@ -22,7 +26,13 @@ interface LackingMap {
   readonly reason: string;
 }
 
-export type StateFacts = ({ readonly known: true } & StateSize) | { readonly known: false; readonly reason: string };
+export type StateFacts = (
+  | ({ readonly known: true } & StateSize)
+  | { readonly known: false; readonly reason: string }
+) & {
+  /** The spec or the members have changed since this was read, and a new reading is under way. */
+  readonly outdated?: true;
+};
 
 /** What the engine needs beside key and value to keep an entry; measured, see docs/decisions/0024-archive-estimate.md. */
 const entryBytes = 100;
@@ -55,6 +65,8 @@ const smallBytes = 1_000_000;
 export function isNews(before: StateSize, now: StateSize): boolean {
   const names = ({ lacking }: StateSize) => lacking.map(({ name }) => name).join("\n");
   if (names(before) !== names(now) || before.users !== now.users) return true;
+  const others = ({ fewBackups, sqlObjects }: StateSize) => JSON.stringify([fewBackups, sqlObjects]);
+  if (others(before) !== others(now)) return true;
   if (now.notKept && isOtherLoss(before.notKept ?? [], now.notKept)) return true;
   const difference = Math.abs(now.bytes - before.bytes);
   return difference > smallBytes && difference > before.bytes / 4;

@@ -14,6 +14,7 @@ import {
   finishLoading,
   finishLoadingSnapshots,
   loseRestored,
+  withSkipped,
 } from "../ledger-stop-transitions.ts";
 import { finishOperation } from "../ledger-transitions.ts";
 import { enoughMembers, loweredQuorum } from "./archive-quorum.ts";
@@ -22,8 +23,11 @@ import { endWork, mayRetry, preparing, startWork, volumeFree, type Work, workOf 
 import { planEffect, timeOf } from "./evidence.ts";
 import { firstUnmet, type Gate, healthy, jobsKnown } from "./gates.ts";
 import { identityNow } from "./members.ts";
+import { wantedProtectionMet } from "./protection.ts";
+import { lostSqlObjects } from "./sql-catalog.ts";
 import { type Step, type Unmet, waitFor, waitOrBlocked } from "./step.ts";
 import { letJobsGoOn } from "./suspend-jobs.ts";
+import { afterRejectedData } from "./unrestorable-data.ts";
 
 /** A stopped cluster whose state is in an archive: it begins empty, at any size its jobs can start with, and is filled. */
 export function startFromArchive(observation: Observation, ledger: Ledger, archive: Archive): Step {
@@ -32,7 +36,7 @@ export function startFromArchive(observation: Observation, ledger: Ledger, archi
   if (busy) return busy;
   const asSnapshots = isOfOtherLine(observation, archive);
   const fits = asSnapshots ? [] : [enoughMembers(archive, size)];
-  const unmet = firstUnmet(observation, [archiveVolumeThere, volumeFree, ...fits]);
+  const unmet = firstUnmet(observation, [archiveVolumeThere, volumeFree, ...fits, wantedProtectionMet(size)]);
   if (unmet) return waitOrBlocked(unmet);
   const lowered = asSnapshots ? undefined : loweredQuorum(observation, archive, size);
   const accepted = asSnapshots ? { asSnapshots, accepted: submitAgain(observation) } : lowered;
@@ -83,9 +87,11 @@ export function versionAccepted(archive: Archive, ledger: Ledger): Gate {
   return (observation) => {
     const other = versionOf(archive)(observation);
     if (!canRead(observation.engine, archive.version)) return other;
-    if (!other || jobsIn(archive) === 0 || isToSubmitAgain(observation, ledger)) return undefined;
+    const catalog = lostSqlObjects(observation, archive.version, archive.sqlObjects);
+    if (!other || (jobsIn(archive) === 0 && !catalog) || isToSubmitAgain(observation, ledger)) return undefined;
     return {
       ...other,
+      observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
       needed: `an engine of the ${lineOf(archive.version)} line, in which its jobs go on by themselves, or your word that you submit them again`,
       remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(observation, "submit-again")}`,
       accepts: ["submit-again"],
@@ -93,12 +99,16 @@ export function versionAccepted(archive: Archive, ledger: Ledger): Gate {
   };
 }
 
-const restoring = ({ generation, nonce, digest }: Archive, { to, mostQuorum, asSnapshots }: LedgerOperation): Work => ({
+const restoring = (
+  { generation, nonce, digest }: Archive,
+  { to, mostQuorum, asSnapshots, skipsUnrestorable }: LedgerOperation,
+): Work => ({
   does: "restore",
   size: to,
   ...{ generation, nonce, digest },
   ...(mostQuorum !== undefined && { mostQuorum }),
   ...(asSnapshots && { asSnapshots }),
+  ...(skipsUnrestorable && { skipsUnrestorable }),
 });
 
 /** The members are one whole view. @param archive the one that the ledger names. */
@@ -192,6 +202,7 @@ function load(observation: Observation, ledger: Ledger, operation: LedgerOperati
   const work = workOf(observation, task);
   if (!work) return startWork(observation, task, "starting the Job that restores the archive");
   if (work.phase === "Failed") {
+    if (work.refusal === "DataNotRestorable") return afterRejectedData(observation, ledger, { operation, work });
     if (mayRetry(observation, work))
       return endWork(observation, "the restore is tried again") ?? waitFor(preparing(observation));
     return waitOrBlocked(restoreFailed(work.trouble, archive));
@@ -206,8 +217,8 @@ function load(observation: Observation, ledger: Ledger, operation: LedgerOperati
     : finishLoading(ledger, restored ?? archive, timeOf(observation));
   return planEffect(
     observation,
-    { kind: "WriteLedger", ledger: next },
-    "all of the archive is restored; jobs are still suspended",
+    { kind: "WriteLedger", ledger: withSkipped(next, work.result?.dropped) },
+    `${work.result?.dropped ? "the archive is restored in part" : "all of the archive is restored"}; jobs are still suspended`,
   );
 }
 
@@ -256,7 +267,7 @@ function restoreFailed(says: string | undefined, archive: Archive): Unmet {
     check: "RestoreFailed",
     observed: says ?? "the Job that restores failed",
     needed: `archive ${archive.generation} in the cluster`,
-    remedy: `it is tried again every minute and the archive stays as it is; look at the Job's log and repair what it names; if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${whenLostForGood}`,
+    remedy: `it is tried again every minute and the archive stays as it is; look at the Job's log and repair what it names (a corrected spec applies at once); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${whenLostForGood}`,
   };
 }
 
@@ -298,8 +309,18 @@ function release(observation: Observation, ledger: Ledger, operation: LedgerOper
   );
 }
 
-function end(observation: Observation, ledger: Ledger, { to }: LedgerOperation, archive: Archive): Step {
-  const next = finishOperation(ledger, to, timeOf(observation));
-  const says = `started: ${to} members with all of archive ${archive.generation}`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
+function end(
+  observation: Observation,
+  ledger: Ledger,
+  { to, dropped: skipped }: LedgerOperation,
+  archive: Archive,
+): Step {
+  const notRestored = skipped && `not restored, but still in archive ${archive.generation}: ${skipped.join(", ")}`;
+  const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
+  const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
+  const next = finishOperation(ledger, to, timeOf(observation), missing === "" ? undefined : missing);
+  const effect = { kind: "WriteLedger", ledger: next } as const;
+  if (notRestored)
+    return planEffect(observation, effect, `started ${countText(to, "member")}; ${notRestored}`, "DataDropped");
+  return planEffect(observation, effect, `started: ${to} members with all of archive ${archive.generation}`);
 }

@@ -3,6 +3,7 @@ import { allMembersText, countText } from "../evidence/amounts.ts";
 import { type ArchivedFacts, type ArchiveWork, archivedJobs, archiveOf, readRefusal } from "../evidence/archive.ts";
 import { progressText } from "../evidence/archive-progress.ts";
 import { isDamaged, jobById, nameAndId, unfinishedJobs, withoutKnownQuorum } from "../evidence/jobs.ts";
+import { droppedByStop } from "../evidence/not-kept.ts";
 import type { JobFacts, Millis, Observation } from "../evidence/observation.ts";
 import { majorityOf } from "../evidence/quorum.ts";
 import type { Archive, Ledger, LedgerOperation } from "../ledger.ts";
@@ -36,10 +37,12 @@ import { savable, savableStill } from "./idle-pods.ts";
 import { withoutMembers } from "./job-memory.ts";
 import { ledgerHasRoom } from "./ledger-room.ts";
 import { noJobLost, nothingLostSince } from "./part-lost.ts";
+import { runningProtectionMet } from "./protection.ts";
 import { acceptedLoss, acceptNow, lostBySuspension, unacceptedLoss } from "./snapshots.ts";
 import { stateKept } from "./state-kept.ts";
 import { type Step, type Unmet, waitFor, waitOrBlocked } from "./step.ts";
 import { resumeNext } from "./suspend-jobs.ts";
+import { acceptedUnwritten, entriesWritten } from "./unwritten-entries.ts";
 
 type Because = NonNullable<LedgerOperation["because"]>;
 
@@ -58,6 +61,8 @@ const notJustGivenUp: Gate = (observation) => {
   if (last?.kind !== "Stop" || last.result !== "Abandoned") return undefined;
   // Far in the future: by a clock that has been set since.
   if (Math.abs(observation.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
+  const unreadable = runningProtectionMet(observation.statefulSet?.replicas ?? 0)(observation);
+  if (unreadable) return { ...unreadable, remedy: `set spec.suspend to false and ${unreadable.remedy}; then stop it` };
   return {
     check: "SaveFailed",
     observed: `the last attempt failed${last.message === undefined ? "" : `: ${last.message}`}`,
@@ -121,13 +126,15 @@ export function stopToArchive(observation: Observation, ledger: Ledger, because:
   }
   // A deletion has its time: an archive that lacks some entries is better than none.
   const kept = because === "Remove" ? [] : [notLostAll, nothingLostSince, quorumsKnown, unacceptedLoss(relies)];
-  const unmet = firstUnmet(observation, [...readyToArchive(because), ...kept, notJustGivenUp, jobsStarted]);
+  const givesUp = because === "Remove" ? undefined : acceptedUnwritten(observation);
+  const retry = because === "Remove" ? [notJustGivenUp] : [entriesWritten, ...(givesUp ? [] : [notJustGivenUp])];
+  const unmet = firstUnmet(observation, [...readyToArchive(because), ...kept, ...retry, jobsStarted]);
   if (unmet) return waitOrBlocked(unmet);
-  const accepted = because === "Remove" ? undefined : acceptedLoss(observation, relies);
+  const accepted = because === "Remove" ? undefined : (givesUp ?? acceptedLoss(observation, relies));
   // What the others are on their way to is asked once the stop is written down.
   const busy = busyJobs(observation).filter((job) => isToRun(observation, ledger, job));
   const begun = { size, because, nonce: nonceOf(ledger), accepted, busy: busy.map(busyJobOf) };
-  const next = beginArchive(ledger, begun, timeOf(observation));
+  const next = beginArchive(ledger, { ...begun, dropsUnwritten: givesUp !== undefined }, timeOf(observation));
   const left = leftBehind(begun.busy);
   const says = `stopping ${allMembersText(size)} with an archive${left === undefined ? "" : `: ${left}`}`;
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says, left ? "JobLeftBehind" : undefined);
@@ -147,9 +154,10 @@ export function startSavingWork(observation: Observation, { archive }: Ledger, o
   const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
   // Until the stop has gone through it is what a person can go back to; and a deletion saves what is left of a loss beside it.
   const task = { ...saving(operation), ...(archive && { noted: archive.nonce }), ...(busy && { busy }) };
+  const dropsUnwritten = operation.dropsUnwritten === true || isBeingDeleted(observation);
   return startWork(
     observation,
-    { ...task, ...withoutSecondChance(observation, Boolean(busy)) },
+    { ...task, ...withoutSecondChance(observation, Boolean(busy)), ...(dropsUnwritten && { dropsUnwritten }) },
     "starting the Job that saves the archive; jobs and members keep running until it is ready",
   );
 }
@@ -284,7 +292,11 @@ export function awaitArchive(observation: Observation, ledger: Ledger, operation
   const unread = firstUnmet(observation, [quorumsKnown]);
   if (unread && !isBeingDeleted(observation)) return waitFor(unread);
   const at = timeOf(observation);
-  const archive = archiveOf(saved, observation, { at, jobs: jobsToSave(observation, ledger, operation) });
+  const dropped = droppedByStop(observation, saved.dropped);
+  const archive = {
+    ...archiveOf(saved, observation, { at, jobs: jobsToSave(observation, ledger, operation) }),
+    ...(dropped.length > 0 && { dropped }),
+  };
   const jobs = ledger.jobs && withoutMembers(ledger.jobs);
   const because = operation.because ?? "Suspend";
   const stop = { size: operation.from, lossless: true, because, jobs, archive };

@@ -39,9 +39,11 @@ export function startWork(observation: Observation, work: Work, says: string): S
   const there = observation.archive?.work;
   if (!there) {
     const members = observation.members.flatMap((member) => (member.known ? [ownHost(member)] : [])).sort();
+    const declared = observation.config?.running?.declared;
     const running = {
       clusterName: runningName(observation),
       mapStores: observation.statefulSet?.mapStores ?? mapStoresOf(observation.cluster.spec),
+      ...(work.does === "save" && declared && { declared }),
     };
     return planEffect(observation, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, says);
   }

@@ -44,7 +44,9 @@ function settle(observation: Observation, ledger: Ledger, { suspended, rollout }
   const next = finishOperation(ledger, size, timeOf(observation));
   const goesOn = rollout && !isRolloutGivenUp(observation) && !nextWindow(observation);
   const others = goesOn ? rollRest(observation, { ...next, epoch: ledger.epoch }) : undefined;
-  return others ?? planEffect(observation, { kind: "WriteLedger", ledger: next }, saidOf(next, size));
+  const isRefreshOnly = suspended !== undefined && !rollout && isSizeNoted(ledger, size);
+  const says = isRefreshOnly ? `jobs have resumed on ${countText(size, "member")}` : saidOf(next, size);
+  return others ?? planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
 }
 
 const ended = { Grow: "scaled up to", Shrink: "scaled down to", Roll: "rolled out to" } as const;

@@ -1,5 +1,6 @@
 import { unfinishedJobs } from "../evidence/jobs.ts";
 import type { JobFacts } from "../evidence/observation.ts";
+import { recordedStatements } from "../evidence/sql-statement.ts";
 import { isOfOtherLine } from "./archive-restore.ts";
 import { ledgerOf } from "./evidence.ts";
 import type { Gate } from "./gates.ts";
@@ -26,7 +27,9 @@ export const ledgerHasRoom: Gate = (observation) => {
   // The archive's list repeats why some of them wait.
   const reasons = bytesOf(memory?.waiting);
   const others = Buffer.byteLength(observation.statefulSet?.ledgerText ?? "") - bytesOf(operation?.busy);
-  const bytes = others + reasons + listed;
+  // The archive's list has the statements of SQL jobs, and so has the next start.
+  const statements = timesNamed * Buffer.byteLength(JSON.stringify([...recordedStatements(jobs).values()]));
+  const bytes = others + reasons + listed + statements;
   if (bytes <= mostBytes) return undefined;
   return {
     check: "TooManyJobs",

@@ -17,8 +17,9 @@ import type { Step } from "./step.ts";
  */
 function backupsOf({ cluster: { spec }, stateSize }: Observation, { groups }: Ledger): number {
   const hasMaps = stateSize?.known === true && stateSize.users;
-  const ofJobs = backupsKept(spec, groups);
-  return hasMaps ? Math.min(ofJobs, Math.max(1, fewestBackups(spec))) : ofJobs;
+  const observed = (stateSize?.known && stateSize.fewBackups?.map(({ backups }) => backups)) || [];
+  const ofData = [...(hasMaps ? [fewestBackups(spec)] : []), ...observed].map((count) => Math.max(1, count));
+  return Math.min(backupsKept(spec, groups), ...ofData);
 }
 
 /**

@@ -71,7 +71,13 @@ export const nothingLostSince: Gate = (observation) => {
 
 /** Holds up nothing: told in status until somebody has taken note, or all members are others. */
 export const toldLoss: Gate = (observation) => {
-  const partLost = ledgerOf(observation)?.partLost;
+  const ledger = ledgerOf(observation);
+  const vanished = (ledger?.jobs?.vanished ?? []).map(nameAndId).join(", ");
+  const jobs =
+    vanished === ""
+      ? undefined
+      : { certain: true, says: `these jobs are gone, although they were not cancelled: ${vanished}` };
+  const partLost = ledger?.partLost ?? jobs ?? ledger?.earlierLoss;
   if (!partLost) return undefined;
   return {
     check: "StatePartlyLost",

@@ -1,6 +1,6 @@
 import type { Observation } from "../evidence/observation.ts";
 import { desiredReplicas } from "../evidence/sizes.ts";
-import { isStopRequested } from "../evidence/wishes.ts";
+import { isStopRequested, needsFullRestart } from "../evidence/wishes.ts";
 import { expectedReplicas, type Ledger } from "../ledger.ts";
 import { endUnwantedWork } from "./archive-work.ts";
 import { backToArchive } from "./back-to-archive.ts";
@@ -14,6 +14,8 @@ import { watchMissing } from "./missing-members.ts";
 import { changePods, postponeChange } from "./pod-changes.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetStays } from "./preconditions.ts";
 import { recoverLedger } from "./recover-ledger.ts";
+import { refreshQuorums } from "./refresh-quorum.ts";
+import { isRefusedEdit } from "./refused-edit.ts";
 import { rememberMembers } from "./remember-members.ts";
 import { keepFinalizer, remove } from "./remove.ts";
 import { repair } from "./repair.ts";
@@ -24,7 +26,7 @@ import { noteBackup } from "./running-backups.ts";
 import { shrink } from "./shrink.ts";
 import { start } from "./start.ts";
 import { stateKept } from "./state-kept.ts";
-import { done, type Step, waitOrBlocked } from "./step.ts";
+import { blocked, done, type Step, waitOrBlocked } from "./step.ts";
 import { becauseOf, stop } from "./stop.ts";
 import { deleteSurplusClaim } from "./volumes.ts";
 import { watchJobs } from "./watch-jobs.ts";
@@ -109,7 +111,9 @@ function restoreAccepted(observation: Observation, ledger: Ledger): Step | undef
 }
 
 function stopAll(observation: Observation, ledger: Ledger): Step | undefined {
-  return isStopRequested(observation) ? stop(observation, ledger, becauseOf(observation)) : undefined;
+  if (!isStopRequested(observation)) return undefined;
+  const step = stop(observation, ledger, becauseOf(observation));
+  return isRefusedEdit(step) && !ledger.stateLost ? (resumeNextWaiting(observation, ledger) ?? step) : step;
 }
 
 function keepFromLoss(observation: Observation, ledger: Ledger): Step | undefined {
@@ -119,7 +123,20 @@ function keepFromLoss(observation: Observation, ledger: Ledger): Step | undefine
 
 /** The size first: new members get the template that all others have. */
 function change(observation: Observation, ledger: Ledger): Step | undefined {
-  return resize(observation, ledger) ?? changePods(observation, ledger);
+  const step = resize(observation, ledger) ?? changePods(observation, ledger);
+  if (!step) return refreshQuorums(observation, ledger);
+  return isRefusedEdit(step) ? (besideRefusal(observation, ledger, step) ?? step) : step;
+}
+
+/** A refused edit blocks only itself. A full restart waits too, because the cluster would start at the refused size. */
+function besideRefusal(observation: Observation, ledger: Ledger, refusal: Step): Step | undefined {
+  const isResize = desiredReplicas(observation.cluster.spec) !== observation.statefulSet?.replicas;
+  const rollout = isResize && !needsFullRestart(observation) ? changePods(observation, ledger) : undefined;
+  if (rollout?.kind !== "blocked" || refusal.kind !== "blocked") return rollout ?? refreshQuorums(observation, ledger);
+  return blocked(
+    ...refusal.by,
+    ...rollout.by.filter(({ check }) => refusal.by.every((other) => other.check !== check)),
+  );
 }
 
 function resize(observation: Observation, ledger: Ledger): Step | undefined {

@@ -3,11 +3,12 @@ import type { Observation } from "../evidence/observation.ts";
 import { anyStuck, noPodRuns } from "../evidence/seats.ts";
 import { needsFullRestart, podSpecChanged } from "../evidence/wishes.ts";
 import type { Ledger } from "../ledger.ts";
+import { protectionNotRaisedAbove } from "./protection.ts";
 import { restart } from "./restart.ts";
 import { roll } from "./roll.ts";
 import { rollRest } from "./roll-rest.ts";
 import { anySidecarFails } from "./sidecars.ts";
-import type { Postponed, Step } from "./step.ts";
+import { blocked, type Postponed, type Step } from "./step.ts";
 
 /**
  * The spec asks for other pods: all members restart together, or one after the other. With maintenance windows that begins only in one of
@@ -36,6 +37,9 @@ interface Change {
 }
 
 function changeOf(observation: Observation, ledger: Ledger): Change | undefined {
+  const size = observation.statefulSet?.replicas ?? 0;
+  const unusable = podSpecChanged(observation) ? protectionNotRaisedAbove(observation, size) : undefined;
+  if (unusable) return { kind: "Rollout", step: blocked(unusable), restartsMembers: true };
   if (needsFullRestart(observation)) {
     return { kind: "Restart", step: restart(observation, ledger), restartsMembers: !noPodRuns(observation) };
   }

@@ -12,6 +12,7 @@ import { firstUnmet, type Gate, jobsKnown } from "./gates.ts";
 import { ipFamilyAvailable } from "./ip-family.ts";
 import { placesKnown } from "./placement.ts";
 import { noRestartBehindStuckPods } from "./roll.ts";
+import { catalogKnown, lostSqlObjects } from "./sql-catalog.ts";
 import { type Step, type Unmet, waitOrBlocked } from "./step.ts";
 import { stop } from "./stop.ts";
 
@@ -54,10 +55,21 @@ function jobsToSubmitAgain(observation: Observation, ledger: Ledger): Unmet | un
     return { ...minorVersionChanged(observation, before), needed, remedy: `set spec.version to ${before}` };
   }
   const unknown = firstUnmet(observation, [jobsKnown]);
+  if (unknown || isToSubmitAgain(observation, ledger)) return unknown;
   const jobs = unfinishedJobs(observation);
-  if (unknown || jobs.length === 0 || isToSubmitAgain(observation, ledger)) return unknown;
+  const { stateSize } = observation;
+  const catalog = lostSqlObjects(observation, before, stateSize?.known ? stateSize.sqlObjects : 0);
+  const unread = catalogKnown(observation, before);
+  if (unread || (jobs.length === 0 && catalog === undefined)) return unread;
+  const changed = minorVersionChanged(observation, before);
+  const observed = catalog === undefined ? changed.observed : `${changed.observed}. ${catalog}`;
+  if (jobs.length === 0) {
+    const remedy = `make sure that you have the statements that created them. Then, to upgrade with all members stopped: ${acceptCommand(observation, "submit-again")}. Or set spec.version to ${before}`;
+    return { ...changed, observed, needed: "your confirmation", remedy, accepts: ["submit-again"] };
+  }
   return {
-    ...minorVersionChanged(observation, before),
+    ...changed,
+    observed,
     needed:
       "your word that you submit the jobs again: another minor version keeps their state, and cannot start them by itself",
     remedy: `to go on, with all members stopped meanwhile: ${acceptCommand(observation, "submit-again")}. Afterwards submit each again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,

@@ -28,6 +28,7 @@ export function backupSource(observation: Observation, ledger: Ledger | undefine
   return {
     clusterName: runningName(observation),
     mapStores: statefulSet.mapStores ?? mapStoresOf(cluster.spec),
+    ...(observation.config?.running && { declared: observation.config.running.declared }),
     clusterId: isAtWork && !isLost ? ledger.clusterId : undefined,
     noted: ledger.archive?.nonce,
   };

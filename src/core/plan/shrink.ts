@@ -9,6 +9,7 @@ import { changeMembers } from "../ledger-transitions.ts";
 import { planEffect, timeOf } from "./evidence.ts";
 import { evictionsBlocked, firstUnmet, isHealthy, jobsKnown, jobsStarted, othersHealthy } from "./gates.ts";
 import { leavingGates } from "./idle-pods.ts";
+import { runningProtectionMet } from "./protection.ts";
 import { acceptedLoss, disruption, unacceptedLoss } from "./snapshots.ts";
 import { type Step, waitOrBlocked } from "./step.ts";
 import { jobsToSuspend, jobsWouldStrand, suspendFirst } from "./suspend-jobs.ts";
@@ -27,7 +28,8 @@ export function shrink(observation: Observation, ledger: Ledger, wanted: number)
   const jobs = jobsToSuspend(observation, wanted);
   const survives = (seen: Observation) => jobsWouldStrand(seen, wanted, jobs);
   const relies = disruption(observation, wanted);
-  const gates = [...leavingGates(observation, wanted), jobsKnown, survives, unacceptedLoss(relies), evictionsBlocked];
+  const staysUsable = [jobsKnown, survives, runningProtectionMet(wanted)];
+  const gates = [...leavingGates(observation, wanted), ...staysUsable, unacceptedLoss(relies), evictionsBlocked];
   const unmet = firstUnmet(observation, gates);
   if (unmet?.check === "JobsWouldStrand" && ledger.changing && isHealthy(observation)) return undefined;
   if (unmet) return waitOrBlocked(unmet);

@@ -28,7 +28,9 @@ export function start(observation: Observation, ledger: Ledger): Step {
   const line = saved ? versionAccepted(saved, ledger) : lineOfStoppedJobs(ledger);
   const unmet = firstUnmet(observation, [allPodsGone, line, ...readable]);
   if (unmet) return waitOrBlocked(unmet);
-  if (podSpecChanged(observation)) {
+  // No member runs, so a template that came with an operator upgrade restarts nothing.
+  const { statefulSet, templateHash } = observation;
+  if (podSpecChanged(observation) || (statefulSet?.templateHash ?? templateHash) !== templateHash) {
     const next = retemplate(ledger, observation.engine.version);
     return planEffect(
       observation,
@@ -123,10 +125,16 @@ function whyNotRestored(observation: Observation, operation: LedgerOperation, ap
   // Once this start has ended only the state of jobs would be left to go back with.
   const isTakenBack = asSnapshots && archive && !isOfOtherLine(observation, archive);
   if (isTakenBack) return "stopping again, to start with the version that the archive is of, and its jobs";
-  const stuck = apart && inTrouble(observation);
+  const stuck = (apart && inTrouble(observation)) || (step === "Loading" && hasRestoreFailed(observation));
   if (stuck && podSpecChanged(observation)) return "stopping again, to start with the new pod template";
   if (desiredReplicas(observation.cluster.spec) === to) return undefined;
   return "stopping again, to start with the new number of members";
+}
+
+/** While the next attempt runs, only the status remembers that the previous one failed. */
+function hasRestoreFailed({ archive, cluster }: Observation): boolean {
+  const stalled = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
+  return archive?.work?.phase === "Failed" || stalled?.reason === "RestoreFailed";
 }
 
 /** Members that come back from a stop are PASSIVE until the operator, which has not asked yet, makes them ACTIVE. */

@@ -66,7 +66,7 @@ export interface Unmet {
 }
 
 /** Reasons of events by which somebody is warned of what an effect gives up. */
-export type Warning = "JobLeftBehind" | "StateNotSaved";
+export type Warning = "DataDropped" | "JobLeftBehind" | "StateNotSaved";
 
 export type Step =
   | {

@@ -299,11 +299,12 @@ export const noPassivePending: Gate = (observation) => {
 function awaitEnd(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const unmet = firstUnmet(observation, [allPodsGone]);
   if (unmet) return waitOrBlocked({ ...unmet, ...(unmet.check === "PodsLeaving" && slowEnd(observation, operation)) });
-  return planEffect(
-    observation,
-    { kind: "WriteLedger", ledger: finishStop(ledger, timeOf(observation), leftBehind(operation.busy)) },
-    "every member has stopped",
-  );
+  const dropped = operation.dropped && `dropped by the stop: ${operation.dropped.join(", ")}`;
+  const message = [leftBehind(operation.busy), dropped].filter((text) => text !== undefined).join("; ");
+  const next = finishStop(ledger, timeOf(observation), message === "" ? undefined : message);
+  const effect = { kind: "WriteLedger", ledger: next } as const;
+  if (dropped) return planEffect(observation, effect, `every member has stopped; ${dropped}`, "DataDropped");
+  return planEffect(observation, effect, "every member has stopped");
 }
 
 /** The engine waits for the step that blocks, and Kubernetes ends it in the end. */

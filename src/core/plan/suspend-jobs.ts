@@ -120,8 +120,10 @@ export function refreshNext(observation: Observation, ledger: Ledger, size: numb
   if (unmet) return waitOrBlocked(unmet);
   for (const { job, facts } of listed(observation, ledger)) {
     if (!job.refresh || !facts) continue;
-    const unprotected = facts.protected === false ? suspend(observation, ledger, facts, size) : undefined;
-    if (unprotected) return unprotected;
+    const isPending =
+      facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
+    const suspension = isPending ? suspend(observation, ledger, facts, size) : undefined;
+    if (suspension) return suspension;
     if (facts.status !== "SUSPENDED") continue;
     const unread = facts.protected !== false && facts.quorum === undefined;
     if (unread) return waitOrBlocked(quorumUnknown([facts]));

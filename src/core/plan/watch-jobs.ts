@@ -74,7 +74,7 @@ function nobodyWorks({ kind, step, archive }: LedgerOperation): boolean {
 function takeNote(observation: Observation, ledger: Ledger): Step | undefined {
   const { waiting = [], vanished = [] } = ledger.jobs ?? {};
   const isKnown = vanished.length === 0 && waiting.every((job) => job.snapshots.length > 0);
-  const nothing = isKnown && !ledger.partLost;
+  const nothing = isKnown && !ledger.partLost && !ledger.earlierLoss;
   if (nothing || lostAtOnce(observation, ledger)) return undefined;
   const stops = isStopRequested(observation) || needsFullRestart(observation);
   const acknowledged = lossAcknowledged(observation, stops && !partLossOf(observation, ledger));

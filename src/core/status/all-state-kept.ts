@@ -2,8 +2,11 @@ import type { JetClusterStatus } from "../../api/jet-cluster.ts";
 import { statusLimit } from "../../api/limits.ts";
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../api/lossless-restart.ts";
 import { matchesAny } from "../../api/map-name.ts";
+import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog.ts";
 import { groupBy } from "../../lib/group-by.ts";
 import { jobsNotKept, jobsPerhapsNotKept, journalsNotKept, type NotKept } from "../evidence/not-kept.ts";
+import type { Observation } from "../evidence/observation.ts";
+import { runningEngine } from "../plan/evidence.ts";
 import type { Assessment, Verdict } from "./assessment.ts";
 import { cut } from "./text.ts";
 
@@ -75,7 +78,7 @@ export function lossAtStop({ observation, cluster }: Assessment): Loss {
     const { stateSize } = observation;
     const structures = stateSize?.known ? stateSize.notKept : undefined;
     const told = before.filter(({ kind }) => kind !== "job" && kind !== "event journal");
-    all.push(...journalsNotKept(spec), ...(structures ?? told));
+    all.push(...journalsNotKept(spec), ...(structures ? [...structures, ...catalogNotKept(observation)] : told));
     if (!structures && !wasKnown(status)) unknown = whyUnknown(stateSize);
   }
   const { mayLose = [] } = spec.losslessRestart;
@@ -84,6 +87,13 @@ export function lossAtStop({ observation, cluster }: Assessment): Loss {
   const unread = jobsPerhapsNotKept(observation).filter(matters);
   if (unread.length > 0) unknown ??= whyUnread(unread.map(({ name }) => name));
   return { lost, accepted: lost.length < all.length, unknown };
+}
+
+function catalogNotKept(observation: Observation): NotKept[] {
+  const { stateSize, engine } = observation;
+  const amount = stateSize?.known ? stateSize.sqlObjects : undefined;
+  if (amount === undefined || isCatalogCompatible(runningEngine(observation).version, engine.version)) return [];
+  return [{ kind: "SQL catalog", name: sqlCatalog, amount }];
 }
 
 function wasKnown(status: JetClusterStatus | undefined): boolean {
@@ -103,17 +113,23 @@ function whyUnknown(stateSize: Assessment["observation"]["stateSize"]): string {
   return `The operator cannot ask the members what they hold${reason}. A stop still saves all that it can; what it would lose is not known.`;
 }
 
-const inStore = "the content is only in a store outside of the cluster";
+const inStore = "not archived because it has a store, so only what the store holds comes back";
+const addedByClient = "a client added it with settings that a restore cannot apply; declare it in spec.config";
 
 /** What becomes of it, where that does not go without saying. */
 const outcomes: Readonly<Record<string, string>> = {
   job: "without a processing guarantee, a job starts again from its beginning",
   "light job": "it ends with the members",
-  map: inStore,
+  map: `${inStore}; if its class is only a MapLoader, list it in spec.losslessRestart.archive.maps.include`,
   queue: inStore,
   ringbuffer: inStore,
   "event journal": "jobs that read it may miss or repeat events",
-  "map configuration": "added by a client: the map comes back without it",
+  "map configuration": addedByClient,
+  configuration: addedByClient,
+  indexes: "Jet 4.5 does not report indexes that clients added; declare them in spec.config",
+  "uploaded classes":
+    "the members deserialize its values, so the restore fails if their classes came from a client through user code deployment; put the classes in spec.classPath",
+  "SQL catalog": "the version in the spec cannot use it, so create the mappings again after the upgrade",
 };
 
 const namedAtMost = 10;

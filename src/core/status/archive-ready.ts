@@ -113,7 +113,7 @@ function mapsLacking({ lacking }: StateSize): Verdict | undefined {
   if (lacking.length === 0) return undefined;
   const names = lacking.slice(0, namedAtMost).map(({ name, reason }) => `${name} (${reason})`);
   const more = lacking.length > namedAtMost ? ` and ${lacking.length - namedAtMost} more` : "";
-  const message = `These maps cannot be archived: ${names.join(", ")}${more}. A stop goes on without them; name them in spec.losslessRestart.archive.maps.exclude when that is as it should be.`;
+  const message = `These maps are not archived: ${names.join(", ")}${more}. A stop continues without them. If their stores hold all entries, list them in spec.losslessRestart.archive.maps.exclude. To save them anyway, list them in spec.losslessRestart.archive.maps.include.`;
   return { type, status: "False", reason: "MapsNotArchived", message };
 }
 

@@ -1,6 +1,5 @@
 import type { JetCluster } from "../../api/jet-cluster.ts";
 import type { Observation } from "../evidence/observation.ts";
-import { majorityOf } from "../evidence/quorum.ts";
 import { membershipViews, type View, type Views } from "../evidence/views.ts";
 import type { Ledger, OperationRecord } from "../ledger.ts";
 import { underWay } from "../ledger-record.ts";
@@ -8,6 +7,7 @@ import { ledgerOf } from "../plan/evidence.ts";
 import { underRefusals } from "../plan/refused.ts";
 import type { Step, Unmet } from "../plan/step.ts";
 import { areJobsAsBefore, withEarlierSnapshots } from "./earlier-jobs.ts";
+import { type Quorum, quorumAt } from "./needed-members.ts";
 import { observedOf } from "./task.ts";
 
 /** What every condition is computed from: the observation, what the planner made of it, and a few facts used by several. */
@@ -22,7 +22,7 @@ export interface Assessment {
   readonly views: Views;
   /** Members of the largest view of members that answered. */
   readonly live: number;
-  readonly quorum: { readonly base: number; readonly needed: number } | undefined;
+  readonly quorum: Quorum | undefined;
   /** What holds the cluster up now, waited for or blocked. */
   readonly unmet: readonly Unmet[];
   /** The jobs are not known yet, and nothing contradicts what status says of them. */
@@ -49,16 +49,16 @@ export function assess(observed: Observation, planned: Step): Assessment {
     underWay: ledger && underWay(ledger),
     views,
     live: largest(views)?.members.length ?? 0,
-    quorum: quorumOf(ledger, observation.cluster),
+    quorum: quorumOf(ledger, observation),
     unmet,
     jobsAsBefore: areJobsAsBefore(observation, ledger),
   };
 }
 
 /** Without a ledger status goes on saying what it said: it is the last place that remembers Q. */
-function quorumOf(ledger: Ledger | undefined, cluster: JetCluster): Assessment["quorum"] {
-  const base = ledger?.quorumBase ?? cluster.status?.quorum?.base;
-  return base === undefined ? undefined : { base, needed: majorityOf(base) };
+function quorumOf(ledger: Ledger | undefined, observation: Observation): Assessment["quorum"] {
+  const base = ledger?.quorumBase ?? observation.cluster.status?.quorum?.base;
+  return base === undefined ? undefined : quorumAt(base, observation);
 }
 
 /** What is said of members where there are to be none: neither true nor false. */

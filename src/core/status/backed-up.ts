@@ -1,30 +1,27 @@
 import type { JetClusterStatus } from "../../api/jet-cluster.ts";
+import { statusLimit } from "../../api/limits.ts";
 import type { ArchiveWork } from "../evidence/archive.ts";
-import { describeCommand } from "../evidence/commands.ts";
+import { describeCommand, logCommand } from "../evidence/commands.ts";
 import type { Archive } from "../ledger.ts";
 import { partLossOf } from "../plan/part-lost.ts";
 import { backupNameFree } from "../plan/preconditions.ts";
 import { neverMade } from "../plan/running-backups.ts";
 import type { Assessment, Verdict } from "./assessment.ts";
+import { cut, secondsOf } from "./text.ts";
 
 const type = "BackedUp";
 
 /** Whether the last backup of the running cluster was good, and what time the newest good one is of. */
 export function backedUp(a: Assessment): Verdict {
-  const { ledger, observation, cluster } = a;
+  const { ledger, cluster } = a;
   const { archive } = ledger ?? {};
   const never = whyNeverMade(a);
   if (never) return { type, status: "False", ...never };
   const there = archive ? `The newest good ${contentOf(archive)}.${bucketText(a)}` : "There is none to go back to.";
-  const made = (observation.archive?.backups ?? []).filter(({ deleting }) => !deleting);
-  const waits = whyUnstarted(a, made.filter(isAtWork));
-  if (waits) return { type, status: "False", reason: "LastBackupFailed", message: `${waits} ${there}` };
-  const stuck = made.find((backup) => isAtWork(backup) && backup.trouble !== undefined);
-  const [last] = made.filter((backup) => !isAtWork(backup)).sort((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0));
-  const failed = stuck ?? (last?.phase === "Failed" ? last : undefined);
-  if (failed) {
-    const message = `${failed === stuck ? "A backup fails and is tried again" : "The last backup failed"}: ${failureOf(failed)} ${there}`;
-    return { type, status: "False", reason: "LastBackupFailed", message };
+  const failure = currentFailure(a) ?? earlierFailure(a);
+  if (failure) {
+    const command = "command" in failure ? ` (${failure.command})` : "";
+    return { type, status: "False", reason: "LastBackupFailed", message: `${failure.message}${command}. ${there}` };
   }
   const undecided = whyUndecided(a);
   if (undecided) {
@@ -56,13 +53,54 @@ const isAtWork = ({ phase }: ArchiveWork) => phase === "Starting" || phase === "
 const startMillis = 300_000;
 
 /** Kubernetes lets such a Job wait until its deadline, and starts no other meanwhile. */
-function whyUnstarted({ observation, cluster }: Assessment, backups: readonly ArchiveWork[]): string | undefined {
+function whyUnstarted({ observation, cluster }: Assessment, backups: readonly ArchiveWork[]): Failure | undefined {
   const late = backups.find(({ unstarted }) => unstarted && observation.now - unstarted.since > startMillis);
   if (!late) return undefined;
   const { pod, name, unstarted } = late;
   const why = unstarted?.why ?? (pod ? "its pod may wait for a volume, a Secret or a ConfigMap" : "it has no pod");
-  const look = describeCommand(pod ? "pod" : "job", { namespace: cluster.metadata.namespace, name: pod?.name ?? name });
-  return `A backup does not start: ${why} (${look}).`;
+  const ref = { namespace: cluster.metadata.namespace, name: pod?.name ?? name };
+  return { message: `A backup does not start: ${why}`, command: describeCommand(pod ? "pod" : "job", ref) };
+}
+
+interface Failure {
+  readonly message: string;
+  /** Shows the details. It works only as long as the Job exists. */
+  readonly command: string;
+}
+
+/** The failure of a backup Job that still exists. */
+function currentFailure(a: Assessment): Failure | undefined {
+  const made = (a.observation.archive?.backups ?? []).filter(({ deleting }) => !deleting);
+  const waits = whyUnstarted(a, made.filter(isAtWork));
+  if (waits) return waits;
+  const stuck = made.find((backup) => isAtWork(backup) && backup.trouble !== undefined);
+  const [last] = made.filter((backup) => !isAtWork(backup)).sort((x, y) => (y.endedAt ?? 0) - (x.endedAt ?? 0));
+  const failed = stuck ?? (last?.phase === "Failed" ? last : undefined);
+  if (!failed) return undefined;
+  const { namespace } = a.cluster.metadata;
+  const { name, trouble = "its pod is gone", failedIn } = failed;
+  return {
+    message: `${failed === stuck ? "A backup fails and is tried again" : "The last backup failed"}: ${trouble}`,
+    command: failedIn
+      ? logCommand({ namespace, name: failedIn.pod }, failedIn.container)
+      : describeCommand("job", { namespace, name }),
+  };
+}
+
+/** A failure outlives its Job. Only a backup that succeeds afterwards clears it. */
+function earlierFailure({ cluster, observation }: Assessment): JetClusterStatus["lastBackupFailure"] {
+  const failure = cluster.status?.lastBackupFailure;
+  if (!failure) return undefined;
+  const succeeded = (observation.archive?.backups ?? []).filter(({ phase }) => phase === "Succeeded");
+  return succeeded.some(({ endedAt = 0 }) => endedAt >= Date.parse(failure.since)) ? undefined : failure;
+}
+
+export function lastBackupFailureOf(a: Assessment): Pick<JetClusterStatus, "lastBackupFailure"> {
+  if (!a.cluster.spec.backup) return {};
+  const [current, earlier] = [currentFailure(a), earlierFailure(a)];
+  if (!current) return earlier ? { lastBackupFailure: earlier } : {};
+  const since = earlier?.since ?? secondsOf(a.observation.now);
+  return { lastBackupFailure: { since, message: cut(current.message, statusLimit.text) } };
 }
 
 type Why = Pick<Verdict, "reason" | "message">;
@@ -83,10 +121,6 @@ function whyUndecided({ ledger, observation }: Assessment): Why | undefined {
   if (!partLost) return undefined;
   const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.says})`;
   return { reason: "StatePartlyLost", message };
-}
-
-function failureOf({ name, trouble }: ArchiveWork): string {
-  return `${trouble ?? "its pod is gone"} (kubectl logs job/${name}).`;
 }
 
 function contentOf({ generation, at, live }: Archive): string {

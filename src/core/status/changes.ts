@@ -13,7 +13,17 @@ const ownWaits = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy"];
 /** What is worth an event: each change of Ready, an operation that goes no further, and what is likely to end badly. */
 export function changesOf(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange[] {
   const risks = ["MemorySafe", "BackedUp"].map((type) => risk(type, before, after));
-  return [readyChange(before, after), stall(before, after), ...risks].filter((change) => change !== undefined);
+  const changes = [readyChange(before, after), stall(before, after), ...risks].filter((change) => change !== undefined);
+  const lost = loss(before, after);
+  return lost ? [...changes.filter(({ reason }) => reason !== lost.reason), lost] : changes;
+}
+
+/** A partial loss gets a warning as soon as it is recorded, and again if it becomes certain. */
+function loss(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange | undefined {
+  const [then, now] = [before, after].map((status) => conditionOf(status, "StateLost"));
+  if (now?.reason !== "StatePartlyLost" || (then?.reason === now.reason && then.status === now.status))
+    return undefined;
+  return { type: "Warning", reason: now.reason, message: now.message };
 }
 
 /** A cluster that is not ready because the operator changes it is no warning; what it is about to do is told once it is done. */
@@ -24,6 +34,8 @@ function readyChange(before: JetClusterStatus | undefined, after: JetClusterStat
   // The event CreateStatefulSet tells it.
   if (!then && now.reason === "Forming") return undefined;
   const ours = after.operation !== undefined || ownWaits.includes(now.reason);
+  // The condition StateLost has caused a warning for it already.
+  if (now.status === "True" && now.reason !== "Ready") return undefined;
   const expected = now.status === "True" || then === undefined || ours;
   return { type: expected ? "Normal" : "Warning", reason: now.reason, message: now.message };
 }

@@ -3,6 +3,7 @@ import { statusLimit } from "../../api/limits.ts";
 import { childNames, port } from "../../api/names.ts";
 import { acceptCommand } from "../evidence/accept.ts";
 import type { Observation } from "../evidence/observation.ts";
+import { withInitialSnapshot } from "../evidence/sql-statement.ts";
 import { runningName } from "../evidence/wishes.ts";
 import { othersToSubmit } from "../ledger-stop-transitions.ts";
 import { runningEngine } from "../plan/evidence.ts";
@@ -10,7 +11,7 @@ import type { Assessment } from "./assessment.ts";
 
 /** Jobs that another minor version of the engine could not take over, each with the command that lets it go on. */
 export function jobsToSubmitOf({ observation, ledger }: Assessment): Pick<JetClusterStatus, "jobsToSubmit"> {
-  const { toSubmit = [], withoutState = [], operation, stopped } = ledger ?? {};
+  const { toSubmit = [], withoutState = [], statements = {}, operation, stopped } = ledger ?? {};
   // One that began with half of its state would have lost the rest.
   if (operation || stopped) return {};
   const jobsToSubmit = toSubmit
@@ -18,12 +19,13 @@ export function jobsToSubmitOf({ observation, ledger }: Assessment): Pick<JetClu
     .slice(0, statusLimit.jobs)
     .map((name) => {
       const snapshot = withoutState.includes(name) ? undefined : name;
+      const job = { name, ...(snapshot !== undefined && { snapshot }) };
+      if (Object.hasOwn(statements, name)) {
+        const statement = withInitialSnapshot(statements[name] ?? "", snapshot);
+        return { ...job, ...(statement !== undefined && statement.length <= statusLimit.text && { statement }) };
+      }
       const command = submitCommand(observation, name, snapshot);
-      return {
-        name,
-        ...(snapshot !== undefined && { snapshot }),
-        ...(command.length <= statusLimit.text && { command }),
-      };
+      return { ...job, ...(command.length <= statusLimit.text && { command }) };
     });
   return jobsToSubmit.length > 0 ? { jobsToSubmit } : {};
 }
@@ -36,7 +38,7 @@ export function toSubmitText({ observation, ledger }: Assessment): string | unde
   if (ledger?.operation)
     return `These jobs are to be submitted again when the cluster is Ready: ${toSubmit.join(", ")}.`;
   const confirm = `For those that are not needed: ${acceptCommand(observation, "acknowledge-loss")}`;
-  return `These jobs came from another minor version of the engine: ${names}. Submit each again under its name, from its state (${toolOf(observation)} submit -s NAME); status.jobsToSubmit has the commands. ${confirm}.`;
+  return `These jobs came from another minor version of the engine: ${names}. Submit each again under its name, from its state (${toolOf(observation)} submit -s NAME); status.jobsToSubmit has the commands and the SQL statements. ${confirm}.`;
 }
 
 const toolOf = (observation: Observation) => (runningEngine(observation).line === "jet" ? "jet" : "hz-cli");

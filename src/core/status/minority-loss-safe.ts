@@ -2,6 +2,7 @@ import { maxBackupCount } from "../../api/limits.ts";
 import { keepsStateWhenStopped } from "../../api/lossless-restart.ts";
 import { annotation } from "../../api/names.ts";
 import { groupBy } from "../../lib/group-by.ts";
+import { countText } from "../evidence/amounts.ts";
 import { backupsNow, fewBackupsText } from "../evidence/backups.ts";
 import type { PodFacts } from "../evidence/observation.ts";
 import { backupsForMinorityLoss } from "../evidence/quorum.ts";
@@ -33,6 +34,8 @@ export function minorityLossSafe(a: Assessment): Verdict {
     const message = `If a network split cuts off ${needed} of ${size} members, jobs could be lost, because the engine keeps only ${kept} of ${backupCount} backups: see PartitionsSafe.`;
     return { type, status: "False", reason: "BackupsFewer", message };
   }
+  const data = size > 1 ? dataWithFewerBackups(a) : undefined;
+  if (data !== undefined) return { type, status: "False", reason: dataReason, message: data };
   // Members of one node are of one zone, and have no copy in common.
   const isByZone = membersByZone(a.observation).length > 1;
   const crowded = size > 1 && !isByZone ? crowdedNode(a.observation.pods, kept) : undefined;
@@ -50,6 +53,22 @@ export function minorityLossSafe(a: Assessment): Verdict {
     reason: "EnoughBackups",
     message: `spec.backupCount is ${backupCount}, enough to keep all jobs if less than half of the members are lost.`,
   };
+}
+
+const dataReason = "DataHasFewerBackups";
+const namedAtMost = 10;
+
+function dataWithFewerBackups({ observation: { stateSize }, cluster }: Assessment): string | undefined {
+  // After a restart of the operator, the previous finding stands until the members have been asked.
+  if (!stateSize?.known) return cluster.status?.conditions?.find(({ reason }) => reason === dataReason)?.message;
+  const { backupCount } = cluster.spec;
+  const few = (stateSize.fewBackups ?? []).filter(({ backups }) => backups < backupCount);
+  if (few.length === 0) return undefined;
+  const shown = few.slice(0, namedAtMost);
+  const names = shown.map(({ kind, name, backups }) => `${kind} ${name} (${backups})`).join(", ");
+  const more = few.length > shown.length ? ` and ${few.length - shown.length} more` : "";
+  const settings = [...new Set(shown.map(({ configuredBy }) => `spec.config.hazelcast.${configuredBy}.backup-count`))];
+  return `spec.backupCount applies only to job state. These data structures have fewer partition backups, so they can lose entries if ${countText(backupCount, "member")} ${backupCount === 1 ? "fails" : "fail at once"}: ${names}${more}. Set ${settings.join(" and ")} to ${backupCount}.`;
 }
 
 /** The members of a node that has more of them than there are backups. */

@@ -3,6 +3,7 @@ import { isAtRest, type OperationKind } from "../ledger.ts";
 import { healthy } from "../plan/gates.ts";
 import type { Step } from "../plan/step.ts";
 import { type Assessment, capital, explain, explainHeld, type Verdict } from "./assessment.ts";
+import { reportedLoss } from "./state-lost.ts";
 
 const type = "Ready";
 
@@ -42,6 +43,12 @@ export function ready(a: Assessment): Verdict {
     return { type, status: "False", reason: a.step.for.check, message: explainHeld(a, a.step.for) };
   if (refused && (refused.check !== "Paused" || !sizeAsWanted(a))) {
     return { type, status: "False", reason: refused.check, message: explainHeld(a, refused) };
+  }
+  // The cluster works, so clients and `kubectl wait` can continue. The reason is what `kubectl get` shows as STATUS.
+  const loss = reportedLoss(a)?.unmet;
+  if (loss) {
+    const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
+    return { type, status: "True", reason: loss.check, message };
   }
   const size = observation.statefulSet.replicas;
   return {

@@ -3,23 +3,32 @@ import { missingFrom } from "../evidence/views.ts";
 import { copiesWith } from "../plan/missing-members.ts";
 import { nothingLostSince, partLossOf, toldLoss } from "../plan/part-lost.ts";
 import { stateKept } from "../plan/state-kept.ts";
+import type { Unmet } from "../plan/step.ts";
 import { type Assessment, explain, largest, type Verdict } from "./assessment.ts";
 
 /** All members, or more than there are backups, went at once without a stop of ours: what they held is gone, or a part of it. */
 export function stateLost(a: Assessment): Verdict {
   const type = "StateLost";
-  const unmet = stateKept(a.observation);
-  if (unmet) return { type, status: "True", reason: "MembersReplaced", message: explain(unmet) };
-  const part = nothingLostSince(a.observation);
-  if (part) {
-    const certain = a.ledger && partLossOf(a.observation, a.ledger)?.certain;
-    return { type, status: certain ? "True" : "Unknown", reason: part.check, message: explain(part) };
-  }
-  const told = toldLoss(a.observation);
-  if (told) return { type, status: "Unknown", reason: told.check, message: explain(told) };
+  const loss = reportedLoss(a);
+  if (loss) return { type, status: loss.status, reason: loss.reason, message: explain(loss.unmet) };
   const unseen = unseenOf(a);
   if (unseen) return { type, status: "Unknown", ...unseen };
   return { type, status: "False", reason: "StateKept", message: "No loss of jobs or data is known." };
+}
+
+interface ReportedLoss extends Pick<Verdict, "status" | "reason"> {
+  readonly unmet: Unmet;
+}
+
+/** The certain or possible loss that the user has not acknowledged yet. */
+export function reportedLoss({ observation, ledger }: Assessment): ReportedLoss | undefined {
+  const all = stateKept(observation);
+  if (all) return { status: "True", reason: "MembersReplaced", unmet: all };
+  const part = nothingLostSince(observation);
+  const unmet = part ?? toldLoss(observation);
+  if (!unmet || !ledger) return undefined;
+  const isCertain = part && partLossOf(observation, ledger)?.certain;
+  return { status: isCertain ? "True" : "Unknown", reason: unmet.check, unmet };
 }
 
 /** Why it cannot be known now whether all of it is still there. */

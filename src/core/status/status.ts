@@ -11,10 +11,11 @@ import { isJoining } from "../evidence/views.ts";
 import type { Ledger } from "../ledger.ts";
 import { beginOf } from "../ledger-change.ts";
 import type { Unmet } from "../plan/step.ts";
+import { acceptancesOf } from "./acceptances.ts";
 import { allStateKept, notKeptOf } from "./all-state-kept.ts";
 import { rateOf } from "./archive-ready.ts";
 import { type Assessment, largest, type Verdict } from "./assessment.ts";
-import { backedUp, backupInBucketOf } from "./backed-up.ts";
+import { backedUp, backupInBucketOf, lastBackupFailureOf } from "./backed-up.ts";
 import { externalAccessReady } from "./external-access-ready.ts";
 import { jobsOf } from "./jobs.ts";
 import { jobsHealthy } from "./jobs-healthy.ts";
@@ -83,8 +84,12 @@ export function statusOf(a: Assessment): JetClusterStatus {
     ...clusterIdOf(a),
     ...(clusterState !== undefined && { clusterState }),
     ...(a.quorum && {
-      quorum: { ...a.quorum, live: a.live },
-      quorumSummary: `${a.live} of ${a.quorum.base}`,
+      quorum: {
+        ...a.quorum,
+        ...(a.quorum.neededBy && { neededBy: cut(a.quorum.neededBy, statusLimit.name) }),
+        live: a.live,
+      },
+      quorumSummary: `${a.live} of ${a.quorum.base}${a.quorum.neededBy === undefined ? "" : `, ${a.quorum.needed} needed`}`,
     }),
     ...jobsOf(a),
     ...jobsToSubmitOf(a),
@@ -92,7 +97,9 @@ export function statusOf(a: Assessment): JetClusterStatus {
     ...notKeptOf(a),
     ...archiveOf(a),
     ...backupInBucketOf(a),
+    ...lastBackupFailureOf(a),
     ...(blockedBy.length > 0 && { blockedBy }),
+    ...acceptancesOf(a),
     ...pendingTemplateOf(a),
     conditions: [...conditions, ...conditionsOfFields(a)].map((of) => conditionOf(a, of(a))),
   };
@@ -121,6 +128,7 @@ function blockedByOf(a: Assessment): BlockedBy[] {
 /** What the spec asks for cannot be had, and another edit of it is the way out. */
 const helpedByEdit: readonly string[] = [
   "ArchiveOfOtherVersion",
+  "BelowProtectionMinimum",
   "ConfigurationLosesState",
   "JobsWouldStrand",
   "MinorVersionChanged",

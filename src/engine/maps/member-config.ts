@@ -23,11 +23,6 @@ export function expiringMapsIn(config: string): Configured {
   );
 }
 
-/** Names and patterns of all maps that have a configuration, also one that a client added. */
-export function mapsIn(config: string): string[] {
-  return Object.keys(configured(config, "map", () => true));
-}
-
 function configured(config: string, kind: string, has: (its: string) => boolean): Configured {
   const all = config.matchAll(new RegExp(`<${kind} name="([^"]*)">(.*?)</${kind}>`, "gs"));
   return Object.fromEntries(Array.from(all, ([, name = "", its = ""]) => [plain(name), has(its)]));
@@ -35,7 +30,8 @@ function configured(config: string, kind: string, has: (its: string) => boolean)
 
 const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 
-function plain(text: string): string {
+/** Replaces XML entities with their characters. */
+export function plain(text: string): string {
   return text.replace(/&(#\d+|[a-z]+);/g, (whole, name: string) =>
     name.startsWith("#") ? String.fromCodePoint(Number(name.slice(1))) : (entities[name] ?? whole),
   );

@@ -1,3 +1,4 @@
+import { lookupIn } from "../../hazelcast/structure-config.ts";
 import type { Channel } from "../protocol/channel.ts";
 import { partitionOf, textData } from "../protocol/data.ts";
 import { withLocation } from "../protocol/errors.ts";
@@ -9,6 +10,8 @@ import {
   appendItems,
   destroyProxy,
   hasKeys,
+  multimapKeys,
+  multimapValues,
   putEntries,
   ringbufferContent,
   ringbufferHead,
@@ -20,6 +23,7 @@ import {
   structureSize,
 } from "../protocol/structure-messages.ts";
 import { type Configured, mayHaveStore, storesIn } from "./member-config.ts";
+import { structureConfigsIn } from "./structure-configs.ts";
 
 /** One structure that is no map. */
 export interface NamedStructure {
@@ -96,6 +100,9 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
       const { address } = channelOf(place.partition ?? 0);
       const together = hasKeys(structure.kind) ? 2 : 1;
       try {
+        if (structure.kind === "multimap" && holdsLists(await memberConfig(), structure.name)) {
+          return yield* readByKey(target, structure.name);
+        }
         const question = await contentOf(place);
         for await (const list of streamList({ ...streaming, address, question, together })) {
           const entries = new FramedEntries(list, hasKeys(structure.kind));
@@ -138,6 +145,30 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
       }
     },
   };
+}
+
+function holdsLists(config: string, multimap: string): boolean {
+  return lookupIn(structureConfigsIn(config))("multimap", multimap)?.settings["value-collection-type"] === "LIST";
+}
+
+/** The values of this many keys are in memory at once. */
+const keysAtOnce = 64;
+
+/** A member returns all entries of a multimap as a set, which loses the order and the duplicates of a key's list. */
+async function* readByKey(target: StructuresTarget, name: string): AsyncGenerator<OwnedEntries, void, void> {
+  const { streaming, channelOf, partitionCount } = target;
+  const entriesOf = async (key: Buffer) => {
+    const partition = partitionOf(key, partitionCount);
+    return (await channelOf(partition).ask(multimapValues(name, key, partition))).map((value) => ({ key, value }));
+  };
+  const request = { ...streaming, address: channelOf(0).address, question: multimapKeys(name), together: 1 } as const;
+  for await (const list of streamList(request)) {
+    const keys = Array.from(new FramedEntries(list, false), ({ value }) => value);
+    for (let from = 0; from < keys.length; from += keysAtOnce) {
+      const entries = (await Promise.all(keys.slice(from, from + keysAtOnce).map(entriesOf))).flat();
+      if (entries.length > 0) yield Object.assign(entries, { [Symbol.dispose]: () => {} });
+    }
+  }
 }
 
 /** `orders@eu` lives in the partition of `eu`. */

@@ -24,6 +24,13 @@ export function createProxy({ service, name }: DistributedObject): Message<undef
   return { type: 0x000400, fields: [Buffer.from(name), Buffer.from(service)], read: () => undefined };
 }
 
+export const mapService = "hz:impl:mapService";
+
+/** The member answers when the map's MapStore has written everything that is queued now. A PASSIVE cluster rejects it. */
+export function flushMap(name: string): Message<undefined> {
+  return { type: 0x010a00, fields: [Buffer.from(name)], read: () => undefined };
+}
+
 /** Entries in all partitions. No proxy is made. */
 export function mapSize(name: string): Message<number> {
   const read = (fixed: Buffer) => bytesAt([fixed], 0, offset.responseFixed + 4).readInt32LE(offset.responseFixed);

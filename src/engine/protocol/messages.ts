@@ -90,6 +90,8 @@ export interface JobSummary {
   /** From 5.3 on; undefined before. */
   readonly userCancelled: boolean | undefined;
   readonly suspensionCause: string | undefined;
+  /** The statement that created an SQL job. */
+  readonly statement: string | undefined;
 }
 
 /** Jobs of all kinds, ended ones for as long as the engine remembers them. From 5.2 on. */
@@ -107,6 +109,7 @@ export const jobSummaries: Message<JobSummary[]> = {
         userCancelled: fixed.length > 37 ? fixed[37] !== 0 : undefined,
         nameOrId: textAt(job, 1),
         failure: optionalTextAt(job, 2),
+        statement: Array.isArray(job[3]) ? optionalTextAt(job[3], 1) : undefined,
         suspensionCause: optionalTextAt(job, 4),
       };
     }),

@@ -1,4 +1,4 @@
-import { bytesAt, type Field, intField, longField, textAt } from "./fields.ts";
+import { allBytesAt, bytesAt, type Field, intField, longField, textAt } from "./fields.ts";
 import { offset } from "./frames.ts";
 import type { DistributedObject } from "./map-messages.ts";
 import type { Message } from "./message.ts";
@@ -72,6 +72,18 @@ export function ringbufferContent(target: StructureTarget, head: bigint, size: n
     fields: [...fields, noFilter],
     read: () => undefined,
   };
+}
+
+/** The keys of a multimap, in one answer of any length: for `streamList`. */
+export function multimapKeys(name: string): Message<undefined> {
+  return { type: 0x020400, fields: [Buffer.from(name)], read: () => undefined };
+}
+
+/** The values of one key of a multimap, in their order and with their duplicates. */
+export function multimapValues(name: string, key: Buffer, partition: number): Message<readonly Buffer[]> {
+  const anyThread = longField(0n);
+  const read = (_: Buffer, fields: readonly Field[]) => allBytesAt(fields, 0);
+  return { type: 0x020200, partition, fixed: [anyThread], fields: [Buffer.from(name), key], read };
 }
 
 /** Number of a ringbuffer's oldest item. */

@@ -67,7 +67,12 @@ describe("what goes into an archive", () => {
   test("not a map with a MapStore, and that is said", () => {
     const { maps, leftOut } = chosen(["orders", "customers"], { exclude: [], mapStores: { "cust*": true } });
     expect(maps).toEqual({ ...always, orders: "user" });
-    expect(leftOut).toEqual([{ name: "customers", kind: "map", reason: expect.stringContaining("MapStore") }]);
+    expect(leftOut).toEqual([{ name: "customers", kind: "map", reason: expect.stringContaining("map-store") }]);
+  });
+
+  test("a map with a map-store that the spec includes", () => {
+    const { maps } = chosen(["customers"], { exclude: [], include: ["cust*"], mapStores: { customers: true } });
+    expect(maps).toEqual({ ...always, customers: "user" });
   });
 
   test("queues, lists and the like; what cannot be read is said, and nothing of what holds nothing", () => {

@@ -12,9 +12,9 @@ import type {
   OwnedEntries,
   RawEntry,
 } from "../../../src/engine/maps.ts";
-
 import { longData, partitionOf, readLong } from "../../../src/engine/protocol/data.ts";
 import { serviceOf } from "../../../src/engine/protocol/structure-messages.ts";
+import type { StructureConfig } from "../../../src/hazelcast/structure-config.ts";
 import { FakeStructures } from "./fake-structures.ts";
 
 const partitionCount = 5;
@@ -47,6 +47,7 @@ export class FakeCluster {
   calls = 0;
   /** What goes on in it beside each call. */
   meanwhile: (call: number) => void = () => {};
+  readonly configs: StructureConfig[] = [];
   forgets = false;
   /** Of entries that end, by map and key in hexadecimal. */
   readonly expiry = new Map<string, Map<string, Expiry>>();
@@ -166,6 +167,12 @@ export class FakeCluster {
         called();
         return this.map(name).size;
       },
+      configs: async () => this.configs,
+      addConfig: async (config) => void this.configs.push(config),
+      indexes: async () => [],
+      addIndex: async () => called(),
+      flush: async () => true,
+      dirtyEntries: async () => ({ entries: new Map(), collectedAt: [] }),
       forgetsEntries: async () => this.forgets,
       reader: (name) => ({
         largestBatch: 1,

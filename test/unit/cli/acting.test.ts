@@ -175,9 +175,9 @@ describe("accept", () => {
     expect(writes()).toEqual([]);
   });
 
-  test("takes no offer that status had to cut", async () => {
+  test("takes no offer from the text of a message, which may quote a job's name", async () => {
     const stock = lost("stock");
-    stock.status!.blockedBy![0]!.remedy = "then kubectl annotate jet-operator.io/accept=uid-stock/3/lose-data…";
+    stock.status!.acceptances = [];
     has(stock);
     expect((await api.plugin("accept", "stock", "lose-data")).code).toBe(1);
   });

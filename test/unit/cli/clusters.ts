@@ -56,5 +56,10 @@ export function lost(name: string): JetCluster {
         since,
       },
     ],
+    acceptances: ["restore-archive", "lose-data"].map((action) => ({
+      action,
+      value: `uid-${name}/3/${action}`,
+      explainedBy: "StateLost",
+    })),
   });
 }

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { naming } from "../../naming.ts";
+import { read } from "../docs/pages.ts";
 import { json } from "../kube/stub-server.ts";
 import { type ApiServer, apiServer, refuse } from "./api-server.ts";
 import { cluster, condition, lost } from "./clusters.ts";
@@ -101,8 +102,10 @@ describe("why", () => {
     const { code, printed } = await api.plugin("why", "stock");
     expect(code).toBe(3);
     expect(printed).toMatch(/^shop\/stock: StateLost\b.* 3 min$/m);
-    const annotate = "kubectl annotate --overwrite -n shop jetcluster stock jet-operator.io/accept=uid-stock/3";
-    for (const action of ["restore-archive", "lose-data"]) expect(printed).toContain(`  ${annotate}/${action}\n`);
+    for (const action of ["restore-archive", "lose-data"]) {
+      expect(printed).toContain(`  kubectl jet accept stock ${action} -n shop\n`);
+    }
+    expect(printed).not.toContain("kubectl annotate");
   });
 
   test("never breaks a command, and gives it for the cluster that it speaks of", async () => {
@@ -126,7 +129,10 @@ describe("why", () => {
     const message =
       "These jobs are gone: count. Submit them again, then kubectl annotate --overwrite -n shop jetcluster orders jet-operator.io/accept=uid-orders/3/lose-data.";
     api.objects["jetclusters"] = [
-      cluster("orders", { conditions: [condition("JobsHealthy", "False", "JobsVanished", message)] }),
+      cluster("orders", {
+        conditions: [condition("JobsHealthy", "False", "JobsVanished", message)],
+        acceptances: [{ action: "lose-data", value: "uid-orders/3/lose-data", explainedBy: "JobsHealthy" }],
+      }),
     ];
     const { code, printed } = await api.plugin("why", "orders", "-o", "json");
     expect(code).toBe(3);
@@ -144,6 +150,25 @@ describe("why", () => {
     const { code, printed } = await api.plugin("why", "orders");
     expect(code).toBe(3);
     expect(printed).toMatch(/NotSeenByOperator[\s\S]* kubectl get deployments/);
+  });
+
+  // Ready and Reconciling repeat what status.blockedBy says, and Suspended reports no trouble.
+  const documented = (
+    read("docs/troubleshooting.md")
+      .split("\n## ")
+      .find((part) => part.startsWith("Conditions")) ?? ""
+  ).matchAll(/^\| `(\w+)`/gm);
+  const types = Array.from(documented, ([, type = ""]) => type).filter(
+    (type) => !/^(Ready|Reconciling|Suspended)$/.test(type),
+  );
+
+  test.each([...types, "OfNewerOperator"])("and status report trouble in the condition %s", async (type) => {
+    const bad = type === "Stalled" || type === "StateLost" ? "True" : "False";
+    api.objects["jetclusters"] = [
+      cluster("orders", { conditions: [condition(type, bad, "SomeTrouble", "It is broken.")] }),
+    ];
+    expect((await api.plugin("why", "orders")).printed).toEqual(naming("SomeTrouble", "It is broken."));
+    expect((await api.plugin("status", "orders")).printed).toContain("SomeTrouble");
   });
 
   test("tells of risks without calling them obstacles", async () => {

@@ -21,7 +21,7 @@ const holding = (megabytes: number, cached = 0): Figures => ({
       value: {
         objects: [{ service: "hz:impl:cacheService", name: "sessions", amount: cached }],
         lightJobs: [],
-        configuredMaps: [],
+        configs: [],
         stores: {},
       },
     },
@@ -82,10 +82,10 @@ test("they are asked again after a minute, and then less and less often, in the 
   expect(times).toEqual([0, 60, 180, 420, 900, 1_500, 2_100, 2_700]);
 });
 
-test("nothing is asked where no archive is wanted", async () => {
+test("members are asked in every mode, because their partition backups matter without an archive too", async () => {
   const { at, asked } = harness(holding(10));
   expect(await at(0, observe({ size: 3 }).cluster)).toBeUndefined();
-  expect(asked).toEqual([]);
+  expect(asked).toHaveLength(1);
 });
 
 test("a cluster that is not whole and at rest is not asked: what was answered last stays", async () => {

@@ -58,6 +58,7 @@ export interface Case {
   readonly sharedChanges?: readonly SharedChange[];
   readonly savedWith?: Observation["savedWith"];
   readonly templateHash?: string;
+  readonly config?: NonNullable<Observation["config"]>;
   /** Jobs that the engine lists, or why it could not be asked; none unless said otherwise. */
   readonly jobs?: readonly Partial<JobFacts>[] | string;
   /** Members cannot read the jobs' records. */
@@ -119,6 +120,7 @@ export function observe(about: Case = {}): Observation {
     restartHash: about.restartHash ?? "restart",
     sharedChanges: about.sharedChanges ?? [],
     savedWith: about.savedWith ?? { running: {}, wanted: {} },
+    ...(about.config && { config: about.config }),
     specHash: about.specHash ?? "spec",
     // Another spec makes other pods, unless the case says that it makes the same.
     templateHash: about.templateHash ?? (about.specHash === undefined ? "template" : `template of ${about.specHash}`),

@@ -143,7 +143,8 @@ describe("what is no map", () => {
     const answer = await ask(first, second);
     const others = answer.known ? answer.value.others : answer;
     if (!others.known) throw new Error(others.reason);
-    const { objects, lightJobs, configuredMaps } = others.value;
+    const { objects, lightJobs, configs } = others.value;
+    const configuredMaps = configs.filter(({ section }) => section === "map").map(({ name }) => name);
     expect(Object.fromEntries(objects.map(({ service, name, amount }) => [`${service} ${name}`, amount]))).toEqual({
       "hz:impl:queueService mails": 7,
       "hz:impl:listService steps": undefined,

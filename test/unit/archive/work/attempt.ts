@@ -22,7 +22,7 @@ const nonce = "0123456789abcdef";
 /** What a save and a backup have in common, without the directory. */
 export const archiving = {
   ...{ owner, nonce, uid: "uid-1", size: 1, keep: 2, exclude: [], snapshots: "Whole" as const, mapStores: {} },
-  ...{ clusterName: "orders", members: [], healthPort: 0 },
+  ...{ clusterName: "orders", members: [], healthPort: 0, include: [] },
 };
 
 export function attemptSave(directory: string, more: Partial<SaveTask> = {}): Promise<Attempt> {
@@ -32,7 +32,10 @@ export function attemptSave(directory: string, more: Partial<SaveTask> = {}): Pr
     size: 1,
     keep: 2,
     exclude: [],
+    include: [],
     busy: [],
+    unwritten: "Fail",
+    storePatienceMillis: 1_000,
     clients: "Gone",
     snapshots: "Whole",
     mapStores: {},
@@ -44,7 +47,16 @@ export function attemptSave(directory: string, more: Partial<SaveTask> = {}): Pr
 
 export function attemptRestore(directory: string, noted: ArchiveName, more: Partial<RestoreTask> = {}) {
   const { number: generation, nonce: saved, digest } = noted;
-  const task = { does: "restore", generation, nonce: saved, digest, mapStores: {}, ...more } as const;
+  const task = {
+    does: "restore",
+    generation,
+    nonce: saved,
+    digest,
+    mapStores: {},
+    include: [],
+    unrestorable: "Fail",
+    ...more,
+  } as const;
   return attempt((common, options) => restore({ ...common, ...task }, options), directory);
 }
 
@@ -83,5 +95,8 @@ function loneMember() {
     76288: { fixed: [intField(0)] },
     2100736: { fixed: [Buffer.from([0]), longField(1n)], fields: [Buffer.from("5.7.0"), null] },
     16649984: { fields: [[]] },
+    // The member has no data structures and no configuration.
+    2048: { fields: [[]] },
+    2098432: { fields: [Buffer.from("<hazelcast/>")] },
   });
 }

@@ -3,7 +3,7 @@ import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/je
 import { structures } from "../../../../src/api/structures.ts";
 import { type HeldState, isOtherLoss, structuresNotKept } from "../../../../src/core/evidence/not-kept.ts";
 
-const nothing: HeldState = { maps: [], objects: [], lightJobs: [], configuredMaps: [], stores: {} };
+const nothing: HeldState = { maps: [], objects: [], lightJobs: [], configs: [], stores: {} };
 const lossOf = (held: Partial<HeldState>, map: Record<string, object> = {}) => {
   const config: JetClusterSpecInput["config"] = { hazelcast: { map } };
   return structuresNotKept({ ...nothing, ...held }, jetClusterSpec.parse({ config })).map(
@@ -47,11 +47,10 @@ describe("what a stop does not keep", () => {
     expect(lossOf({ lightJobs })).toEqual(["light job/lasting ?"]);
   });
 
-  test("is a map that has its content in a store, and one's configuration that the spec does not have", () => {
+  test("is a map that has its content in a store", () => {
     const maps = ["stock", "orders"].map((name) => ({ name, entries: 10, ownedBytes: 10 }));
     const map = { stock: { "map-store": { enabled: true } }, "old-*": {} };
-    const configuredMaps = ["__jet.*", "default", "stock", "old-*", "sessions"];
-    expect(lossOf({ maps, configuredMaps }, map)).toEqual(["map configuration/sessions ?", "map/stock 10"]);
+    expect(lossOf({ maps }, map)).toEqual(["map/stock 10"]);
   });
 
   test("is told anew when something else, or markedly more or less, is lost", () => {

@@ -38,7 +38,14 @@ const who = { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" };
 const begun = beginRestore(stopped, 3, { archive: saved, asSnapshots: true }, at);
 const loading = fillMembers(begun, who, at);
 const upgraded = { ...finishOperation(loading, 3, at), version: "5.8.0" };
-const idle: Case = { ...upgrading, specHash: "spec", restartHash: "restart", jobs: [], metadata: accepting("") };
+const idle: Case = {
+  ...upgrading,
+  specHash: "spec",
+  templateHash: "template",
+  restartHash: "restart",
+  jobs: [],
+  metadata: accepting(""),
+};
 
 /** Does what is planned as long as that is written to the ledger alone. */
 function written(about: Case, ledger: Ledger): Ledger {

@@ -1,0 +1,43 @@
+import { dynamicSections } from "../../hazelcast/structure-config.ts";
+import type { ConfigFacts, Protection } from "../evidence/observation.ts";
+import type { Configuration } from "./config-changes.ts";
+
+/** `SplitBrainProtectionConfig` uses this when no `minimum-cluster-size` is given. */
+const defaultMinimum = 2;
+
+type Leaves = readonly { readonly path: readonly string[]; readonly value: unknown }[];
+
+/** Extracts what matters for safety from the members' configuration. Undefined if the file cannot be read. */
+export function configFacts({ "hazelcast.yaml": values }: Configuration): ConfigFacts | undefined {
+  if (!values) return undefined;
+  const leaves = [...values.values()];
+  const protection = strictestProtection(leaves);
+  return {
+    declared: declaredIn(leaves),
+    loadsClientClasses: String(valueAt(leaves, "user-code-deployment", "enabled")) === "true",
+    ...(protection && { protection }),
+  };
+}
+
+function declaredIn(leaves: Leaves): ConfigFacts["declared"] {
+  const sections = dynamicSections.map((section) => {
+    const names = leaves.flatMap(({ path: [first, name] }) => (first === section && name !== undefined ? [name] : []));
+    return [section, [...new Set(names)].sort()] as const;
+  });
+  return Object.fromEntries(sections.filter(([, names]) => names.length > 0));
+}
+
+/** Only a protection that is enabled and that a data structure refers to has any effect. A custom function ignores the minimum. */
+function strictestProtection(leaves: Leaves): Protection | undefined {
+  const referenced = leaves.filter(({ path }) => path.at(-1) === "split-brain-protection-ref");
+  const protections = [...new Set(referenced.map(({ value }) => String(value)))].sort().flatMap((name) => {
+    const setting = (key: string) => valueAt(leaves, "split-brain-protection", name, key);
+    if (String(setting("enabled")) !== "true" || setting("function-class-name") !== undefined) return [];
+    return [{ name, minimum: Number(setting("minimum-cluster-size")) || defaultMinimum }];
+  });
+  return protections.sort((a, b) => b.minimum - a.minimum)[0];
+}
+
+function valueAt(leaves: Leaves, ...wanted: readonly string[]): unknown {
+  return leaves.find(({ path }) => path.length === wanted.length && path.every((key, at) => key === wanted[at]))?.value;
+}

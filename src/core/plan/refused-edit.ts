@@ -1,0 +1,18 @@
+import type { Check } from "./endings.ts";
+import type { Step } from "./step.ts";
+
+/** These checks object to what the spec asks for. They say nothing against the cluster as it runs. */
+const objectionsToEdits: readonly Check[] = [
+  "BelowProtectionMinimum",
+  "ConfigurationLosesState",
+  "IPFamilyUnavailable",
+  "JobsWouldStrand",
+  "MinorVersionChanged",
+  "NotLossless",
+  "SnapshotsTooLarge",
+];
+
+/** Whether the step only refuses an edit of the spec. Drains, rolling updates and resuming jobs continue meanwhile. */
+export function isRefusedEdit(step: Step): boolean {
+  return step.kind === "blocked" && step.by.every(({ check }) => objectionsToEdits.includes(check));
+}

@@ -1,0 +1,37 @@
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../evidence/accept.ts";
+import type { ArchiveWork } from "../evidence/archive.ts";
+import type { Observation } from "../evidence/observation.ts";
+import type { Ledger, LedgerOperation } from "../ledger.ts";
+import { skipUnrestorable } from "../ledger-stop-transitions.ts";
+import { endWork, preparing } from "./archive-work.ts";
+import { planEffect } from "./evidence.ts";
+import { blocked, type Step, waitFor } from "./step.ts";
+
+/**
+ * Handles a restore that the members rejected for some data structures. It is not retried, because only a corrected spec
+ * or the user's decision to start without them changes the result.
+ */
+export function afterRejectedData(
+  observation: Observation,
+  ledger: Ledger,
+  { operation, work }: { readonly operation: LedgerOperation; readonly work: ArchiveWork },
+): Step {
+  if (operation.skipsUnrestorable) {
+    return endWork(observation, "restoring again without the rejected data") ?? waitFor(preparing(observation));
+  }
+  if (userAccepted(observation, "lose-data")) {
+    const next = skipUnrestorable(ledger, requiredAcceptValue(observation, "lose-data"));
+    return planEffect(
+      observation,
+      { kind: "WriteLedger", ledger: next },
+      "accepted: starting without the rejected data",
+    );
+  }
+  return blocked({
+    check: "RestoreFailed",
+    observed: work.trouble ?? "the members rejected a part of the archive",
+    needed: "members that accept all data of the archive",
+    remedy: `correct the spec, and the operator starts again with it. To start without this data, which stays in archive ${ledger.archive?.generation}: ${acceptCommand(observation, "lose-data")}`,
+    accepts: ["lose-data"],
+  });
+}

@@ -1,0 +1,21 @@
+import { readMetricsBlob } from "../metrics-blob.ts";
+import type { Channel } from "../protocol/channel.ts";
+import { newestMetrics } from "../protocol/metrics-messages.ts";
+
+/** What write-behind MapStores have not written yet. */
+export interface DirtyEntries {
+  /** The number of queued entries on all members, by map name. */
+  readonly entries: ReadonlyMap<string, number>;
+  /** When each member took the measurement. Undefined for a member that collects no metrics. */
+  readonly collectedAt: readonly (number | undefined)[];
+}
+
+export async function dirtyEntries(channels: readonly Channel[]): Promise<DirtyEntries> {
+  const collected = await Promise.all(channels.map((channel) => channel.ask(newestMetrics(channel.peer.memberUuid))));
+  const measured = collected.flatMap((each) => (each ? readMetricsBlob(each.blob, ["dirtyEntryCount"]) : []));
+  const entries = new Map<string, number>();
+  for (const { prefix, subject, value } of measured) {
+    if (prefix === "map") entries.set(subject, (entries.get(subject) ?? 0) + value);
+  }
+  return { entries, collectedAt: collected.map((each) => each?.collectedAt) };
+}

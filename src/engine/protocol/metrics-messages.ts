@@ -1,0 +1,23 @@
+import { bytesAt, type Field, longField, uuidField } from "./fields.ts";
+import type { Message } from "./message.ts";
+
+export interface CollectedMetrics {
+  /** See `readMetricsBlob`. */
+  readonly blob: Buffer;
+  /** Milliseconds since the epoch, by the member's clock. */
+  readonly collectedAt: number | undefined;
+}
+
+/** Asks a member for the metrics that it collected last. The answer is undefined if it collects none. */
+export function newestMetrics(memberUuid: string): Message<CollectedMetrics | undefined> {
+  const fromTheFirst = longField(0n);
+  const read = (_: Buffer, [blobs, times]: readonly Field[]) => {
+    if (!Array.isArray(blobs) || blobs.length === 0) return undefined;
+    const hasTime = Buffer.isBuffer(times) && times.length >= 8;
+    return {
+      blob: bytesAt(blobs, blobs.length - 1),
+      collectedAt: hasTime ? Number(times.readBigInt64LE(times.length - 8)) : undefined,
+    };
+  };
+  return { type: 0x200100, fixed: [uuidField(memberUuid), fromTheFirst], read };
+}
