@@ -30,8 +30,10 @@ export const fullOnlyFiles = [
     "archive/own-serializer",
   ]),
   // These take too long for each landing.
+  ...paths("integration", ["archive/sql-catalog"]),
   ...paths("e2e", [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
+    ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "true-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
     ...[
       "outside-clients",

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
 import type { Forecast } from "../../src/core/forecast/forecast.ts";
 import { clusterHost } from "../cluster/cluster.ts";
+import { until } from "../cluster/run.ts";
 import { userShell } from "../integration/cli/user-shell.ts";
 import { archived } from "./archived-clusters.ts";
 import type { EngineVersion } from "./engines.ts";
@@ -26,6 +27,16 @@ export const podUids = async (cluster: TestedCluster) => (await cluster.pods()).
 export async function obstacleNaming(cluster: TestedCluster, text: string): Promise<BlockedBy> {
   const find = ({ status }: JetCluster) => status?.blockedBy?.find(({ observed }) => observed.includes(text));
   return find(await cluster.waitFor(text, (now) => find(now) !== undefined, 240_000))!;
+}
+
+/** Waits for the cluster's first Warning event with this reason, and returns the messages of all such events. */
+export function warningsOf(cluster: TestedCluster, reason: string): Promise<string[]> {
+  const selector = `--field-selector=type=Warning,reason=${reason},involvedObject.name=${cluster.name}`;
+  const messages = async () => {
+    const { items } = JSON.parse(await cluster.kubectl("get", "events", selector, "-o=json"));
+    return items.length > 0 ? (items as { message: string }[]).map(({ message }) => message) : undefined;
+  };
+  return until(`a warning ${reason}`, messages, { timeoutMillis: 60_000 });
 }
 
 /** The reasons of the steps that `kubectl jet plan` tells for this spec. */

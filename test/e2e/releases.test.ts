@@ -3,14 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { clusterHost, up } from "../cluster/cluster.ts";
-import { chart, helm } from "../cluster/helm.ts";
-import { cachedImage } from "../images/image-cache.ts";
-import { releasedOperatorRecipe, releasedSources } from "../images/released-operator.ts";
+import { up } from "../cluster/cluster.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";
 import { engineImages } from "./engines.ts";
 import { type TestedCluster, testedCluster } from "./jet-clusters.ts";
-import { installOperator, operatorImage, type Release } from "./operator-release.ts";
+import { installOperator, type Release } from "./operator-release.ts";
+import { helmIn, switchToCurrent, switchToRelease } from "./released-chart.ts";
 
 /**
  * `helm upgrade` from the first release and `helm rollback` to it, each in the middle of every operation on one cluster with one
@@ -38,27 +36,15 @@ let cluster: TestedCluster;
 let job: CountingJob | undefined;
 let failed = false;
 
-const run = (...args: readonly string[]) =>
-  helm([...args, `--namespace=${operator?.namespace}`, "--wait", "--timeout=5m"], clusterHost.kubeconfigPath);
-
-async function upgradeTo(path: string, image: readonly string[]): Promise<void> {
-  const scope = [`--set=scope.namespaces={${namespace}}`, "--set=rbac.aggregate=false"];
-  await run("upgrade", name, path, `--set=fullnameOverride=${name}`, ...image, ...scope);
-}
-
-const upgrade = async () => upgradeTo(chart, await operatorImage("operator"));
-const rollback = () => run("rollback", name);
+const installation = { name, namespace: `${name}-system`, watches: namespace };
+const upgrade = () => switchToCurrent(installation);
+const rollback = () => helmIn(installation, "rollback", name);
 
 beforeAll(async () => {
   await up({}, console.log);
   await engineImages(version);
   operator = await installOperator({ name, watches: [namespace] });
-  await releasedSources(firstRelease, sources);
-  const { reference, tar } = await cachedImage(releasedOperatorRecipe(firstRelease), console.log);
-  await clusterHost.importImage(tar);
-  const [repository, tag] = reference.split(":");
-  const image = [`--set=image.repository=${repository}`, `--set-string=image.tag=${tag}`];
-  await upgradeTo(join(sources, "charts/jet-operator"), image);
+  await switchToRelease(installation, firstRelease, sources);
   cluster = testedCluster(namespace, "orders");
   await cluster.apply(spec({}));
   await cluster.ready(3);

@@ -113,6 +113,7 @@ test.each<[string, Record<string, Value>, string[]]>([
     { ...notReady, [`jetcluster_archive_progress{${orders},step="copying"}`]: 0.5 },
     [],
   ],
+  ["state that may be lost", { [`jetcluster_state_lost{${orders},certainty="possible"}`]: 1 }, ["JetClusterStateLost"]],
   ["a split", { [`jetcluster_views{${orders}}`]: 2 }, ["JetClusterSplit"]],
   ["a lost quorum", { [`jetcluster_quorum_margin{${orders}}`]: -1 }, ["JetClusterQuorumLost"]],
   [

@@ -85,8 +85,9 @@ describe.each(enginesToTest())("what two real members of %s say of their maps", 
     });
     expect(mine(all)).toEqual(amounts);
     expect(all.lightJobs.map(({ name }) => name)).toEqual(light);
-    expect(all.configuredMaps).toContain("sessions");
-    expect(all.configuredMaps).not.toContain("few");
+    const configured = all.configs.map(({ name }) => name);
+    expect(configured).toContain("sessions");
+    expect(configured).not.toContain("few");
   });
 
   test("leaves out no service of the engine on which nobody has decided", async () => {

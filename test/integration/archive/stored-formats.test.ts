@@ -18,3 +18,14 @@ test.each(enginesToTest())(
   },
   300_000,
 );
+
+test("an archive in manifest format 4 is restored with its run-time configurations and indexes", async () => {
+  const [found] = await listGenerations(join(import.meta.dirname, "../../fixtures/archives-format-4/5.7.0"));
+  if (found?.content.kind !== "complete") throw new Error("no archive");
+  await using cluster = await startCluster({ version: "5.7.0", size: 1, partitions: 7 });
+  await restoreAll(addressesOf(cluster), { ...found, manifest: found.content.manifest });
+  const member = cluster.members[0]!;
+  expect(await member.command("right plain 10")).toBe("100");
+  expect(await member.command("indexes plain")).toBe("[plain_bitmap___key]");
+  expect(await member.command("configured ringbuffer events Capacity=50000")).toBe("Capacity=50000");
+}, 300_000);

@@ -1,0 +1,72 @@
+import { expect, test } from "vitest";
+import { withInitialSnapshot } from "../../../src/core/evidence/sql-statement.ts";
+import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog.ts";
+import { eventually } from "../engine/eventually.ts";
+import { jobsOf } from "./jobs.ts";
+import { sqlJar } from "./shop-classes.ts";
+import { RestartedMember } from "./stop-and-start.ts";
+
+const versions: Readonly<Record<string, string>> = { "5.2": "5.2.5", "5.5": "5.5.0", "5.6": "5.6.0", "5.7": "5.7.0" };
+const mapping = "sql CREATE MAPPING t TYPE IMap OPTIONS ('keyFormat'='bigint', 'valueFormat'='bigint')";
+
+async function start(member: RestartedMember, version: string): Promise<void> {
+  await member.start({ version, classPath: [await sqlJar(version)] });
+}
+
+test.each(catalogUpgrades)("mappings and views of %s work on %s", async (from, to) => {
+  await using member = new RestartedMember();
+  await start(member, versions[from]!);
+  await member.run(mapping, "sql SINK INTO t VALUES (1, 7)", "sql CREATE VIEW v AS SELECT this FROM t");
+  expect(await member.findings()).toMatchObject({ notKept: [], sqlObjects: 2 });
+  expect(await member.save()).toMatchObject({ sqlObjects: 2 });
+  await start(member, versions[to]!);
+  expect(await member.restore("--jobs=AsSnapshots")).toEqual(
+    expect.not.objectContaining({ dropped: expect.anything() }),
+  );
+  expect(await member.run("sql SELECT * FROM v")).toBe("[7]");
+});
+
+test("the catalog of 5.3 is left out and named on 5.7, where SQL and the data still work", async () => {
+  await using member = new RestartedMember();
+  await start(member, "5.3.8");
+  await member.run(mapping, "sql SINK INTO t VALUES (1, 7)");
+  await member.save();
+  await start(member, "5.7.0");
+  expect(await member.restore("--jobs=AsSnapshots")).toMatchObject({ dropped: ["SQL catalog/__sql.catalog"] });
+  expect(await member.run(mapping, "sql SELECT this FROM t")).toBe("[7]");
+});
+
+test("the catalog of Jet 4.5, which is a replicated map, is left out and named on 5.7", async () => {
+  await using member = new RestartedMember();
+  // Maven Central does not have the SQL module of Jet 4.5.4, so the test writes the replicated map itself.
+  await member.start({ version: "4.5.4" });
+  await member.run("hold replicatedMap __sql.catalog 0 1", "fill orders 10 10");
+  expect(await member.findings()).toMatchObject({ sqlObjects: 1 });
+  await member.save();
+  await start(member, "5.7.0");
+  expect(await member.restore("--jobs=AsSnapshots")).toMatchObject({ dropped: ["SQL catalog/__sql.catalog"] });
+  expect(await member.run(mapping, "right orders 10")).toBe("10");
+});
+
+test("an SQL job of 5.5 continues on 5.7 with the statement that the status gives", async () => {
+  await using member = new RestartedMember();
+  await start(member, "5.5.0");
+  const options = "OPTIONS ('processingGuarantee'='exactlyOnce', 'snapshotIntervalMillis'='500')";
+  await member.run(
+    mapping,
+    `sql CREATE JOB feed ${options} AS SINK INTO t SELECT v, v FROM TABLE(generate_stream(10))`,
+  );
+  await eventually(
+    () => member.run("size t"),
+    (size) => Number(size) > 10,
+  );
+  const jobs = jobsOf(member.cluster);
+  await jobs.suspend("feed");
+  const [{ statement = "" } = {}] = await jobs.list();
+  await member.save();
+  await start(member, "5.7.0");
+  expect(await member.restore("--jobs=AsSnapshots")).toMatchObject({ exportedSnapshots: 1 });
+  await expect(member.run(`sql ${withInitialSnapshot(statement, "missing")}`)).rejects.toThrow(/missing/);
+  await member.run(`sql ${withInitialSnapshot(statement, "feed")}`);
+  await jobsOf(member.cluster).reaches("feed", "RUNNING");
+});

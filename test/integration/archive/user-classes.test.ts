@@ -1,0 +1,73 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { naming } from "../../naming.ts";
+import { enginesToTest } from "../engine/members.ts";
+import { shopJar } from "./shop-classes.ts";
+import { RestartedMember } from "./stop-and-start.ts";
+
+const patience = "--store-patience-millis=2000";
+const deserializing = {
+  indexed: { indexes: [{ type: "SORTED", attributes: ["amount"] }] },
+  objects: { "in-memory-format": "OBJECT" },
+};
+
+describe.each(enginesToTest())("maps that depend on an application's classes on %s", (version) => {
+  const member = new RestartedMember();
+  const databases = mkdtempSync(join(tmpdir(), "jet-databases-"));
+  const writeBehind = (name: string, seconds: number) => ({
+    "map-store": {
+      ...{ enabled: true, "class-name": "shop.DirectoryStore", "write-delay-seconds": seconds },
+      properties: { directory: join(databases, name) },
+    },
+  });
+
+  beforeAll(async () => {
+    const map = { ...deserializing, quick: writeBehind("quick", 1), slow: writeBehind("slow", 3_600) };
+    const hazelcast = { map, "user-code-deployment": { enabled: true } };
+    await member.start({ version, classPath: [await shopJar()], hazelcast });
+    await member.run("orders indexed 100", "orders objects 100", "orders binary 100");
+  });
+  afterAll(async () => {
+    await member[Symbol.asyncDispose]();
+    rmSync(databases, { recursive: true, force: true });
+  });
+
+  test("the status warns about maps whose values the members deserialize", async () => {
+    expect((await member.findings()).notKept).toEqual(["uploaded classes/indexed", "uploaded classes/objects"]);
+  });
+
+  test("a stop flushes a store with a long write delay, and is refused while that store is down", async () => {
+    await member.run("fill slow 3 10");
+    expect(await member.save(patience)).toEqual(naming(/^UnwrittenEntries/, "map slow"));
+    mkdirSync(join(databases, "slow"));
+    expect(await member.save("--store-patience-millis=30000")).not.toBeTypeOf("string");
+    expect(readdirSync(join(databases, "slow"))).toHaveLength(3);
+    await member.reactivate();
+  });
+
+  test("a stop names the entries that a store has not written, and drops them only when told to", async () => {
+    await member.run("fill quick 100 10");
+    expect(await member.save(patience)).toEqual(naming(/^UnwrittenEntries/, "map quick has 100 entries"));
+    const dropped = expect.arrayContaining(["unwritten entries/quick"]);
+    expect(await member.save(patience, "--unwritten=Drop")).toMatchObject({ dropped });
+    await member.reactivate();
+  });
+
+  test("a stop waits until a store that is back has written its queue", async () => {
+    mkdirSync(join(databases, "quick"));
+    expect(await member.save()).toMatchObject({ dropped: expect.not.arrayContaining(["unwritten entries/quick"]) });
+    expect(readdirSync(join(databases, "quick"))).toHaveLength(100);
+  });
+
+  test("a restore without the classes names every affected map, and can skip them", async () => {
+    await member.start({ version, hazelcast: { map: deserializing } });
+    expect(await member.restore()).toEqual(
+      naming(/^DataNotRestorable/, "map indexed", "map objects", "spec.classPath"),
+    );
+    const dropped = expect.arrayContaining(["map/indexed", "map/objects"]);
+    expect(await member.restore("--unrestorable=Skip")).toMatchObject({ dropped });
+    expect(await member.run("size binary")).toBe("100");
+  });
+});

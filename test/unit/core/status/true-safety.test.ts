@@ -1,0 +1,110 @@
+import { describe, expect, test } from "vitest";
+import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
+import { annotation } from "../../../../src/api/names.ts";
+import { finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
+import { plan } from "../../../../src/core/plan/plan.ts";
+import { assess } from "../../../../src/core/status/assessment.ts";
+import { changesOf } from "../../../../src/core/status/changes.ts";
+import { statusOf } from "../../../../src/core/status/status.ts";
+import { clusterFacts } from "../../../../src/observability/cluster-facts.ts";
+import { naming } from "../../../naming.ts";
+import { at, backedUpCase, backups, ledgerAfter } from "../backup-cases.ts";
+import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
+
+const status = (about: Case) => statusOf(assess(observe(about), plan(observe(about))));
+const condition = ({ conditions }: JetClusterStatus, type: string) => conditions?.find((each) => each.type === type);
+
+describe("the quorum", () => {
+  const jobs = [{ name: "ledger", protected: true, quorum: 3 }];
+
+  test("is the highest that a protected job needs, and names the job", () => {
+    const whole = status({ size: 3, jobs });
+    expect(whole).toMatchObject({
+      quorum: { needed: 3, neededBy: naming("ledger") },
+      quorumSummary: "3 of 3, 3 needed",
+    });
+    expect(condition(whole, "QuorumMet")).toMatchObject({ status: "True", message: naming("ledger", "quorumRefresh") });
+    const evicted = status({ size: 3, pods: [0, 1], jobs });
+    expect(condition(evicted, "QuorumMet")).toMatchObject({ status: "False", reason: "QuorumLost" });
+  });
+
+  test("stays while the jobs cannot be read", () => {
+    expect(status({ size: 3, jobs: "no answer", status: status({ size: 3, jobs }) }).quorum).toMatchObject({
+      needed: 3,
+    });
+  });
+
+  test("covers the protection of data structures", () => {
+    const running = { declared: {}, loadsClientClasses: false, protection: { name: "guard", minimum: 2 } };
+    const alone = status({ size: 1, config: { running, wanted: running } });
+    expect(condition(alone, "QuorumMet")).toMatchObject({
+      status: "False",
+      message: naming("guard", "minimum-cluster-size"),
+    });
+  });
+});
+
+test("MinorityLossSafe names data structures with fewer partition backups, also across a restart of the operator", () => {
+  const fewBackups = [{ kind: "queue", name: "mails", backups: 1, configuredBy: "queue.default" }];
+  const cluster: Case = { size: 5, spec: { backupCount: 2 } };
+  const named = status({ ...cluster, stateSize: { known: true, bytes: 0, lacking: [], users: false, fewBackups } });
+  const expected = { status: "False", message: naming("queue mails", "hazelcast.queue.default.backup-count") };
+  expect(condition(named, "MinorityLossSafe")).toMatchObject(expected);
+  expect(condition(status({ ...cluster, status: named }), "MinorityLossSafe")).toMatchObject(expected);
+});
+
+describe("a possible loss", () => {
+  const partLost = { at, says: "2 of 5 members were missing at once", certain: false };
+  const lost: Case = { size: 5, ledger: formed(5, { partLost }) };
+
+  test("shows in the STATUS column, in one warning and in the metrics, and can be acknowledged", () => {
+    const after = status(lost);
+    expect(condition(after, "Ready")).toMatchObject({ status: "True", reason: "StatePartlyLost" });
+    expect(changesOf(status({ size: 5 }), after)).toMatchObject([{ type: "Warning", reason: "StatePartlyLost" }]);
+    expect(changesOf(after, after)).toEqual([]);
+    expect(clusterFacts(observe(lost).cluster, after).loss).toBe("possible");
+    expect(after.acceptances).toEqual([
+      { action: "acknowledge-loss", value: `${clusterUid}/1/acknowledge-loss`, explainedBy: "StateLost" },
+    ]);
+  });
+
+  test("is not what unreachable members are", () => {
+    const silent: Case = { size: 1, member: { 0: "no answer" } };
+    expect(condition(status(silent), "StateLost")?.status).toBe("Unknown");
+    expect(clusterFacts(observe(silent).cluster, status(silent)).loss).toBeUndefined();
+  });
+
+  test("is still reported after a stop and a start, until it is acknowledged", () => {
+    const { earlierLoss } = finishStop(
+      halt(formed(5, { partLost }), { size: 5, lossless: true, because: "Suspend" }, at),
+      at,
+    );
+    const started: Case = { size: 5, ledger: formed(5, { earlierLoss }) };
+    expect(condition(status(started), "Ready")?.reason).toBe("StatePartlyLost");
+    const annotations = { [annotation.accept]: `${clusterUid}/1/acknowledge-loss` };
+    expect(ledgerAfter({ ...started, metadata: { annotations } })).toEqual(
+      expect.not.objectContaining({ earlierLoss }),
+    );
+  });
+
+  test("includes a job that has vanished from a cluster without an archive", () => {
+    const ledger = formed(3, { jobs: { waiting: [], vanished: [{ id: "r", name: "payments", at }] } });
+    expect(condition(status({ size: 3, ledger }), "StateLost")).toMatchObject({ message: naming("payments") });
+  });
+});
+
+test("a failed backup is reported until a later one succeeds, also after its Job was deleted", () => {
+  const [earlier] = backups({}).backups!;
+  const older = { ...earlier!, endedAt: now - 3_600_000 };
+  const failedIn = { pod: "orders-backup-1-x", container: "upload" };
+  const failed = { ...older, phase: "Failed", endedAt: now, trouble: "access denied", failedIn } as const;
+  const withJobs = (jobs: (typeof older)[], before?: JetClusterStatus) =>
+    status(backedUpCase({ archive: { ...backups(), backups: jobs }, ...(before && { status: before }) }));
+  const failing = withJobs([older, failed]);
+  expect(condition(failing, "BackedUp")?.message).toContain("kubectl logs -n shop orders-backup-1-x -c upload");
+  const deleted = withJobs([older], failing);
+  expect(condition(deleted, "BackedUp")).toMatchObject({ status: "False", message: naming("access denied") });
+  expect(condition(deleted, "BackedUp")?.message).not.toContain("kubectl");
+  const repaired = withJobs([older, { ...older, endedAt: now + 1_000 }], deleted);
+  expect([condition(repaired, "BackedUp")?.status, repaired.lastBackupFailure]).toEqual(["True", undefined]);
+});
