@@ -22,19 +22,21 @@ export const structureConfig = z.strictObject({
 /** The configuration of a data structure as a member reports it, whether it came from a file or from a client. */
 export type StructureConfig = z.output<typeof structureConfig>;
 
-const common = ["statistics-enabled", "split-brain-protection-ref", "merge-policy", "merge-policy@batch-size"];
+const common = ["statistics-enabled", "merge-policy", "merge-policy@batch-size"];
+/** Members accept this setting from a client for every kind of data structure, but apply it only to maps and queues. */
+const protection = "split-brain-protection-ref";
 const partitioned = [...common, "backup-count", "async-backup-count"];
 
 /** The settings that a restore can send back to the members. See `src/engine/protocol/config-messages.ts`. */
 const restorableSettings = {
   map: [
-    ...partitioned,
+    ...[...partitioned, protection],
     ...["in-memory-format", "per-entry-stats-enabled", "cache-deserialized-values", "read-backup-data"],
     ...["time-to-live-seconds", "max-idle-seconds", "metadata-policy"],
     ...["eviction@size", "eviction@max-size-policy", "eviction@eviction-policy"],
     ...["event-journal@enabled", "event-journal/capacity", "event-journal/time-to-live-seconds"],
   ],
-  queue: [...partitioned, "max-size", "empty-queue-ttl", "priority-comparator-class-name"],
+  queue: [...partitioned, protection, "max-size", "empty-queue-ttl", "priority-comparator-class-name"],
   list: [...partitioned, "max-size"],
   set: [...partitioned, "max-size"],
   multimap: [...partitioned, "binary", "value-collection-type"],

@@ -66,7 +66,9 @@ test("an SQL job of 5.5 continues on 5.7 with the statement that the status give
   await member.save();
   await start(member, "5.7.0");
   expect(await member.restore("--jobs=AsSnapshots")).toMatchObject({ exportedSnapshots: 1 });
-  await expect(member.run(`sql ${withInitialSnapshot(statement, "missing")}`)).rejects.toThrow(/missing/);
+  // A job that fails without its snapshot shows that Hazelcast reads the option.
+  await member.run(`sql ${withInitialSnapshot(statement.replace("feed", "other"), "missing")}`);
+  await jobsOf(member.cluster).reaches("other", "FAILED");
   await member.run(`sql ${withInitialSnapshot(statement, "feed")}`);
   await jobsOf(member.cluster).reaches("feed", "RUNNING");
 });
