@@ -73,6 +73,8 @@ export const annotation = {
   paused: `${group}/paused`,
   restartAt: `${group}/restart-at`,
   accept: `${group}/accept`,
+  /** Set by `kubectl jet backup restore` on the JetCluster: the backup or archive that the next start uses. */
+  restore: `${group}/restore`,
 } as const;
 
 export const finalizer = `${group}/graceful-stop`;
@@ -87,6 +89,9 @@ export const secretsContainerName = `${ownPrefix}secrets`;
 export const archiveContainerName = "archive";
 /** The container of the archive pod that uploads a backup to object storage. */
 export const uploadContainerName = "upload";
+
+/** Marks the progress lines in the log of a backup pod. */
+export const progressLinePrefix = "progress: ";
 
 export const port = { member: 5701, metrics: 8080, archiveHealth: 8081 } as const;
 

@@ -50,6 +50,8 @@ export async function keepGeneration(
     readonly nonce?: string;
     /** Nonce of the one that the cluster's ledger names. */
     readonly noted?: string | undefined;
+    /** Nonce of the generation that a user has asked to restore, which is never deleted. */
+    readonly pinned?: string | undefined;
   },
 ): Promise<KeptGeneration> {
   await claimVolume(directory, owner);
@@ -68,7 +70,13 @@ export async function keepGeneration(
     await removeGeneration(generation).catch(() => {});
     throw error;
   }
-  return { number, nonce, digest, manifest, ...(await removeOlder(directory, keep, [nonce, options.noted])) };
+  return {
+    number,
+    nonce,
+    digest,
+    manifest,
+    ...(await removeOlder(directory, keep, [nonce, options.noted, options.pinned])),
+  };
 }
 
 /** As `prune`, but what cannot be removed is no failure. */

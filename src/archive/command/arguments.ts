@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 
 export interface Arguments {
-  readonly command: "list" | "show" | "verify";
+  readonly command: (typeof commands)[number];
   /** Where the volume is mounted. */
   readonly directory: string;
   /** As it was given: `7`, or `7-<nonce>` where a number alone is not enough. */
@@ -22,6 +22,7 @@ export const usage = `Usage: archive <command> <directory> [--generation N] [--j
   list     the generations on a volume, newest first
   show     what a generation holds: jobs, maps, what is not in it (default: the newest complete one)
   verify   reads every file back and compares it with the manifest (default: all generations)
+  inventory  the stop archives and the backups as one line of JSON, for kubectl jet backup
 
   <directory>       where the archive volume is mounted; nothing in it is changed
   --generation N    one generation, by its number
@@ -32,7 +33,7 @@ Archives in object storage: archive upload --help
 Ends with 0, with 1 when something is damaged, missing or cannot be read, with 2 for arguments that are not accepted.
 `;
 
-const commands = ["list", "show", "verify"] as const;
+const commands = ["list", "show", "verify", "inventory"] as const;
 
 /** @throws UsageError */
 export function parseArguments(argv: readonly string[]): Arguments {
@@ -48,7 +49,9 @@ export function parseArguments(argv: readonly string[]): Arguments {
   if (generation !== undefined && !/^[1-9]\d{0,8}(-[0-9a-f]{16})?$/.test(generation)) {
     throw new UsageError(`--generation "${generation}": a number as \`archive list\` shows it is accepted`);
   }
-  if (generation !== undefined && known === "list") throw new UsageError("--generation: not accepted by list");
+  if (generation !== undefined && (known === "list" || known === "inventory")) {
+    throw new UsageError(`--generation: not accepted by ${known}`);
+  }
   return { command: known, directory, generation, json };
 }
 

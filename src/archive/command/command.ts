@@ -8,6 +8,7 @@ import { volumeOwner } from "../volume.ts";
 import { type Arguments, parseArguments, UsageError, usage } from "./arguments.ts";
 import { named, newestComplete } from "./choice.ts";
 import { factsOf } from "./facts.ts";
+import { inventoryLine, volumeInventory } from "./inventory.ts";
 import { jsonText } from "./json.ts";
 import { listText } from "./list.ts";
 import { showText } from "./show.ts";
@@ -50,6 +51,10 @@ const handlers: Record<Arguments["command"], (parsed: Arguments, output: Output)
     const generations = found.map(factsOf);
     print(json ? jsonText({ owner, generations }) : listText(owner, generations));
     return generations.some(({ state }) => state === "unreadable") ? 1 : 0;
+  },
+  inventory: async ({ directory }, { print }) => {
+    print(inventoryLine(await volumeInventory(directory)));
+    return 0;
   },
   show: async ({ directory, generation, json }, { print }) => {
     const found = await listGenerations(directory);

@@ -22,6 +22,7 @@ interface Transfer extends Common {
 
 export type StorageTask =
   | (Common & { readonly does: "list" })
+  | (Common & { readonly does: "inventory" })
   | (Transfer & { readonly does: "upload"; readonly retention: Retention; readonly bytesPerSecond: number | undefined })
   | (Transfer & {
       readonly does: "download";
@@ -34,12 +35,14 @@ export type StorageTask =
 export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--keep N] [--keep-days N]
        archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME] [--allow-empty]
        archive list s3://BUCKET/PREFIX
+       archive inventory s3://BUCKET/PREFIX
 
   --directory DIRECTORY   the archive volume, or its directory of backups
   --name NAME             one archive, by its number or its directory's name (default: the newest good one)
   --keep N                of the good archives in the bucket only the newest N stay
   --keep-days N           and none older than N days, but always the newest
   --noted NONCE           this one stays beside them, as do all of an earlier JetCluster of the same name
+  --pinned NONCE          this one stays too, because it is about to be restored
   --bytes-per-second N    sends no more than these
   --owner NAMESPACE/NAME  the JetCluster whose volume it is, if it is another one than that of the archives
   --allow-empty           succeed without a download if the bucket exists and has no objects under the prefix
@@ -75,14 +78,15 @@ const shared = {
 const transferred = { ...shared, directory: text, name: text };
 const accepted = {
   list: shared,
-  upload: { ...transferred, keep: text, "keep-days": text, noted: text, "bytes-per-second": text },
+  inventory: shared,
+  upload: { ...transferred, keep: text, "keep-days": text, noted: text, pinned: text, "bytes-per-second": text },
   download: { ...transferred, owner: text, "allow-empty": yes },
 };
 
 /** @throws UsageError that names what was given and what is accepted */
 export function parseStorageTask([command = "", ...argv]: readonly string[]): StorageTask {
-  if (command !== "list" && command !== "upload" && command !== "download") {
-    throw new UsageError(`command "${command}": list, upload and download are accepted for object storage`);
+  if (command !== "list" && command !== "inventory" && command !== "upload" && command !== "download") {
+    throw new UsageError(`command "${command}": inventory, list, upload and download are accepted for object storage`);
   }
   const { values, positionals } = parsed(argv, accepted[command]);
   const given = (name: string) => (typeof values[name] === "string" ? values[name] : undefined);
@@ -94,7 +98,7 @@ export function parseStorageTask([command = "", ...argv]: readonly string[]): St
     specField: given("spec-field"),
     json: values["json"] === true,
   };
-  if (command === "list") return { does: command, ...common };
+  if (command === "list" || command === "inventory") return { does: command, ...common };
   const directory = given("directory");
   if (!directory) throw new UsageError(`${command}: the volume's directory is missing (--directory)`);
   const transfer = { ...common, directory, name: nameOf(given("name")) };
@@ -102,10 +106,12 @@ export function parseStorageTask([command = "", ...argv]: readonly string[]): St
     return { does: command, ...transfer, owner: ownerOf(given("owner")), allowEmpty: values["allow-empty"] === true };
   }
   const [keep, days] = [countOf("keep", given("keep")), countOf("keep-days", given("keep-days"))];
+  const [noted, pinned] = [nonceOf("noted", given("noted")), nonceOf("pinned", given("pinned"))];
   const retention = {
     ...(keep !== undefined && { keep }),
     ...(days !== undefined && { days }),
-    ...notedOf(given("noted")),
+    ...(noted !== undefined && { noted }),
+    ...(pinned !== undefined && { pinned }),
   };
   return { does: command, ...transfer, retention, bytesPerSecond: rateOf(given("bytes-per-second")) };
 }
@@ -145,10 +151,11 @@ function nameOf(given: string | undefined): string | undefined {
   throw new UsageError(`--name "${given}": a number as \`archive list\` shows it, or a directory's name, is accepted`);
 }
 
-function notedOf(noted: string | undefined): Pick<Retention, "noted"> {
-  if (noted === undefined) return {};
-  if (/^[0-9a-f]{16}$/.test(noted)) return { noted };
-  throw new UsageError(`--noted "${noted}": the 16 hexadecimal digits at the end of a generation's name are accepted`);
+function nonceOf(flag: string, given: string | undefined): string | undefined {
+  if (given === undefined || /^[0-9a-f]{16}$/.test(given)) return given;
+  throw new UsageError(
+    `--${flag} "${given}": the 16 hexadecimal digits at the end of a generation's name are accepted`,
+  );
 }
 
 /** A part of 8 MiB would take minutes at less. */

@@ -4,6 +4,7 @@ import { UsageError } from "../command/arguments.ts";
 import { named, newestComplete } from "../command/choice.ts";
 import type { Output } from "../command/command.ts";
 import { factsOf } from "../command/facts.ts";
+import { backupInventory, inventoryLine } from "../command/inventory.ts";
 import { jsonText } from "../command/json.ts";
 import { listText } from "../command/list.ts";
 import { ArchiveError } from "../errors.ts";
@@ -78,7 +79,7 @@ export async function runStorageCommand(argv: readonly string[], options: Storag
   }
 }
 
-/** @returns undefined for a list. */
+/** @returns undefined for a list or an inventory. */
 async function perform(
   task: StorageTask,
   output: Output,
@@ -91,6 +92,10 @@ async function perform(
     const storage = { bucket: new Bucket(location.bucket, client, pace), prefix: location.prefix };
     if (task.does === "list") {
       await list(storage, json, output, signal);
+      return undefined;
+    }
+    if (task.does === "inventory") {
+      output.print(inventoryLine(backupInventory(await listStored(storage, signal))));
       return undefined;
     }
     const result = await (task.does === "upload"

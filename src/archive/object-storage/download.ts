@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { ArchiveError } from "../errors.ts";
 import {
+  type FoundGeneration,
   type Generation,
   listGenerations,
   makeGeneration,
@@ -11,13 +12,14 @@ import {
 } from "../generations.ts";
 import { archivedIn } from "../manifest.ts";
 import { inParallel } from "../parallel.ts";
-import { requireVerified } from "../verify.ts";
+import { requireVerified, verifyGeneration } from "../verify.ts";
 import { getFile } from "./get-file.ts";
 import { keyOf, manifestText, type Storage, type StoredGeneration } from "./stored-generations.ts";
 import { filesAtOnce } from "./upload.ts";
 
 /**
- * Brings a generation to a volume, under its number and nonce, and reads it back there. One that is there already stays as it is.
+ * Brings a generation to a volume, under its number and nonce, and reads it back there. An existing copy is kept if it is
+ * intact, and replaced otherwise.
  * @throws ArchiveError; nothing of it is left on the volume then
  */
 export async function download(
@@ -32,7 +34,7 @@ export async function download(
   if (content.kind === "interrupted") throw new ArchiveError(place, "has no manifest: its upload did not end");
   const { manifest, digest } = content;
   const there = (await listGenerations(volume)).find(({ nonce }) => nonce === stored.nonce);
-  if (there?.content.kind === "complete" && there.content.verified && there.content.digest === digest) return content;
+  if (there && (await isIntact(there, content, signal))) return content;
   if (there) await removeGeneration(there);
   const generation = await makeGeneration(volume, stored);
   try {
@@ -47,6 +49,13 @@ export async function download(
     throw error;
   }
   return content;
+}
+
+async function isIntact(copy: FoundGeneration, { manifest, digest }: ReadManifest, signal: AbortSignal) {
+  const { content } = copy;
+  if (content.kind !== "complete" || !content.verified || content.digest !== digest) return false;
+  const files = await verifyGeneration(copy, manifest, { signal, wasVerified: true });
+  return files.every(({ problem }) => problem === undefined);
 }
 
 function getFiles(storage: Storage, generation: Generation, { manifest }: ReadManifest, signal: AbortSignal) {

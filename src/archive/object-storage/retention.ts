@@ -7,6 +7,8 @@ export interface Retention {
   readonly days?: number;
   /** Nonce of the one that the operator has noted as good, which stays: a newer one may be of a cluster that had just lost a part. */
   readonly noted?: string;
+  /** Nonce of the backup that a user has asked to restore, which is never deleted. */
+  readonly pinned?: string;
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;
@@ -24,7 +26,7 @@ export const abandonedMillis = dayMillis;
  */
 export function superseded(
   all: readonly StoredGeneration[],
-  { keep, days, noted }: Retention,
+  { keep, days, noted, pinned }: Retention,
   now: number,
   uploaded?: string,
 ): StoredGeneration[] {
@@ -43,7 +45,7 @@ export function superseded(
     generation.content.kind === "interrupted" ? ageOf(generation) > abandonedMillis : isBounded;
   return generations
     .slice(generations.indexOf(oldest) + 1)
-    .filter(({ nonce }) => nonce !== uploaded && nonce !== noted)
+    .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && nonce !== pinned)
     .filter(goes);
 }
 

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Progress } from "../progress.ts";
+import type { OnProgress, Progress } from "../progress.ts";
 
 /** What the Job tells while it works: whether it can begin, and how far it is. */
 export interface WorkHealth extends AsyncDisposable {
@@ -11,7 +11,7 @@ export interface WorkHealth extends AsyncDisposable {
 }
 
 /** `/readyz` for the kubelet, `/progress` as JSON. @param port 0 = any free one. */
-export async function serveHealth(port: number): Promise<WorkHealth> {
+export async function serveHealth(port: number, onProgress?: OnProgress): Promise<WorkHealth> {
   let isReady = false;
   let last: Progress | undefined;
   const server = createServer((request, response) => {
@@ -33,6 +33,7 @@ export async function serveHealth(port: number): Promise<WorkHealth> {
     },
     progress: (now) => {
       last = now;
+      onProgress?.(now);
     },
     async [Symbol.asyncDispose]() {
       server.closeAllConnections();

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { serveHealth } from "../../../../src/archive/work/health.ts";
+import { progressLog } from "../../../../src/archive/work/progress-log.ts";
+
+test("logs the start of each step, and then at most one line in three seconds", async () => {
+  const lines: string[] = [];
+  let now = 0;
+  await using health = await serveHealth(
+    0,
+    progressLog(
+      (line) => lines.push(line),
+      () => now,
+    ),
+  );
+  for (const step of ["copying", "copying", "copying", "copying", "reading back"]) {
+    health.progress({ step, entries: now, entriesTotal: 9_000, bytes: 0, bytesPerSecond: 0, millisLeft: undefined });
+    now += 1_000;
+  }
+  expect(lines).toEqual([
+    "progress: copying: 0 of 9000 entries\n",
+    "progress: copying: 3000 of 9000 entries\n",
+    "progress: reading back: 4000 of 9000 entries\n",
+  ]);
+});
