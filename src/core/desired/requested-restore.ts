@@ -1,0 +1,26 @@
+import { archiveContainerName } from "../../api/names.ts";
+import { type RestoreRequest, restoreRequestOf } from "../evidence/restore-request.ts";
+import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
+import type { DesiredContext } from "./context.ts";
+import { storageArguments } from "./object-storage.ts";
+
+/** Protects the requested backup from retention until the ledger names it. Without this, the stop before a restore could delete it. */
+export function pinArguments({ cluster }: DesiredContext): string[] {
+  const request = restoreRequestOf(cluster.metadata);
+  return request ? [`--pinned=${request.nonce}`] : [];
+}
+
+/** Downloads and verifies the requested backup. Undefined if it is to be read from the volume. */
+export function downloadStep(context: DesiredContext, request: RestoreRequest): ArchiveStep | undefined {
+  const { metadata, spec } = context.cluster;
+  const storage = spec.backup?.to?.s3;
+  if (request.source !== "bucket" || !storage) return undefined;
+  const args = [
+    "download",
+    ...storageArguments(context, storage, "spec.backup.to.s3"),
+    `--directory=${backupDirectory}`,
+    `--owner=${metadata.namespace}/${metadata.name}`,
+    `--name=${request.number}-${request.nonce}`,
+  ];
+  return { name: archiveContainerName, args, storage };
+}
