@@ -79,7 +79,8 @@ export async function execute(effect: Effect, because: Evidence, execution: Exec
       const call = { signal: execution.signal };
       const job = execution.newArchiveJob(effect.task);
       // A download may need its ServiceAccount as the bucket's credential.
-      const body = effect.task.does === "fetch" ? job : await withoutMissingServiceAccount(job, execution);
+      const downloads = effect.task.does === "fetch" || effect.task.requested?.source === "bucket";
+      const body = downloads ? job : await withoutMissingServiceAccount(job, execution);
       return { written: await execution.client.create<KubeObject>(ref, body, { fieldManager }, call) };
     }
     case "DeleteArchiveJob":

@@ -65,7 +65,7 @@ function progress(before: Ledger | undefined, after: Ledger): EventReason | unde
   if (!before) return undefined;
   const { operation: was } = before;
   const { operation: is, archive, lastOperation } = after;
-  if (archive && archive.nonce !== before.archive?.nonce) return "BackupCompleted";
+  if (archive && !before.stopped && archive.nonce !== before.archive?.nonce) return "BackupCompleted";
   if (is?.archive !== undefined && is.failure !== undefined && was?.failure === undefined) return "BackupFailed";
   if (was?.step === "Loading" && is?.step === "Loaded") return "RestoreCompleted";
   const isNews = lastOperation?.finishedAt !== before.lastOperation?.finishedAt;

@@ -35,6 +35,8 @@ export interface Archiving extends Common {
   readonly keep: number;
   /** Nonce of the archive that the cluster has until then, which stays beside these. */
   readonly noted?: string;
+  /** Nonce of the generation that a user has asked to restore, which is never deleted. */
+  readonly pinned?: string;
   readonly exclude: readonly string[];
   /** `Any`: all others are saved although there is no whole snapshot of one job. */
   readonly snapshots: "Whole" | "Any";
@@ -81,6 +83,7 @@ const flags = {
     "cluster-name": text,
     "health-port": text,
     noted: text,
+    pinned: text,
     "most-quorum": text,
     jobs: text,
     generation: text,
@@ -141,6 +144,7 @@ const archiving = {
   size: number(1, 99),
   keep: number(1, 10),
   noted: nonce.optional(),
+  pinned: nonce.optional(),
   exclude: z.array(word).default([]),
   snapshots: z.enum(["Whole", "Any"]).default("Whole"),
 };
@@ -213,8 +217,9 @@ export function parseTask(does: Task["does"], argv: readonly string[]): Task {
     const lowered = mostQuorum === undefined ? {} : { mostQuorum };
     return { does: data.does, ...shared, generation, digest, ...lowered, ...(jobs && { jobs }) };
   }
-  const { uid, size = data.member.length, keep, noted, exclude, snapshots } = data;
-  const archived = { ...shared, uid, size, keep, ...(noted !== undefined && { noted }), exclude, snapshots };
+  const { uid, size = data.member.length, keep, noted, pinned, exclude, snapshots } = data;
+  const retained = { ...(noted !== undefined && { noted }), ...(pinned !== undefined && { pinned }) };
+  const archived = { ...shared, uid, size, keep, ...retained, exclude, snapshots };
   if (data.does === "backup") {
     const {
       "bytes-per-second": bytesPerSecond,

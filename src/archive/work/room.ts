@@ -14,14 +14,14 @@ import type { Archiving, BackupTask } from "./arguments.ts";
  * @returns bytes of the files of each verified archive on it, newest first
  * @throws ArchiveError that names the volume, with what helps
  */
-export async function makeRoom({ directory, owner, keep, noted }: Archiving): Promise<number[]> {
+export async function makeRoom({ directory, owner, keep, noted, pinned }: Archiving): Promise<number[]> {
   await claimVolume(directory, owner);
   for (const each of [directory, ...(await backupsOn(directory))]) {
     await removeInterrupted(each);
     await removeUnverified(each, noted);
   }
   // One that cannot be removed takes room, which is measured below.
-  await removeOlder(directory, keep, [noted]);
+  await removeOlder(directory, keep, [noted, pinned]);
   await requireWritable(directory);
   const sizes = await verifiedSizes(directory);
   const needed = roomForNext(sizes[0] ?? 0);
@@ -44,7 +44,13 @@ const dayMillis = 24 * 60 * 60 * 1_000;
 
 /** After a good backup, so that age alone never leaves a cluster without one. @throws ArchiveError */
 export async function removeAged(
-  { directory, keepDays, nonce, noted }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted">,
+  {
+    directory,
+    keepDays,
+    nonce,
+    noted,
+    pinned,
+  }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted" | "pinned">,
   now: number,
 ): Promise<void> {
   if (keepDays === undefined) return;
@@ -52,7 +58,7 @@ export async function removeAged(
     ({ content }) =>
       content.kind === "complete" && now - Date.parse(content.manifest.createdAt) <= keepDays * dayMillis,
   );
-  await removeOlder(directory, 1, [nonce, noted, ...young.map((each) => each.nonce)]);
+  await removeOlder(directory, 1, [nonce, noted, pinned, ...young.map((each) => each.nonce)]);
 }
 
 async function verifiedSizes(volume: string): Promise<number[]> {

@@ -55,7 +55,7 @@ export async function keepCopy(
   const request = { cluster: access, uid, formedSize, choice: { exclude, mapStores }, ...copied };
   let meter: Meter | undefined;
   const kept = await keepGeneration({ directory, owner }, task.keep, {
-    ...{ nonce, signal, files, noted },
+    ...{ nonce, signal, files, noted, pinned: task.pinned },
     async copy(generation) {
       const manifest = await copy(request, generation);
       meter = new Meter("reading back", totalOf(manifest, "entries"), health.progress);

@@ -6,6 +6,7 @@ import { backUp } from "./backup-work.ts";
 import { serveHealth } from "./health.ts";
 import { lastWordsOf, speak } from "./last-words.ts";
 import { membersNow } from "./members-now.ts";
+import { progressLog } from "./progress-log.ts";
 import { restore } from "./restore-work.ts";
 import { save } from "./save-work.ts";
 
@@ -37,8 +38,9 @@ export async function runWork(does: Task["does"], argv: readonly string[], optio
   }
 }
 
-async function perform(given: Task, { signal, addresses }: WorkOptions) {
-  await using health = await serveHealth(given.healthPort);
+async function perform(given: Task, { output, signal, addresses }: WorkOptions) {
+  const log = given.does === "backup" ? progressLog(output.complain) : undefined;
+  await using health = await serveHealth(given.healthPort, log);
   const task = given.does === "backup" ? await withMembers(given) : given;
   const access = { clusterName: task.clusterName, members: task.members, ...(addresses && { addresses }) };
   const options = { access, health, signal };

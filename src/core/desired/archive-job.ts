@@ -2,11 +2,13 @@ import type { V1Job } from "@kubernetes/client-node";
 import type { MapStores } from "../../api/map-stores.ts";
 import { annotation, archiveContainerName, childNames, port } from "../../api/names.ts";
 import { type ArchiveWorkKind, runOf } from "../evidence/archive.ts";
+import type { RestoreRequest } from "../evidence/restore-request.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
 import type { DesiredContext } from "./context.ts";
 import { childMetadata } from "./metadata.ts";
 import { storageArguments } from "./object-storage.ts";
 import { podAdmission, podAdmissionHash } from "./pod-admission.ts";
+import { downloadStep, pinArguments } from "./requested-restore.ts";
 
 export interface ArchiveTask {
   readonly does: ArchiveWorkKind;
@@ -34,6 +36,8 @@ export interface ArchiveTask {
   readonly clients?: "Any";
   /** Of a save, for the same reason: a damaged snapshot of one job does not matter. */
   readonly snapshots?: "Any";
+  /** For `select`: the backup that is verified on the volume or downloaded from the bucket. */
+  readonly requested?: RestoreRequest;
 }
 
 /** A save waits until the jobs are suspended, which may take hours; the planner watches the time that the cluster stands still. */
@@ -71,6 +75,11 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
 }
 
 function stepOf(context: DesiredContext, task: ArchiveTask): ArchiveStep {
+  if (task.requested) {
+    const { number: generation, nonce, digest } = task.requested;
+    const args = argumentsOf(context, { ...task, does: "check", generation, nonce, digest });
+    return downloadStep(context, task.requested) ?? { name: archiveContainerName, args };
+  }
   const { restoreFrom } = context.cluster.spec;
   if (task.does !== "fetch" || !restoreFrom) return { name: archiveContainerName, args: argumentsOf(context, task) };
   const { namespace, name } = context.cluster.metadata;
@@ -109,6 +118,7 @@ function argumentsOf(context: DesiredContext, task: ArchiveTask): string[] {
     `--size=${task.size}`,
     `--keep=${archive.keep}`,
     ...(task.noted === undefined ? [] : [`--noted=${task.noted}`]),
+    ...pinArguments(context),
     ...archive.maps.exclude.map((name) => `--exclude=${name}`),
     ...(task.busy ?? []).map((id) => `--busy=${id}`),
     ...(task.clients === undefined ? [] : [`--clients=${task.clients}`]),

@@ -9,6 +9,7 @@ import { childMetadata } from "./metadata.ts";
 import { storageArguments } from "./object-storage.ts";
 import { podAdmission } from "./pod-admission.ts";
 import { numberOf } from "./quantity.ts";
+import { pinArguments } from "./requested-restore.ts";
 
 /** It never comes: Kubernetes wants a schedule also of a CronJob that only people start. */
 const never = "0 0 30 2 *";
@@ -92,12 +93,13 @@ function stepsOf(context: DesiredContext, source: BackupSource): [...ArchiveStep
 }
 
 /** The same on the volume and in the bucket. */
-function retentionOf({ cluster }: DesiredContext, { noted }: BackupSource): string[] {
-  const { keep = 1, keepDays } = cluster.spec.backup ?? {};
+function retentionOf(context: DesiredContext, { noted }: BackupSource): string[] {
+  const { keep = 1, keepDays } = context.cluster.spec.backup ?? {};
   return [
     `--keep=${keep}`,
     ...(keepDays === undefined ? [] : [`--keep-days=${keepDays}`]),
     ...(noted === undefined ? [] : [`--noted=${noted}`]),
+    ...pinArguments(context),
   ];
 }
 

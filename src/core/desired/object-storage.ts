@@ -9,7 +9,11 @@ const authorities = "/etc/jet-operator/authorities";
  * The bucket arguments of the `upload` and `download` commands.
  * @param field where `storage` is in the JetCluster, so that errors can name its fields
  */
-export function storageArguments({ cluster }: DesiredContext, storage: ObjectStorage, field: string): string[] {
+export function storageArguments(
+  { cluster }: Pick<DesiredContext, "cluster">,
+  storage: ObjectStorage,
+  field: string,
+): string[] {
   const { endpoint, region, pathStyle, credentialsSecretRef, authorityConfigMapRef } = storage;
   const { namespace, name } = cluster.metadata;
   const hasProxy = storage.env?.some((variable) => /^https?_proxy$/i.test(variable.name));

@@ -32,7 +32,7 @@ export interface ArchiveFacts {
 }
 
 /** `check` reads all of an archive, and writes nowhere. `fetch` brings the one that a new cluster begins with. */
-export type ArchiveWorkKind = "save" | "restore" | "check" | "fetch";
+export type ArchiveWorkKind = "save" | "restore" | "check" | "fetch" | "select";
 
 /** The Kubernetes Job that saves, restores or checks. */
 export interface ArchiveWork {

@@ -21,6 +21,7 @@ import { restoreLost } from "./restore-lost.ts";
 import { restoreReplicas } from "./restore-replicas.ts";
 import { resumeNextWaiting } from "./resume-jobs.ts";
 import { noteBackup } from "./running-backups.ts";
+import { selectBackup } from "./select-backup.ts";
 import { shrink } from "./shrink.ts";
 import { start } from "./start.ts";
 import { stateKept } from "./state-kept.ts";
@@ -40,6 +41,7 @@ const rules: readonly Rule[] = [
   watch,
   // What was begun, or ended with all members gone.
   continueOperation,
+  selectBackup,
   startAgain,
   // Nothing is under way: first what is wrong, and what a person has decided.
   rememberMembers,
