@@ -1,0 +1,94 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { readInventory } from "../../../src/api/inventory.ts";
+import { runCommand } from "../../../src/archive/command/command.ts";
+import { createGeneration, listGenerations } from "../../../src/archive/generations.ts";
+import { keepGeneration } from "../../../src/archive/keep-generation.ts";
+import { runStorageCommand } from "../../../src/archive/object-storage/command.ts";
+import { openBackups } from "../../../src/archive/volume.ts";
+import { makeRoom, removeAged } from "../../../src/archive/work/room.ts";
+import { naming } from "../../naming.ts";
+import { freshVolume, owner, save, writeMaps } from "./archives.ts";
+import { temporaryDirectory } from "./map-files.ts";
+import { FakeS3 } from "./object-storage/fake-s3.ts";
+import { saveRandom } from "./object-storage/random-archive.ts";
+import { runCommand as runStorage } from "./object-storage/run-command.ts";
+import { archiving } from "./work/attempt.ts";
+
+const parent = temporaryDirectory();
+const saveBackup = (directory: string) =>
+  saveRandom(directory, 1, { formatVersion: 3, live: { since: "2026-01-01T02:00:00.000Z" } });
+
+async function inventoryOf(volume: string) {
+  let printed = "";
+  const code = await runCommand(["inventory", volume], { print: (text) => (printed += text), complain: () => {} });
+  return { code, items: readInventory(printed.split("\n")[0] ?? "")?.inventory };
+}
+
+describe("inventory", () => {
+  test("lists stop archives, backups and interrupted backups on one line", async () => {
+    const volume = await freshVolume(parent);
+    const { nonce, digest } = await save(volume);
+    const backups = await openBackups(volume, owner);
+    await saveBackup(backups);
+    await createGeneration(backups);
+    expect((await inventoryOf(volume)).items).toMatchObject([
+      { kind: "archive", number: 1, nonce, state: "verified", content: { digest, entries: 4 } },
+      { kind: "backup", number: 2, state: "interrupted" },
+      { kind: "backup", number: 1, state: "verified", content: { time: "2026-01-01T02:00:00.000Z" } },
+    ]);
+  });
+
+  test("tells an empty volume from a missing one", async () => {
+    expect(await inventoryOf(await freshVolume(parent))).toEqual({ code: 0, items: [] });
+    expect(await inventoryOf(join(parent, "missing"))).toEqual({ code: 1, items: undefined });
+  });
+
+  test("fails for a bucket that does not exist", async () => {
+    await using fake = await FakeS3.start();
+    let [printed, complained] = ["", ""];
+    const output = { print: (text: string) => (printed += text), complain: (text: string) => (complained += text) };
+    const argv = ["inventory", "s3://missing/demo", "--endpoint", fake.endpoint, "--path-style"];
+    const code = await runStorageCommand(argv, { output, signal: new AbortController().signal, lastWords: undefined });
+    expect({ code, printed, complained }).toEqual({ code: 1, printed: "", complained: naming("s3://missing") });
+  });
+});
+
+describe("a pinned generation", () => {
+  test("survives retention on the volume", async () => {
+    const directory = await freshVolume(parent);
+    const { nonce: pinned } = await save(directory);
+    await save(directory);
+    await makeRoom({ ...archiving, directory, keep: 1, pinned });
+    const { nonce } = await keepGeneration({ directory, owner }, 1, { copy: writeMaps, pinned });
+    await removeAged({ directory, keepDays: 1, nonce, pinned }, Date.parse("2100-01-01"));
+    expect((await listGenerations(directory)).map(({ number }) => number)).toEqual([3, 1]);
+  });
+
+  test("survives retention in the bucket", async () => {
+    await using fake = await FakeS3.start();
+    const directory = await freshVolume(parent);
+    const { nonce } = await saveBackup(directory);
+    for (let uploads = 0; uploads < 3; uploads++) {
+      await runStorage(fake.endpoint, "upload", `--directory=${directory}`, "--keep=1", `--pinned=${nonce}`);
+      await saveBackup(directory);
+    }
+    const { result } = await runStorage(fake.endpoint, "inventory");
+    expect(result.inventory).toMatchObject([
+      { kind: "backup", number: 3 },
+      { number: 1, nonce },
+    ]);
+  });
+});
+
+test("a download replaces a damaged copy on the volume", async () => {
+  await using fake = await FakeS3.start();
+  const directory = await freshVolume(parent);
+  const file = join((await saveBackup(directory)).directory, "0000-0.entries");
+  const intact = readFileSync(file);
+  await runStorage(fake.endpoint, "upload", `--directory=${directory}`);
+  writeFileSync(file, intact.subarray(0, 1_000));
+  expect(await runStorage(fake.endpoint, "download", `--directory=${directory}`)).toMatchObject({ code: 0 });
+  expect(readFileSync(file).equals(intact)).toBe(true);
+});

@@ -1,0 +1,165 @@
+import { describe, expect, test } from "vitest";
+import { annotation, finalizer } from "../../../../src/api/names.ts";
+import { parseStorageTask } from "../../../../src/archive/object-storage/arguments.ts";
+import { parseTask } from "../../../../src/archive/work/arguments.ts";
+import { type ArchiveTask, archiveJob } from "../../../../src/core/desired/archive-job.ts";
+import { backupCronJob } from "../../../../src/core/desired/backup-cron-job.ts";
+import { eventOf } from "../../../../src/core/event-reason.ts";
+import { type ArchiveWork, runOf } from "../../../../src/core/evidence/archive.ts";
+import { type RestoreRequest, restoreValue } from "../../../../src/core/evidence/restore-request.ts";
+import { readLedger, writeLedger } from "../../../../src/core/ledger.ts";
+import { plan } from "../../../../src/core/plan/plan.ts";
+import { naming } from "../../../naming.ts";
+import { archiveMode, claim, saved } from "../archive-cases.ts";
+import { result as backupResult, backups, ledgerAfter } from "../backup-cases.ts";
+import { desiredContext } from "../desired/desired-fixture.ts";
+import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
+
+const digest = "d".repeat(64);
+const request: RestoreRequest = { source: "volume", kind: "backup", number: 9, nonce: backupResult.nonce, digest };
+const result = { ...backupResult, digest };
+const valueFor = (more: Partial<RestoreRequest> = {}) =>
+  restoreValue({ uid: clusterUid, generation: 1 }, { ...request, ...more });
+const spec = { ...archiveMode, replicas: 3, suspend: true, backup: { to: { s3: { bucket: "backups" } } } };
+const stopped = { lossless: true, at: saved.at };
+const ledger = formed(3, { stopped, archive: saved, jobs: { waiting: [], vanished: [] }, toSubmit: ["old"] });
+
+function requested(more: Case = {}, value = valueFor()): Case {
+  const metadata = { finalizers: [finalizer], annotations: { [annotation.restore]: value }, ...more.metadata };
+  return { size: 0, spec, ledger, archive: { claim, work: undefined }, ...more, metadata };
+}
+
+const stepOf = (about: Case) => plan(observe(about));
+
+function taskOf(about: Case): ArchiveTask {
+  const step = stepOf(about);
+  if (step.kind !== "effect" || step.effect.kind !== "CreateArchiveJob") throw new Error(JSON.stringify(step));
+  return step.effect.task;
+}
+
+function withJob(state: Partial<ArchiveWork>, more: Case = {}, value?: string): Case {
+  const { does, nonce } = taskOf(requested());
+  const work: ArchiveWork = {
+    ...{ name: "orders-archive", uid: "j1", run: runOf(does, nonce), phase: "Starting", deleting: false },
+    ...{ address: undefined, endedAt: now, trouble: undefined, result: undefined, ...state },
+  };
+  return requested({ archive: { claim, work }, ...more }, value);
+}
+
+const contextOf = (about: Case) => ({ ...desiredContext(), cluster: observe(about).cluster });
+const argsOf = (about: Case, task = taskOf(about)) =>
+  archiveJob(contextOf(about), task).spec?.template.spec?.containers[0]?.args ?? [];
+const verified = { phase: "Succeeded", result } as const;
+const deletesJob = { effect: { kind: "DeleteArchiveJob" } };
+
+test("verifies a backup on the volume, and waits for the Job", () => {
+  const [command, ...args] = argsOf(requested());
+  expect(command).toBe("check");
+  expect(parseTask("check", args)).toMatchObject({ generation: 9, nonce: request.nonce, digest });
+  expect(stepOf(withJob({}))).toMatchObject({ kind: "wait" });
+});
+
+test("downloads a backup from the bucket of spec.backup.to", () => {
+  expect(parseStorageTask(argsOf(requested({}, valueFor({ source: "bucket" }))))).toMatchObject({
+    ...{ does: "download", directory: "/archive/backups", name: `9-${request.nonce}` },
+    location: { bucket: "backups", prefix: "shop/orders/" },
+  });
+});
+
+test("records the verified backup, and forgets the jobs and losses of the abandoned state", () => {
+  const lossy = { ...ledger, stopped: { ...stopped, lossless: false }, stateLost: { at: saved.at, jobs: [] } };
+  const next = ledgerAfter(withJob(verified, { ledger: lossy }))!;
+  expect(next).toMatchObject({
+    stopped,
+    accepted: valueFor(),
+    archive: { digest, jobs: [], live: { jobs: 1, quorum: 2 } },
+  });
+  expect([next.jobs, next.stateLost, next.toSubmit]).toEqual([undefined, undefined, undefined]);
+  expect(readLedger(writeLedger(next))).toEqual({ kind: "ledger", ledger: next });
+});
+
+test("does not report the selection as a completed backup", () => {
+  const step = stepOf(withJob(verified));
+  expect(step.kind === "effect" && eventOf(step, ledger)).toBeUndefined();
+});
+
+test("keeps what it knows about the jobs if the requested archive is the one of the last stop", () => {
+  const same = { ...ledger, archive: { ...saved, digest } };
+  expect(ledgerAfter(withJob(verified, { ledger: same }))).toEqual({
+    ...same,
+    epoch: same.epoch + 1,
+    accepted: valueFor(),
+  });
+});
+
+test("deletes the Job afterwards, and starts from the selection although a newer backup has finished", () => {
+  const selected = ledgerAfter(withJob(verified))!;
+  expect(stepOf(withJob(verified, { ledger: selected }))).toMatchObject(deletesJob);
+  const archive = backups({ generation: 10, nonce: "1".repeat(16), since: "2026-01-01T11:30:00.000Z" });
+  expect(stepOf(requested({ ledger: selected, archive }))).toEqual({ kind: "done" });
+  const starting = requested({
+    ledger: selected,
+    archive,
+    spec: { ...spec, suspend: false },
+    metadata: { generation: 2 },
+  });
+  expect(ledgerAfter(starting)?.operation).toMatchObject({ kind: "Start", archive: request.nonce });
+});
+
+test.each([
+  ["the Job failed", withJob({ phase: "Failed", trouble: "0001-0.entries is damaged" }), "is damaged"],
+  ["the digest differs", withJob({ ...verified, result: { ...result, digest: "other" } }), "other"],
+  [
+    "there is no bucket",
+    requested({ spec: { ...spec, backup: {} } }, valueFor({ source: "bucket" })),
+    "spec.backup.to",
+  ],
+  ["the annotation is invalid", requested({}, "backup-9"), '"backup-9"'],
+])("is blocked and changes nothing if %s", (_, about, cause) => {
+  expect(stepOf(about)).toMatchObject({ kind: "blocked", by: [{ check: "RestoreFailed", observed: naming(cause) }] });
+});
+
+test.each([
+  ["a minute after a failure", withJob({ phase: "Failed", endedAt: now - 70_000 })],
+  ["if its result was lost", withJob({ phase: "Succeeded" })],
+  ["if the request has changed", withJob(verified, {}, valueFor({ source: "bucket" }))],
+  ["if the spec was edited", withJob(verified, { metadata: { generation: 2 } })],
+])("deletes the Job %s", (_, about) => {
+  expect(stepOf(about)).toMatchObject(deletesJob);
+});
+
+test.each([
+  ["the spec was edited", { metadata: { generation: 2 } }],
+  ["it was written for another JetCluster", { metadata: { annotations: { [annotation.restore]: `x${valueFor()}` } } }],
+  ["the cluster runs", { size: 3, ledger: formed(3), spec: { ...spec, suspend: false } }],
+  ["the cluster has not stopped yet", { size: 3, ledger: formed(3) }],
+  ["the cluster was stopped by replicas: 0", { spec: { ...spec, suspend: false, replicas: 0 } }],
+] satisfies [string, Case][])("ignores the request if %s", (_, more: Case) => {
+  const without = requested({ ...more, metadata: { ...more.metadata, annotations: {} } });
+  expect(stepOf(requested(more))).toEqual(stepOf(without));
+});
+
+describe("retention", () => {
+  const save: ArchiveTask = {
+    ...taskOf(requested()),
+    does: "save",
+    size: 1,
+    nonce: saved.nonce,
+    members: ["10.0.0.1"],
+  };
+  const { requested: _, ...task } = save;
+
+  test("of the stop spares the requested archive until the spec is edited", () => {
+    expect(parseTask("save", argsOf(requested(), task).slice(1))).toMatchObject({ pinned: request.nonce });
+    expect(argsOf(requested({ metadata: { generation: 2 } }), task).join()).not.toContain("--pinned");
+  });
+
+  test("of backups spares the requested one on the volume and in the bucket", () => {
+    const source = { clusterName: "orders", mapStores: {}, clusterId: "id", noted: undefined };
+    const pod = backupCronJob(contextOf(requested()), source).spec?.jobTemplate.spec?.template.spec;
+    expect(parseTask("backup", pod?.initContainers?.[0]?.args?.slice(1) ?? [])).toMatchObject({
+      pinned: request.nonce,
+    });
+    expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({ retention: { pinned: request.nonce } });
+  });
+});
