@@ -35,13 +35,23 @@ export interface Parsed {
 
 /** @throws UsageError naming what was given and what is accepted. */
 export function parseCall(argv: readonly string[], commands: readonly Command[]): Parsed {
-  const first = tokensOf(argv, everywhere).find(({ kind }) => kind === "positional");
+  const positionals = tokensOf(argv, everywhere).filter((token) => token.kind === "positional");
+  const [first] = positionals;
   if (!first) return { command: undefined, words: [], given: givenOf(argv, everywhere).given };
-  const name = argv[first.index] ?? "";
+  const subcommands = subcommandsOf(first.value, commands);
+  const last = subcommands.length > 0 ? positionals[1] : first;
+  if (!last) {
+    const { given } = givenOf(argv, everywhere);
+    if (given["help"]) return { command: undefined, words: [], given };
+    throw new UsageError(`${first.value}: a subcommand is missing; accepted are ${commandNames(subcommands)}`);
+  }
+  const name = last === first ? first.value : `${first.value} ${last.value}`;
   const command = commands.find((each) => each.name === name);
-  if (!command) throw new UsageError(`command "${name}": accepted are ${commands.map((each) => each.name).join(", ")}`);
-  const before = givenOf(argv.slice(0, first.index), optionsOf(command)).given;
-  const { given, words } = givenOf(argv.slice(first.index + 1), optionsOf(command));
+  if (!command) {
+    throw new UsageError(`command "${name}": accepted are ${commandNames(last === first ? commands : subcommands)}`);
+  }
+  const before = givenOf(argv.slice(0, last.index), optionsOf(command)).given;
+  const { given, words } = givenOf(argv.slice(last.index + 1), optionsOf(command));
   const twice = Object.keys(before).find((each) => given[each] !== undefined);
   if (twice !== undefined) throw new UsageError(`--${twice}: given twice; once is accepted`);
   const all = { ...before, ...given };
@@ -49,6 +59,13 @@ export function parseCall(argv: readonly string[], commands: readonly Command[])
   if (all["help"] !== true) checkWords(command, words);
   return { command, words, given: all };
 }
+
+/** The commands whose names have two words and begin with this one, such as `backup list`. */
+export function subcommandsOf(group: string, commands: readonly Command[]): Command[] {
+  return commands.filter(({ name }) => name.startsWith(`${group} `));
+}
+
+const commandNames = (commands: readonly Command[]) => commands.map(({ name }) => name).join(", ");
 
 function tokensOf(argv: readonly string[], options: Options) {
   const known = Object.fromEntries(

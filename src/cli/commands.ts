@@ -1,4 +1,7 @@
 import { accept } from "./accept.ts";
+import { backupCreate } from "./backup/create.ts";
+import { backupList } from "./backup/list.ts";
+import { backupRestore } from "./backup/restore.ts";
 import { completion } from "./completion.ts";
 import { importCommand } from "./import.ts";
 import { jobs } from "./jobs.ts";
@@ -20,6 +23,9 @@ export const commands = [
   start,
   restart,
   accept,
+  backupCreate,
+  backupList,
+  backupRestore,
   jobs,
   logs,
   report,

@@ -1,6 +1,7 @@
 import type { JetCluster } from "../api/jet-cluster.ts";
+import { backupPlaces } from "../core/evidence/restore-request.ts";
 import { resources } from "../kube/objects.ts";
-import { optionsOf, parseCall } from "./arguments.ts";
+import { optionsOf, parseCall, subcommandsOf } from "./arguments.ts";
 import type { Command, Options } from "./command.ts";
 import { meaningOf } from "./offers.ts";
 import { podsOf } from "./pods.ts";
@@ -46,7 +47,10 @@ async function choicesFor(
   commands: readonly Command[],
   places: Places,
 ): Promise<Completion> {
-  const known = commands.find(({ name }) => before.includes(name));
+  const known = commands.find(({ name }) => name.split(" ").every((word) => before.includes(word)));
+  const subcommands = known ? [] : before.flatMap((word) => subcommandsOf(word, commands));
+  if (subcommands.length > 0)
+    return { choices: subcommands.map(({ name, about }) => [name.split(" ")[1] ?? "", about]) };
   const options = known ? optionsOf(known) : {};
   const awaited = valueAwaited(before, options);
   // Without what the last option still waits for, the rest can be read.
@@ -59,8 +63,16 @@ async function choicesFor(
   if (awaited !== undefined) return { ...(await valuesOf(awaited, target, places)) };
   if (typed.startsWith("-"))
     return { choices: Object.entries(options).map(([name, { about }]) => [`--${name}`, about]) };
-  if (!known) return { choices: commands.map(({ name, about }) => [name, about]) };
+  if (!known) return { choices: firstWords(commands) };
   return wordsFor(known, words, places, target);
+}
+
+function firstWords(commands: readonly Command[]): Completion["choices"] {
+  const choices = commands.map(({ name, about }) => {
+    const [first = name, second] = name.split(" ");
+    return [first, second === undefined ? about : `the ${first} commands`] as const;
+  });
+  return [...new Map(choices)];
 }
 
 function read(before: readonly string[], commands: readonly Command[]) {
@@ -83,6 +95,8 @@ async function valuesOf(option: string, target: Target, places: Places): Promise
   switch (option) {
     case "output":
       return { choices: ["json"] };
+    case "from":
+      return { choices: backupPlaces };
     case "context":
       return { choices: places.contexts(target) };
     case "namespace":
@@ -105,7 +119,8 @@ async function wordsFor(
   target: Target,
 ): Promise<Completion> {
   const place = wanted[words.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
-  if (!place) return { choices: [] };
+  // Listing backups takes a pod, which is too slow for completion.
+  if (!place || place.name === "ID") return { choices: [] };
   if (place.name === "FILE") return { choices: [], files: true };
   if (place.name === "ACTION") return { choices: Object.entries(meaningOf) };
   const session = places.connect(target);

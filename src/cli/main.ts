@@ -17,6 +17,8 @@ export interface Surroundings {
   readonly environment: Environment;
   /** Milliseconds since the epoch. */
   readonly now: number;
+  /** Replaces the real waiting between polls. */
+  readonly pause?: Session["pause"];
 }
 
 /**
@@ -26,7 +28,7 @@ export interface Surroundings {
  */
 export async function runPlugin(argv: readonly string[], surroundings: Surroundings): Promise<number> {
   const { terminal } = surroundings;
-  const connections = connectionsOf(surroundings.environment);
+  const connections = connectionsOf(surroundings);
   try {
     if (argv[0] === "__complete") {
       await terminal.print(completionText(await completionFor(argv.slice(1), commands, connections)));
@@ -84,7 +86,7 @@ function refuseNameInAll({ name }: Command, [word]: readonly string[], allNamesp
   }
 }
 
-function connectionsOf(environment: Environment) {
+function connectionsOf({ environment, pause }: Surroundings) {
   const sessions: Session[] = [];
   return {
     contexts: ({ kubeconfig }: Target) =>
@@ -92,7 +94,7 @@ function connectionsOf(environment: Environment) {
         .getContexts()
         .map(({ name }) => name),
     connect(target: Target) {
-      const session = openSession(readKubeConfig(target, environment), target);
+      const session = openSession(readKubeConfig(target, environment), target, pause);
       sessions.push(session);
       return session;
     },

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { operatorVersion } from "../config/version.ts";
 import { createKubeClient, type KubeClient } from "../kube/client.ts";
@@ -20,16 +21,18 @@ export interface Session {
   kubectl(command: string): string;
   /** The same for a command of this plugin, whose options stand behind its name. @param rest such as `stop orders` */
   plugin(rest: string): string;
+  /** Waits between two polls. */
+  pause(millis: number): Promise<void>;
   close(): Promise<void>;
 }
 
-export function openSession(config: KubeConfig, target: Target): Session {
+export function openSession(config: KubeConfig, target: Target, pause: Session["pause"] = sleep): Session {
   const userAgent = `kubectl-jet/${operatorVersion}`;
   const client = createKubeClient({ config, userAgent });
   const logs = createPodLogs({ config, userAgent });
   const flags = flagsOf(target);
   return {
-    ...{ client, logs },
+    ...{ client, logs, pause },
     namespace: target.namespace ?? config.getContextObject(config.getCurrentContext())?.namespace ?? "default",
     kubectl: (command) => (flags === "" ? command : command.replace(/\bkubectl (?=[a-z])/g, `kubectl${flags} `)),
     plugin: (rest) => `kubectl jet ${rest}${flags}`,

@@ -28,7 +28,7 @@ type Instead = (request: IncomingMessage, response: ServerResponse) => boolean;
 export interface ApiServer {
   /** By collection, such as `jetclusters`. */
   readonly objects: Record<string, Stored[]>;
-  /** By pod. */
+  /** By pod, or by `POD/CONTAINER`. */
   readonly logs: Record<string, string>;
   /** `METHOD path` of each request so far. */
   readonly requests: string[];
@@ -36,6 +36,8 @@ export interface ApiServer {
   readonly directory: string;
   readonly kubeconfig: string;
   instead: Instead;
+  /** Called whenever the plugin waits between two polls, which takes no real time. */
+  whileWaiting: () => void;
   /** Standard input of the next call. */
   input: string;
   /** Runs `kubectl jet` with these words, as a program would. */
@@ -62,6 +64,7 @@ export async function apiServer(): Promise<ApiServer> {
     ...{ directory, kubeconfig },
     instead: (() => false) as Instead,
     input: "",
+    whileWaiting: () => {},
   };
   const server = await stubServer((request, response, body) => {
     if (!held.instead(request, response)) answer(held, request, response, body);
@@ -75,7 +78,8 @@ export async function apiServer(): Promise<ApiServer> {
       complain: (text: string) => void complained.push(text),
       input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(held.input)]),
     };
-    const code = await runPlugin(argv, { terminal, environment: { KUBECONFIG: kubeconfig }, now });
+    const pause = async () => held.whileWaiting();
+    const code = await runPlugin(argv, { terminal, environment: { KUBECONFIG: kubeconfig }, now, pause });
     return { code, printed: printed.join(""), complained: complained.join("") };
   };
   return Object.assign(held, {
@@ -115,18 +119,38 @@ function answer(
     ({ metadata }) => namespace === undefined || metadata.namespace === namespace,
   );
   if (url.searchParams.get("dryRun") === "All") return json(response, 200, dryRun(JSON.parse(body), all));
+  if (request.method === "POST") return json(response, 201, create(objects, collection, namespace, JSON.parse(body)));
   if (name === undefined)
     return json(response, 200, { metadata: {}, items: all.filter(selected(url.searchParams.get("labelSelector"))) });
   const found = all.find(({ metadata }) => metadata.name === name);
   if (!found) return refuse(response, 404, "NotFound", `${collection} "${name}" not found`);
-  if (sub === "log") {
-    const log = logs[url.searchParams.get("previous") === "true" ? `${name} before` : name];
-    if (log === undefined) return refuse(response, 400, "BadRequest", `container in pod "${name}" is waiting to start`);
-    return response.writeHead(200, { "content-type": "text/plain" }).end(log);
-  }
+  if (sub === "log") return sendLog(response, logs, name, url.searchParams);
+  if (request.method === "DELETE") objects[collection] = all.filter((each) => each !== found);
   if (request.method !== "PATCH") return json(response, 200, found);
   const failed = patch(found, JSON.parse(body) as JsonPatchOperation[]);
   return failed ? refuse(response, 422, "Invalid", failed) : json(response, 200, found);
+}
+
+function sendLog(response: ServerResponse, logs: ApiServer["logs"], pod: string, query: URLSearchParams) {
+  const log =
+    logs[`${pod}/${query.get("container")}`] ?? logs[query.get("previous") === "true" ? `${pod} before` : pod];
+  if (log === undefined) return refuse(response, 400, "BadRequest", `container in pod "${pod}" is waiting to start`);
+  return response.writeHead(200, { "content-type": "text/plain" }).end(log);
+}
+
+function create(
+  objects: ApiServer["objects"],
+  collection: string,
+  namespace = "",
+  given: { metadata: { generateName: string } },
+): Stored {
+  const name = `${given.metadata.generateName}x`;
+  const created = {
+    ...given,
+    metadata: { ...given.metadata, name, namespace, uid: `uid-${name}`, resourceVersion: "1" },
+  };
+  objects[collection] = [...(objects[collection] ?? []), created];
+  return created;
 }
 
 /** A JetCluster as it would be, with its defaults; nothing is kept. */

@@ -36,6 +36,11 @@ const wrong: readonly (readonly [argv: readonly string[], given: string, accepte
   [["status", "--kubeconfig", "DIR/broken"], "broken", "kubeconfig"],
   [["start", "orders", "--replicas", "many"], '"many"', " 99"],
   [["accept", "orders", "everything"], '"everything"', "lose-data"],
+  [["backup"], "subcommand", "backup create, backup list, backup restore"],
+  [["backup", "delete", "orders"], '"backup delete"', "backup create, backup list, backup restore"],
+  [["backup", "list", "orders", "--from", "tape"], '"tape"', "volume, bucket"],
+  [["backup", "restore", "orders"], "ID", "--help"],
+  [["backup", "restore", "orders", "7"], '"7"', "backup-7"],
   [["logs", "orders", "--since", "yesterday"], '"yesterday"', "30s"],
   [["logs", "orders", "--tail", "-1"], '"-1"', " 0"],
   [["logs", "orders", "-f", "-p"], "--follow", "--previous"],
@@ -64,7 +69,7 @@ describe("help", () => {
   });
 
   test.each(commands.map(({ name }) => name))("%s has its own, whatever else is given", async (name) => {
-    const { code, printed } = await api.plugin(name, "--help");
+    const { code, printed } = await api.plugin(...name.split(" "), "--help");
     expect(code).toBe(0);
     expect(printed).toContain(`Usage: kubectl jet ${name}`);
   });

@@ -1,0 +1,81 @@
+import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+import type { JetCluster } from "../../api/jet-cluster.ts";
+import { childNames } from "../../api/names.ts";
+import { belongsTo } from "../../core/evidence/belongs-to.ts";
+import { NotFoundError } from "../../kube/errors.ts";
+import { resources } from "../../kube/objects.ts";
+import type { LogQuery } from "../../kube/pod-logs.ts";
+import { conditionOf, namespacedName } from "../clusters.ts";
+import { Refused } from "../errors.ts";
+import type { Session } from "../session.ts";
+
+/** The time that a pod gets to find a node, attach the volume and pull the image. */
+export const podStartMillis = 300_000;
+
+/** The CronJob is the only object in the namespace that names the archive image. @throws Refused if there is none */
+export async function readBackupCronJob(session: Session, cluster: JetCluster): Promise<V1CronJob> {
+  const { namespace, name } = cluster.metadata;
+  if (!cluster.spec.backup) {
+    const command = `kubectl patch jetcluster ${name} -n ${namespace} --type=merge -p '{"spec":{"backup":{}}}'`;
+    throw new Refused(
+      `${namespacedName(cluster)} has no spec.backup. Backups need losslessRestart.mode Archive. To enable them without a schedule or a restart: ${session.kubectl(command)}`,
+    );
+  }
+  const ref = { resource: resources.cronJobs, namespace, name: childNames(name).backupCronJob };
+  const cronJob = await unlessMissing(session.client.get<V1CronJob>(ref));
+  if (cronJob && belongsTo(cluster.metadata, cronJob)) return cronJob;
+  const backedUp = conditionOf(cluster, "BackedUp");
+  const cause = backedUp?.status === "False" ? backedUp.message : "The operator has not created it yet.";
+  throw new Refused(`${namespacedName(cluster)} has no CronJob ${ref.name}. ${cause}`);
+}
+
+export async function unlessMissing<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (error instanceof NotFoundError) return undefined;
+    throw error;
+  }
+}
+
+export interface JobRef {
+  readonly resource: typeof resources.jobs;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** @param job has a `generateName` */
+export async function createJob({ client, namespace }: Session, job: V1Job): Promise<JobRef> {
+  const collection = { resource: resources.jobs, namespace, name: "" };
+  const { metadata } = await client.create<V1Job>(collection, job, { fieldManager: "kubectl-jet" });
+  return { ...collection, name: metadata?.name ?? "", uid: metadata?.uid ?? "" };
+}
+
+/** @returns undefined if the Job has been deleted */
+export async function readJob({ client }: Session, ref: JobRef): Promise<{ job: V1Job; pods: V1Pod[] } | undefined> {
+  const job = await unlessMissing(client.get<V1Job>(ref));
+  if (!job || job.metadata?.deletionTimestamp !== undefined) return undefined;
+  const labelSelector = `batch.kubernetes.io/controller-uid=${ref.uid}`;
+  const { items } = await client.list<V1Pod>(resources.pods, { namespace: ref.namespace, labelSelector });
+  return { job, pods: items };
+}
+
+export function containerState(pod: V1Pod | undefined, container: string): V1ContainerState | undefined {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod?.status ?? {};
+  return [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container)?.state;
+}
+
+const logTimeoutMillis = 30_000;
+
+export async function readLog({ logs, namespace }: Session, pod: V1Pod, query: LogQuery): Promise<string[]> {
+  const name = pod.metadata?.name ?? "";
+  const signal = AbortSignal.timeout(logTimeoutMillis);
+  const lines: string[] = [];
+  try {
+    for await (const line of logs.lines({ namespace, name }, query, signal)) lines.push(line);
+  } catch (error) {
+    throw signal.aborted ? new Refused(`reading the log of the pod ${name} timed out`) : error;
+  }
+  return lines;
+}
