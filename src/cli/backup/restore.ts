@@ -138,7 +138,7 @@ function requireRequest(cluster: JetCluster, request: RestoreRequest): string {
 async function awaitSelection(context: Context, request: RestoreRequest): Promise<void> {
   const { session, initial } = context;
   const cancel = session.plugin(`start ${initial.metadata.name} -n ${initial.metadata.namespace}`);
-  const advice = `The restore is still requested. Run this command again to continue it, or cancel it: ${cancel}`;
+  const advice = `The operator keeps trying. Run this command again to continue. While the problem persists, this cancels the restore: ${cancel}`;
   await poll(session, async (waitedMillis) => {
     const cluster = await readCluster(session, initial.metadata.name);
     const value = requireRequest(cluster, request);
@@ -184,7 +184,8 @@ function followStatus({ initial, show }: Context, cluster: JetCluster, waitedMil
     return;
   }
   const stalled = conditionOf(cluster, "Stalled");
-  if (stalled?.status !== "True") {
+  // A download reports no progress, so a long one counts as stalled. Its Job has a deadline.
+  if (stalled?.status !== "True" || stalled.reason === "Restoring") {
     const reconciling = conditionOf(cluster, "Reconciling");
     if (reconciling?.status === "True") show(cluster.status?.blockedBy?.[0]?.observed ?? reconciling.message);
     return;

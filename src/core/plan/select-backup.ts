@@ -48,6 +48,7 @@ function fulfil(observation: Observation, ledger: Ledger, request: RestoreReques
   const task: Work = { does: "select", size: 0, nonce: hashOf(value), requested: request };
   const work = workOf(observation, task);
   if (!work) return startWork(observation, task, `verifying ${describe(request)} before it is restored`);
+  if (work.phase === "Ready" && request.source === "bucket") return waitFor(downloading(request));
   if (work.phase === "Starting" || work.phase === "Ready") return waitFor(preparing(observation));
   const { result, phase, trouble } = work;
   if (result?.digest === request.digest) {
@@ -84,6 +85,15 @@ function startingFrom(ledger: Ledger, verified: Archive, accepted: string, now: 
 
 function describe(request: RestoreRequest): string {
   return `${fullBackupId(request)} ${request.source === "bucket" ? "in the bucket" : "on the volume"}`;
+}
+
+function downloading(request: RestoreRequest): Unmet {
+  return {
+    check: "Restoring",
+    observed: `downloading and verifying ${fullBackupId(request)}`,
+    needed: "an intact copy of the requested backup on the volume",
+    remedy: "wait: the time depends on the size of the backup and the speed of the bucket",
+  };
 }
 
 function failed(request: RestoreRequest, cause: string): Unmet {

@@ -87,6 +87,13 @@ test("reports a failed verification, and continues without another listing when 
   expect(writes(api).slice(before)).toEqual([naming("PATCH")]);
 });
 
+test("keeps waiting during a long download", async () => {
+  const orders = install(api);
+  const downloading = () => setCondition(orders, "Stalled", "Restoring");
+  const steps = [downloading, () => fulfil(orders), () => setCondition(orders, "Ready")];
+  expect(await restore(steps, "backup-1")).toMatchObject({ code: 0 });
+});
+
 test("only waits when it is run again during the start", async () => {
   const orders = install(api);
   const steps = [() => fulfil(orders), () => setCondition(orders, "Stalled", "TooFewForJobs")];

@@ -66,6 +66,12 @@ test("downloads a backup from the bucket of spec.backup.to", () => {
   });
 });
 
+test("reports a download that is under way", () => {
+  const value = valueFor({ source: "bucket" });
+  const run = runOf("select", taskOf(requested({}, value)).nonce);
+  expect(stepOf(withJob({ run, phase: "Ready" }, {}, value))).toMatchObject({ for: { check: "Restoring" } });
+});
+
 test("records the verified backup, and forgets the jobs and losses of the abandoned state", () => {
   const lossy = { ...ledger, stopped: { ...stopped, lossless: false }, stateLost: { at: saved.at, jobs: [] } };
   const next = ledgerAfter(withJob(verified, { ledger: lossy }))!;
