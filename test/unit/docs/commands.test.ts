@@ -85,7 +85,9 @@ describe("shell blocks", () => {
 
 describe("kubectl jet", () => {
   // Prose may name a command without its arguments, so only spans with arguments are parsed.
-  const inline = pages.flatMap(inlineCode).filter((code) => /^kubectl jet [a-z]+ \S/.test(code));
+  const inline = pages
+    .flatMap(inlineCode)
+    .filter((code) => /^kubectl jet (backup [a-z]+|(?!backup )[a-z]+) \S/.test(code));
   const calls = [...new Set([...shellLines.filter((line) => line.startsWith("kubectl jet ")), ...inline])];
 
   test.each(calls)("accepts the arguments of `%s`", (call) => {
@@ -96,7 +98,9 @@ describe("kubectl jet", () => {
   });
 
   test("has a row for each command and exit code", () => {
-    const names = tableRows("docs/kubectl-jet.md", "Commands").map(([usage = ""]) => /\w+/.exec(usage)?.[0]);
+    const names = tableRows("docs/kubectl-jet.md", "Commands").map(
+      ([usage = ""]) => /[a-z]+( [a-z]+)?/.exec(usage)?.[0],
+    );
     expect(names).toEqual(expect.arrayContaining(commands.map(({ name }) => name)));
     const codes = tableRows("docs/kubectl-jet.md", "Exit codes").map(([code]) => Number(code));
     expect(codes).toEqual(exitCodes.map(([code]) => code));
