@@ -39,6 +39,8 @@ export interface Archiving extends Common {
   readonly keep: number;
   /** Nonce of the archive that the cluster has until then, which stays beside these. */
   readonly noted?: string;
+  /** Nonce of the generation that a user has asked to restore, which is never deleted. */
+  readonly pinned?: string;
   readonly exclude: readonly string[];
   /** The configurations in the members' file. All others were added at run time. */
   readonly declared?: DeclaredNames;
@@ -91,6 +93,7 @@ const flags = {
     "cluster-name": text,
     "health-port": text,
     noted: text,
+    pinned: text,
     "most-quorum": text,
     jobs: text,
     generation: text,
@@ -169,6 +172,7 @@ const archiving = {
   size: number(1, 99),
   keep: number(1, 10),
   noted: nonce.optional(),
+  pinned: nonce.optional(),
   exclude: z.array(word).default([]),
   declared: declared.optional(),
   snapshots: z.enum(["Whole", "Any"]).default("Whole"),
@@ -246,8 +250,9 @@ export function parseTask(does: Task["does"], argv: readonly string[]): Task {
     const lowered = mostQuorum === undefined ? {} : { mostQuorum };
     return { does: data.does, ...shared, generation, digest, unrestorable, ...lowered, ...(jobs && { jobs }) };
   }
-  const { uid, size = data.member.length, keep, noted, exclude, snapshots } = data;
-  const optional = { ...(noted !== undefined && { noted }), ...(data.declared && { declared: data.declared }) };
+  const { uid, size = data.member.length, keep, noted, pinned, exclude, snapshots } = data;
+  const retained = { ...(noted !== undefined && { noted }), ...(pinned !== undefined && { pinned }) };
+  const optional = { ...retained, ...(data.declared && { declared: data.declared }) };
   const archived = { ...shared, uid, size, keep, exclude, snapshots, ...optional };
   if (data.does === "backup") {
     const {

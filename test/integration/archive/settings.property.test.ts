@@ -110,7 +110,12 @@ describe.each(enginesToTest())("combinations of settings on %s", (version) => {
 
     expect(await member.save()).not.toBeTypeOf("string");
     await member.start(settings);
-    expect(await member.restore()).not.toBeTypeOf("string");
+    const outcome = await member.restore();
+    if (typeof outcome === "string") {
+      // Items can depend on a configuration that was not kept. The user then has to declare it or accept the loss.
+      expect(named).toContain(/^DataNotRestorable: .*? (s\d+) /.exec(outcome)?.[1]);
+      expect(await member.restore("--unrestorable=Skip")).not.toBeTypeOf("string");
+    }
 
     const changed: string[] = [];
     for (const each of structures) {

@@ -84,7 +84,7 @@ test("they are asked again after a minute, and then less and less often, in the 
 
 test("members are asked in every mode, because their partition backups matter without an archive too", async () => {
   const { at, asked } = harness(holding(10));
-  expect(await at(0, observe({ size: 3 }).cluster)).toBeUndefined();
+  expect(await at(0, observe({ size: 3 }).cluster)).toMatchObject({ known: true });
   expect(asked).toHaveLength(1);
 });
 

@@ -24,7 +24,7 @@ function archiveErrors(): string[] {
 
 /** Every reason that the planner or a condition can report, read from the source. */
 function statusReasons(): string[] {
-  const literals = captures(textsBelow(core), /\b(?:check|reason): "([A-Za-z]+)"/g);
+  const literals = captures(textsBelow(core), /(?:\bcheck:|\breason:|Reason =) "([A-Za-z]+)"/g);
   const ready = readFileSync(join(core, "status/ready.ts"), "utf8");
   const operations = captures([ready], /^ {2}[A-Z][a-z]+: "([A-Z][a-z]+)",$/gm);
   return [...new Set([...literals, ...operations])].sort();

@@ -19,13 +19,13 @@ test("reads settings and indexes, and omits what is disabled", () => {
 });
 
 test("tells configurations that clients added from declared ones and from Hazelcast's own copies", () => {
-  const maps = { default: 1, "a*": 2, declared: 3, copy: 1, "a-copy": 2, added: 2, "ab*": 1, "__jet.results": 6 };
+  const maps = { default: 1, "a*": 2, declared: 3, copy: 1, "a-copy": 2, own: 2, "ab*": 1, "__jet.results": 6 };
   const configs = structureConfigsIn(
     Object.entries(maps)
       .map(([name, count]) => map(name, backups(count)))
       .join(""),
   );
-  expect(addedAtRunTime(configs, { map: ["a*", "declared"] }).map(({ name }) => name)).toEqual(["added", "ab*"]);
+  expect(addedAtRunTime(configs, { map: ["a*", "declared"] }).map(({ name }) => name)).toEqual(["own", "ab*"]);
 });
 
 test("a configuration with a listener cannot be restored", () => {

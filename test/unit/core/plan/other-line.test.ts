@@ -70,7 +70,7 @@ test("one that also loses what a snapshot lacks can be accepted: an annotation s
 test("what was accepted before the stop holds after an edit of the spec, while nobody runs", () => {
   const ledger = stoppedWith(written(upgrading, formed(3)));
   const metadata = { finalizers: [finalizer], generation: 8 };
-  const step = plan(observe({ ...upgrading, size: 0, ledger, metadata, specHash: "spec", restartHash: "restart" }));
+  const step = plan(observe({ ...idle, jobs, size: 0, ledger, metadata }));
   expect(step).toMatchObject({ effect: { kind: "Scale", to: 3 } });
 });
 
