@@ -13,7 +13,7 @@ import { type ArchivedMap, type ArchivedStructure, expiringKind, type Manifest, 
 import { Meter, type OnProgress } from "./progress.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
 import { refuseJobs, refuseOtherJobs, takenOver } from "./restored-jobs.ts";
-import { restoreConfigs, restoreIndexes } from "./run-time-config.ts";
+import { type AddedIndexes, restoreConfigs, restoreIndexes } from "./run-time-config.ts";
 import { isStored } from "./stored-structures.ts";
 import { refuseUnrestorable, tryToRestore, type Unrestorable } from "./unrestorable.ts";
 
@@ -91,7 +91,7 @@ export async function restoreInto(
     );
   }
   // The user's data comes first because it is large, and no job needs to be checked while it is written.
-  const failed = await loadUserData(cluster, data, options);
+  const { failed, withoutIndexes } = await loadUserData(cluster, data, options);
   if (request.unrestorable !== "Skip") refuseUnrestorable(failed);
   await loadEngineMaps(cluster, data, options);
   if (exported) {
@@ -100,7 +100,11 @@ export async function restoreInto(
     await refuseJobs(cluster);
   }
   options.meter.end();
-  const skipped = [...failed.map(({ kind, name }) => `${kind}/${name}`), ...(data.lacksCatalog ? [lostCatalog] : [])];
+  const skipped = [
+    ...failed.map(({ kind, name }) => `${kind}/${name}`),
+    ...withoutIndexes.map((name) => `indexes/${name}`),
+    ...(data.lacksCatalog ? [lostCatalog] : []),
+  ];
   return { ...(exported && summaryOf(exported, manifest)), ...(skipped.length > 0 && { skipped }) };
 }
 
@@ -158,7 +162,7 @@ async function loadRecords(cluster: OpenCluster, options: LoadOptions): Promise<
 }
 
 /** Restores the user's data structures and maps. One that the members reject does not keep the others from being restored. */
-async function loadUserData({ maps }: OpenCluster, data: Data, options: LoadOptions): Promise<Unrestorable[]> {
+async function loadUserData({ maps }: OpenCluster, data: Data, options: LoadOptions) {
   const indexes = Map.groupBy(options.generation.manifest.runTime?.indexes ?? [], ({ map }) => map);
   const failed: (Unrestorable | undefined)[] = [];
   for (const structure of data.structures) {
@@ -167,14 +171,24 @@ async function loadUserData({ maps }: OpenCluster, data: Data, options: LoadOpti
     if (kind === expiringKind) continue;
     failed.push(await tryToRestore(structure, () => loadStructure(maps, { ...structure, kind }, options)));
   }
+  const withoutIndexes: string[] = [];
   for (const map of data.maps.filter(({ kind }) => kind === "user")) {
-    const load = async () => {
-      await restoreIndexes(maps, map.name, indexes.get(map.name) ?? []);
-      await loadMap(maps, map, options);
-    };
-    failed.push(await tryToRestore({ kind: "map", name: map.name }, load));
+    const { name } = map;
+    const load = (added: AddedIndexes) =>
+      tryToRestore({ kind: "map", name }, async () => {
+        await restoreIndexes(maps, name, added);
+        await loadMap(maps, map, options);
+      });
+    let rejection = await load(indexes.get(name) ?? []);
+    if (rejection && indexes.has(name)) {
+      // No edit of the spec can remove an index that is in the archive, and an application can add it again.
+      await maps.remove(name);
+      rejection = await load([]);
+      if (!rejection) withoutIndexes.push(name);
+    }
+    failed.push(rejection);
   }
-  return failed.filter((each) => each !== undefined);
+  return { failed: failed.filter((each) => each !== undefined), withoutIndexes };
 }
 
 const order: readonly MapKind[] = ["resources", "snapshot", "results", "sql"];

@@ -15,6 +15,8 @@ const pollMillis = 500;
 
 export interface WriteBehindOptions {
   readonly patienceMillis: number;
+  /** Whether a queue is awaited for as long as it gets shorter. A deletion must not spend its timeout on a slow store. */
+  readonly awaitsProgress: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -30,12 +32,14 @@ interface WriteBehindMap {
 
 async function writeBehindMaps(maps: ClusterMaps): Promise<WriteBehindMap[]> {
   const configOf = lookupIn(await maps.configs());
-  return (await maps.objects()).flatMap(({ service, name }) => {
+  const found = (await maps.objects()).flatMap(({ service, name }) => {
     const { settings = {} } = (service === mapService && configOf("map", name)) || {};
     const delayMillis = 1_000 * Number(settings["map-store/write-delay-seconds"] ?? 0);
     const isAwaited = delayMillis <= longestAwaitedDelayMillis && settings["statistics-enabled"] === "true";
     return delayMillis > 0 ? [{ name, delayMillis, isAwaited }] : [];
   });
+  const lacksMetrics = found.length > 0 && (await maps.dirtyEntries()).collectedAt.includes(undefined);
+  return lacksMetrics ? found.map((map) => ({ ...map, isAwaited: false })) : found;
 }
 
 /**
@@ -59,11 +63,14 @@ export async function drainQueues(maps: ClusterMaps, options: WriteBehindOptions
 async function flush(maps: ClusterMaps, chosen: readonly WriteBehindMap[], options: WriteBehindOptions) {
   const unwritten = new Map<string, number>();
   const queued = async (name: string) => (await maps.dirtyEntries()).entries.get(name) ?? 0;
+  const patienceMillis = options.awaitsProgress
+    ? options.patienceMillis
+    : Math.ceil(options.patienceMillis / chosen.length);
   for (const { name } of chosen) {
     let before = await queued(name);
-    while (!(await maps.flush(name, options.patienceMillis))) {
+    while (!(await maps.flush(name, patienceMillis))) {
       const now = await queued(name);
-      if (now >= before) {
+      if (now >= before || !options.awaitsProgress) {
         unwritten.set(name, now);
         break;
       }
@@ -86,7 +93,9 @@ async function awaitEmptyQueues(maps: ClusterMaps, awaited: readonly WriteBehind
     const total = [...unwritten.values()].reduce((sum, count) => sum + count, 0);
     const isFresh = collectedAt.every((at, member) => at === undefined || at !== stale[member]);
     if (isFresh && total === 0) return unwritten;
-    if (isFresh && total < shortest) [shortest, deadline] = [total, performance.now() + limitMillis];
+    if (options.awaitsProgress && isFresh && total < shortest) {
+      [shortest, deadline] = [total, performance.now() + limitMillis];
+    }
     if (performance.now() > deadline) return unwritten;
     await pause(pollMillis, undefined, { signal: options.signal });
   }

@@ -85,7 +85,7 @@ export async function keepCopy(
 async function standingStill(task: SaveTask, { access, health, signal }: SaveOptions): Promise<StoppedCluster> {
   using cluster = await openCluster(access, signal);
   const { maps } = cluster;
-  const patience = { patienceMillis: task.storePatienceMillis, signal };
+  const patience = { patienceMillis: task.storePatienceMillis, awaitsProgress: task.unwritten === "Fail", signal };
   const checked = (unwritten: Unwritten) => {
     if (task.unwritten === "Fail") refuseUnwritten(unwritten);
     return unwritten.keys();

@@ -36,7 +36,9 @@ export function startFromArchive(observation: Observation, ledger: Ledger, archi
   if (busy) return busy;
   const asSnapshots = isOfOtherLine(observation, archive);
   const fits = asSnapshots ? [] : [enoughMembers(archive, size)];
-  const unmet = firstUnmet(observation, [archiveVolumeThere, volumeFree, ...fits, wantedProtectionMet(size)]);
+  // A cluster that could be saved at this size uses no data structure that needs more members.
+  const usable = size === ledger.formedSize ? [] : [wantedProtectionMet(size)];
+  const unmet = firstUnmet(observation, [archiveVolumeThere, volumeFree, ...fits, ...usable]);
   if (unmet) return waitOrBlocked(unmet);
   const lowered = asSnapshots ? undefined : loweredQuorum(observation, archive, size);
   const accepted = asSnapshots ? { asSnapshots, accepted: submitAgain(observation) } : lowered;
@@ -210,7 +212,9 @@ function load(observation: Observation, ledger: Ledger, operation: LedgerOperati
   if (work.phase !== "Succeeded")
     return waitOrBlocked(work.phase === "Ready" ? loading(observation) : preparing(observation));
   const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(observation, work, archive);
-  const lacking = restored ? listedAs(observation, restored) : unheard;
+  // Only the Job's result says what it has skipped.
+  const lacksResult = !work.result && (operation.asSnapshots || operation.skipsUnrestorable);
+  const lacking = restored && !lacksResult ? listedAs(observation, restored) : unheard;
   if (lacking) return endWork(observation, `restoring again: ${lacking.observed}`) ?? waitFor(lacking);
   const next = operation.asSnapshots
     ? finishLoadingSnapshots(ledger, work.result?.withoutState ?? [], timeOf(observation))
@@ -247,8 +251,8 @@ function withJobs(observation: Observation, { result }: ArchiveWork, archive: Ar
 
 const unheard: Unmet = {
   check: "RestoreIncomplete",
-  observed: "the pod that restored is gone, and with it which jobs ran",
-  needed: "the jobs that are to go on",
+  observed: "the restore pod is gone, and its result with it",
+  needed: "the result of the restore",
   remedy: "wait: the operator restores the archive again",
 };
 

@@ -19,6 +19,7 @@ import {
 } from "./gates.ts";
 import { nextToReplace, outdatedPods } from "./outdated.ts";
 import { placesKnown } from "./placement.ts";
+import { protectionNotRaisedAbove } from "./protection.ts";
 import { acceptedLoss, disruption, holdForSnapshots, unacceptedLoss } from "./snapshots.ts";
 import { type Step, waitOrBlocked } from "./step.ts";
 import { jobsToSuspend, suspendFirst } from "./suspend-jobs.ts";
@@ -39,7 +40,7 @@ export function roll(observation: Observation, ledger: Ledger): Step {
   // One that the operation before has just let go on could not be suspended yet, and the engine would do that when the first member goes.
   const started = idle ? [] : [jobsStarted];
   const gates = noPodRuns(observation) ? [] : [placesKnown, ...whole, ...asked, ...started, evictionsBlocked];
-  const unmet = firstUnmet(observation, gates);
+  const unmet = protectionNotRaisedAbove(observation, size) ?? firstUnmet(observation, gates);
   if (unmet) return waitOrBlocked(unmet);
   const accepted = gates.length === 0 || idle || mends ? undefined : acceptedLoss(observation, relies);
   return writeTemplate(observation, ledger, accepted);
@@ -52,7 +53,8 @@ export function roll(observation: Observation, ledger: Ledger): Step {
  */
 function correct(observation: Observation, ledger: Ledger): Step {
   const others = noPodRuns(observation) ? [] : [placesKnown, everybodyReachable, othersWhole, evictionsBlocked];
-  const unmet = firstUnmet(observation, others);
+  const size = observation.statefulSet?.replicas ?? 0;
+  const unmet = protectionNotRaisedAbove(observation, size) ?? firstUnmet(observation, others);
   return unmet ? waitOrBlocked(unmet) : writeTemplate(observation, ledger);
 }
 

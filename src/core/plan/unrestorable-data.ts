@@ -31,7 +31,7 @@ export function afterRejectedData(
     check: "RestoreFailed",
     observed: work.trouble ?? "the members rejected a part of the archive",
     needed: "members that accept all data of the archive",
-    remedy: `correct the spec, and the operator starts again with it. To start without this data, which stays in archive ${ledger.archive?.generation}: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `correct the spec, and the operator starts again with it. To start without this data, which is lost for good once later stops have replaced archive ${ledger.archive?.generation}: ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
   });
 }

@@ -2,7 +2,7 @@ import { lossAcknowledged, requiredAcceptValue, userAccepted } from "../evidence
 import type { Observation } from "../evidence/observation.ts";
 import { isStopRequested, needsFullRestart } from "../evidence/wishes.ts";
 import type { Ledger, LedgerOperation } from "../ledger.ts";
-import { acceptSubmitAgain, noteSubmitted, takeNoteOfJobs } from "../ledger-transitions.ts";
+import { acceptSubmitAgain, noteSubmitted, takeNoteOfJobs, useUp } from "../ledger-transitions.ts";
 import { isOfOtherLine } from "./archive-restore.ts";
 import { planEffect } from "./evidence.ts";
 import { keepJobMemory } from "./job-memory.ts";
@@ -14,6 +14,7 @@ import type { Step } from "./step.ts";
 /** What is done about jobs whatever else is under way: a split does not wait for the end of an operation that it holds up. */
 export function watchJobs(observation: Observation, ledger: Ledger): Step | undefined {
   const { operation, formedSize, stopped, stateLost } = ledger;
+  if (stopped && !operation && !stateLost) return acknowledgeWhileSuspended(observation, ledger);
   if (formedSize === undefined || stopped || stateLost) return undefined;
   const smaller = operation && nobodyWorks(operation) ? undefined : suspendSmallerSides(observation, ledger);
   // In an operation the whole cluster stops, or has not worked yet.
@@ -25,6 +26,14 @@ export function watchJobs(observation: Observation, ledger: Ledger): Step | unde
     keepJobMemory(observation, ledger) ??
     dropToSubmit(observation, ledger)
   );
+}
+
+/** A start that is pending may need the acceptance for itself, so only a suspended cluster uses it here. */
+function acknowledgeWhileSuspended(observation: Observation, ledger: Ledger): Step | undefined {
+  const acknowledged = ledger.earlierLoss && observation.cluster.spec.suspend && lossAcknowledged(observation, true);
+  if (!acknowledged) return undefined;
+  const { earlierLoss: _, ...next } = useUp(ledger, acknowledged);
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss before the stop is acknowledged");
 }
 
 /** Only by a word that nothing else has asked for: one that confirms another loss says nothing of these jobs. */

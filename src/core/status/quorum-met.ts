@@ -27,7 +27,9 @@ function howToLower({ observation, cluster }: Assessment, neededBy: string, need
   const grow = `scale up to ${oddAtLeast(2 * needed - 1)} members`;
   if (!neededBy.startsWith("job ")) return `To tolerate more failures, lower its minimum-cluster-size or ${grow}.`;
   if (!runningEngine(observation).jobConfigUpdate) return `To tolerate more failures, resubmit the job or ${grow}.`;
-  return cluster.spec.jobs.quorumRefresh === "Automatic"
-    ? "The operator lowers the job's quorum when the job is running with complete snapshots and the cluster is healthy."
-    : "To lower the job's quorum, set spec.jobs.quorumRefresh to Automatic.";
+  const how =
+    cluster.spec.jobs.quorumRefresh === "Automatic"
+      ? "The operator lowers the job's quorum when the job is running with complete snapshots, the cluster is healthy and no maintenance window has to be awaited."
+      : "To lower the job's quorum, set spec.jobs.quorumRefresh to Automatic.";
+  return `${how} A job without snapshots must be resubmitted instead.`;
 }

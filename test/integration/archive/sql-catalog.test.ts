@@ -66,9 +66,9 @@ test("an SQL job of 5.5 continues on 5.7 with the statement that the status give
   await member.save();
   await start(member, "5.7.0");
   expect(await member.restore("--jobs=AsSnapshots")).toMatchObject({ exportedSnapshots: 1 });
-  // A job that fails without its snapshot shows that Hazelcast reads the option.
+  // An SQL job is suspended when it fails. Failing without its snapshot shows that Hazelcast reads the option.
   await member.run(`sql ${withInitialSnapshot(statement.replace("feed", "other"), "missing")}`);
-  await jobsOf(member.cluster).reaches("other", "FAILED");
+  await jobsOf(member.cluster).reaches("other", "SUSPENDED");
   await member.run(`sql ${withInitialSnapshot(statement, "feed")}`);
   await jobsOf(member.cluster).reaches("feed", "RUNNING");
 });

@@ -28,6 +28,7 @@ describe.each(enginesToTest())("maps that depend on an application's classes on 
     const hazelcast = { map, "user-code-deployment": { enabled: true } };
     await member.start({ version, classPath: [await shopJar()], hazelcast });
     await member.run("orders indexed 100", "orders objects 100", "orders binary 100");
+    await member.run("orders queried 100", "index queried SORTED amount");
   });
   afterAll(async () => {
     await member[Symbol.asyncDispose]();
@@ -35,7 +36,8 @@ describe.each(enginesToTest())("maps that depend on an application's classes on 
   });
 
   test("the status warns about maps whose values the members deserialize", async () => {
-    expect((await member.findings()).notKept).toEqual(["uploaded classes/indexed", "uploaded classes/objects"]);
+    const warnings = (await member.findings()).notKept.filter((item) => !item.endsWith("/queried"));
+    expect(warnings).toEqual(["uploaded classes/indexed", "uploaded classes/objects"]);
   });
 
   test("a stop flushes a store with a long write delay, and is refused while that store is down", async () => {
@@ -67,7 +69,23 @@ describe.each(enginesToTest())("maps that depend on an application's classes on 
       naming(/^DataNotRestorable/, "map indexed", "map objects", "spec.classPath"),
     );
     const dropped = expect.arrayContaining(["map/indexed", "map/objects"]);
-    expect(await member.restore("--unrestorable=Skip")).toMatchObject({ dropped });
-    expect(await member.run("size binary")).toBe("100");
+    const withoutIndex = expect.arrayContaining(version.startsWith("4.") ? [] : ["indexes/queried"]);
+    const restored = await member.restore("--unrestorable=Skip");
+    expect(restored).toMatchObject({ dropped });
+    expect(restored).toMatchObject({ dropped: withoutIndex });
+    expect([await member.run("size binary"), await member.run("size queried")]).toEqual(["100", "100"]);
   });
 });
+
+test.each(enginesToTest())(
+  "a stop finds a store that is down although the members of %s have no metrics",
+  async (version) => {
+    await using member = new RestartedMember();
+    const properties = { directory: join(tmpdir(), `jet-missing-database-${process.pid}`) };
+    const store = { enabled: true, "class-name": "shop.DirectoryStore", "write-delay-seconds": 1, properties };
+    const hazelcast = { map: { quick: { "map-store": store } }, metrics: { enabled: false } };
+    await member.start({ version, classPath: [await shopJar()], hazelcast });
+    await member.run("fill quick 3 10");
+    expect(await member.save(patience)).toEqual(naming(/^UnwrittenEntries/, "map quick"));
+  },
+);

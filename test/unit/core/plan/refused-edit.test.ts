@@ -57,6 +57,13 @@ describe("Hazelcast's split-brain protection of data structures", () => {
     expect(next(edit)).toBe("blocked BelowProtectionMinimum");
   });
 
+  test("cannot be raised above the size of the cluster during a rolling update either", () => {
+    const ledger = ledgerAfter({ size: 3, specHash: "other" })!;
+    const wanted = { ...free, protection: { name: "guard", minimum: 5 } };
+    const edit: Case = { size: 3, ledger, config: { running: free, wanted }, specHash: "third" };
+    expect(next(edit)).toBe("blocked BelowProtectionMinimum");
+  });
+
   test("refuses a restore into too few members", () => {
     const ledger = formed(3, { stopped: { lossless: true, at: saved.at }, archive: { ...saved, jobs: [] } });
     const stopped: Case = {
@@ -68,6 +75,8 @@ describe("Hazelcast's split-brain protection of data structures", () => {
     expect(next({ ...stopped, spec: { ...archiveMode, replicas: 1 }, config: both })).toBe(
       "blocked BelowProtectionMinimum",
     );
+    const savedAlone = { ...stopped, ledger: { ...ledger, formedSize: 1 } };
+    expect(next({ ...savedAlone, spec: { ...archiveMode, replicas: 1 }, config: both })).toMatch(/^Scale 0→1/);
   });
 });
 
@@ -92,6 +101,13 @@ describe("quorumRefresh: Automatic on an idle cluster", () => {
   test.each<[string, Case]>([
     ["the field is not set", { spec: {} }],
     ["the engine cannot change a job's configuration", { version: "5.2.5", ledger: formed(3, { version: "5.2.5" }) }],
+    ["it has no snapshots", { jobs: [{ ...strict, keepsState: false }] }],
+    [
+      "a maintenance window has to be awaited",
+      {
+        spec: { ...idle.spec, maintenanceWindows: [{ name: "night", schedule: "0 2 * * *", durationSeconds: 3_600 }] },
+      },
+    ],
     ["the user has suspended the job", { jobs: [{ ...strict, status: "SUSPENDED", suspension: "" }] }],
     [
       "its snapshots are incomplete",

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../src/api/names.ts";
 import { eventOf } from "../../../../src/core/event-reason.ts";
-import { archivedJobs } from "../../../../src/core/evidence/archive.ts";
+import { archivedJobs, runOf } from "../../../../src/core/evidence/archive.ts";
 import type { Ledger } from "../../../../src/core/ledger.ts";
 import { beginRestore, finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
 import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
@@ -50,6 +50,18 @@ describe("a restore that the members reject", () => {
     const step = plan(observe({ ...rejected, ledger, archive: { claim, work: undefined } }));
     expect(step).toMatchObject({ effect: { task: { does: "restore", skipsUnrestorable: true } } });
   });
+
+  test("is repeated if the result that lists the skipped data is lost", () => {
+    const ledger = ledgerAfter({ ...rejected, metadata: accepting("lose-data") })!;
+    const started = plan(observe({ ...rejected, ledger, archive: { claim, work: undefined } }));
+    if (started.kind !== "effect" || started.effect.kind !== "CreateArchiveJob") throw new Error("no restore");
+    const succeeded = loading({
+      phase: "Succeeded",
+      run: runOf("restore", started.effect.task.nonce),
+      result: undefined,
+    });
+    expect(plan(observe({ ...succeeded, ledger }))).toMatchObject({ says: naming("restoring again", "result") });
+  });
 });
 
 describe("a stop that found unwritten entries of a write-behind store", () => {
@@ -94,6 +106,13 @@ test("what a stop dropped is in its result and in a warning, unless the spec acc
   const message = "dropped by the stop: CP lock/leader, PN counter/visits";
   expect(step).toMatchObject({ effect: { ledger: { lastOperation: { kind: "Stop", message } } } });
   expect(step.kind === "effect" && eventOf(step, halting)).toMatchObject({ type: "Warning", reason: "DataDropped" });
+});
+
+test("a possible loss from before the stop can be acknowledged while the cluster is suspended", () => {
+  const ledger = { ...stoppedWith(), earlierLoss: { says: "two members were missing", certain: false } };
+  const suspended: Case = { ...running, size: 0, ledger, spec: { ...archiveMode, suspend: true } };
+  expect(next(suspended)).toBe("done");
+  expect(ledgerAfter({ ...suspended, metadata: accepting("acknowledge-loss") })).not.toHaveProperty("earlierLoss");
 });
 
 test("a stopped cluster starts with the template of a newer operator", () => {
