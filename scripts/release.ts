@@ -7,6 +7,7 @@ import { run } from "../test/cluster/run.ts";
 import { writeBillOfMaterials } from "./release/bill-of-materials.ts";
 import { packageChart, pushChart } from "./release/chart.ts";
 import { type Builder, builders, pushImage } from "./release/image.ts";
+import { packNpmPackage } from "./release/npm-package.ts";
 import { runStages, StageFailed } from "./stages.ts";
 
 /** `npm run release`: everything that people install, from a clean checkout; see docs/development.md. */
@@ -106,7 +107,7 @@ async function release(argv: readonly string[]): Promise<void> {
     },
     {
       name: "npm package",
-      run: async () => void (await run(["npm", "pack", `--pack-destination=${output}`], { cwd: repositoryRoot })),
+      run: async () => void (await packNpmPackage(output)),
     },
     { name: "bill of materials", run: () => writeBillOfMaterials(join(output, `jet-operator-${version}.cdx.json`)) },
   ]);

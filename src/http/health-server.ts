@@ -1,4 +1,5 @@
-import { type Answer, application } from "./application.ts";
+import type { RequestHandler } from "express";
+import { application } from "./application.ts";
 import type { Check, HealthChecks } from "./health.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
@@ -16,12 +17,13 @@ export function startHealthServer(
 }
 
 const answer =
-  (checks: Readonly<Record<string, Check>>): Answer =>
-  () => {
+  (checks: Readonly<Record<string, Check>>): RequestHandler =>
+  (_request, response) => {
     const results = Object.entries(checks).map(([name, check]) => ({ name, failure: check() }));
     const failed = results.some(({ failure }) => failure !== undefined);
     const lines = results.map(({ name, failure }) =>
       failure === undefined ? `[+]${name} ok` : `[-]${name} failed: ${failure}`,
     );
-    return failed ? { status: 503, body: `${lines.join("\n")}\n` } : { status: 200, body: "ok\n" };
+    if (failed) response.status(503).send(`${lines.join("\n")}\n`);
+    else response.send("ok\n");
   };

@@ -1,6 +1,6 @@
-import type { Registry } from "prom-client";
-import { WideRegistry } from "../observability/wide-gauge.ts";
-import { application, type Reply } from "./application.ts";
+import type { RequestHandler } from "express";
+import type { WideRegistry } from "../observability/wide-gauge.ts";
+import { application } from "./application.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
 /**
@@ -10,15 +10,19 @@ import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
  */
 export function startMetricsServer(
   address: ListenAddress,
-  registry: Registry,
+  registry: WideRegistry,
   onFault: (error: unknown) => void,
 ): Promise<HttpListener> {
-  const render = shared<Reply["body"]>(() =>
-    registry instanceof WideRegistry ? registry.parts() : registry.metrics(),
-  );
-  const headers = { "Content-Type": registry.contentType };
-  const app = application({ "/metrics": async () => ({ status: 200, headers, body: await render() }) }, onFault);
-  return listen("/metrics", address, app);
+  const render = shared(() => registry.parts());
+  const scrape: RequestHandler = async (_request, response) => {
+    const parts = await render();
+    // The parts are written one by one, because joining them would double the memory that a large scrape needs.
+    const length = parts.reduce((sum, part) => sum + part.length, 0);
+    response.writeHead(200, { "Content-Type": registry.contentType, "Content-Length": length });
+    for (const part of parts) response.write(part);
+    response.end();
+  };
+  return listen("/metrics", address, application({ "/metrics": scrape }, onFault));
 }
 
 function shared<T>(produce: () => Promise<T>): () => Promise<T> {

@@ -1,4 +1,5 @@
-import { widthOf, wrap } from "./wrap.ts";
+import stringWidth from "string-width";
+import { wrap } from "./wrap.ts";
 
 /** Text, or text in a colour: the colour's own characters take no room. */
 export type Cell = string | { readonly text: string; paint(text: string): string };
@@ -22,7 +23,8 @@ export const textOf = (cell: Cell): string => (typeof cell === "string" ? cell :
 function naturalWidths(rows: readonly (readonly Cell[])[]): number[] {
   const widths: number[] = [];
   for (const row of rows) {
-    for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, widthOf(textOf(cell)));
+    for (const [column, cell] of row.entries())
+      widths[column] = Math.max(widths[column] ?? 0, stringWidth(textOf(cell)));
   }
   return widths;
 }
@@ -50,7 +52,7 @@ function linesOf(row: readonly Cell[], widths: readonly number[]): string[] {
     const parts = texts.slice(0, last + 1).map((text, column) => {
       const cell = row[column] ?? "";
       const painted = typeof cell === "string" || text === "" ? text : cell.paint(text);
-      return column === last ? painted : painted + " ".repeat(Math.max(0, (widths[column] ?? 0) - widthOf(text)));
+      return column === last ? painted : painted + " ".repeat(Math.max(0, (widths[column] ?? 0) - stringWidth(text)));
     });
     return `${parts.join(gap)}\n`;
   });

@@ -2,11 +2,12 @@
  * Installs the programs as users do, outside the checkout, and runs them on the machine's own Node rather than on the one that the
  * project brings for its scripts. That is Node 20 on the machines that the README describes.
  */
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { packNpmPackage } from "../../scripts/release/npm-package.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { binary } from "../cluster/control-plane.ts";
 import { run } from "../cluster/run.ts";
@@ -28,15 +29,13 @@ afterAll(() => rmSync(work, { recursive: true, force: true }));
 
 /** A user's shell in this folder, with the programs that npm has installed there. */
 function shellIn(folder: string) {
-  const installed = folder === repository ? [] : [join(folder, "node_modules", ".bin")];
-  const PATH = [...installed, dirname(binary("kubectl")), ...machinePath].join(delimiter);
+  const PATH = [join(folder, "node_modules", ".bin"), dirname(binary("kubectl")), ...machinePath].join(delimiter);
   return { cwd: folder, env: { PATH, KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: 600_000 };
 }
 
 /** @returns the arguments of `npm install`. The package must install without any registry. */
 async function packedArchive(): Promise<string[]> {
-  await run(["npm", "pack", `--pack-destination=${work}`], shellIn(repository));
-  return ["--offline", join(work, readdirSync(work).find((file) => file.endsWith(".tgz"))!)];
+  return ["--offline", await packNpmPackage(work)];
 }
 
 async function gitUrl(): Promise<string[]> {

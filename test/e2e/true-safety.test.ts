@@ -59,7 +59,7 @@ test("a map with fewer partition backups than spec.backupCount is named before i
   // An edit of the spec makes the operator ask the members at once.
   await edit({ splitBrain: { settleSeconds: 10 } });
   const named = await cluster.waitFor("the map", (now) =>
-    /orders/.test(condition(now, "MinorityLossSafe")?.message ?? ""),
+    /map orders/.test(condition(now, "MinorityLossSafe")?.message ?? ""),
   );
   expect(condition(named, "MinorityLossSafe")).toMatchObject({
     status: "False",

@@ -10,7 +10,7 @@ import { operatorImageConfig } from "./operator.ts";
 const repository = join(import.meta.dirname, "../..");
 
 /**
- * The sources of an earlier release, with today's packages, in `directory`. Express is among those for its sake alone.
+ * The sources of an earlier release, with today's packages, in `directory`.
  * @throws CommandFailed where the commit is not here: a shallow clone needs `git fetch --unshallow`.
  */
 export async function releasedSources(commit: string, directory: string): Promise<void> {

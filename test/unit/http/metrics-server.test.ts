@@ -1,21 +1,22 @@
-import { Counter, Registry } from "prom-client";
+import { Counter } from "prom-client";
 import { afterEach, describe, expect, test } from "vitest";
 import type { HttpListener } from "../../../src/http/listener.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
+import { WideRegistry } from "../../../src/observability/wide-gauge.ts";
 import { exchange, get, silent, statusOf } from "./sockets.ts";
 
 const loopback = { host: "127.0.0.1", port: 0 };
 const running: HttpListener[] = [];
 
-async function serve(registry = new Registry()) {
+async function serve(registry = new WideRegistry()) {
   const faults: unknown[] = [];
   const server = await startMetricsServer(loopback, registry, (error) => faults.push(error));
   running.push(server);
   return { port: server.port, faults };
 }
 
-function counted(): Registry {
-  const registry = new Registry();
+function counted(): WideRegistry {
+  const registry = new WideRegistry();
   new Counter({ name: "seen_total", help: "Seen.", registers: [registry] }).inc(3);
   return registry;
 }
@@ -42,14 +43,14 @@ describe("/metrics", () => {
 
   test("says 500 without details when it cannot be rendered, tells the operator's log, and recovers", async () => {
     const registry = counted();
-    const render = registry.metrics.bind(registry);
-    registry.metrics = () => Promise.reject(new Error("secret detail"));
+    const render = registry.parts.bind(registry);
+    registry.parts = () => Promise.reject(new Error("secret detail"));
     const { port, faults } = await serve(registry);
     const failed = await exchange(port, get("/metrics"));
     expect(statusOf(failed)).toBe("HTTP/1.1 500 Internal Server Error");
     expect(failed.text).not.toContain("secret detail");
     expect(faults).toEqual([new Error("secret detail")]);
-    registry.metrics = render;
+    registry.parts = render;
     expect(statusOf(await exchange(port, get("/metrics")))).toBe("HTTP/1.1 200 OK");
   });
 
@@ -60,10 +61,10 @@ describe("/metrics", () => {
     const held = new Promise<void>((resolve) => {
       release = resolve;
     });
-    registry.metrics = async () => {
+    registry.parts = async () => {
       renderings++;
       await held;
-      return "x 1\n";
+      return [Buffer.from("x 1\n")];
     };
     const { port } = await serve(registry);
     const scrapes = [1, 2, 3, 4].map(() => exchange(port, get("/metrics")));
@@ -145,7 +146,7 @@ test("more connections than it takes are turned away, and those that end make ro
 
 test("an address that is taken is named", async () => {
   const { port } = await serve();
-  await expect(startMetricsServer({ host: "127.0.0.1", port }, new Registry(), () => undefined)).rejects.toThrow(
+  await expect(startMetricsServer({ host: "127.0.0.1", port }, new WideRegistry(), () => undefined)).rejects.toThrow(
     `127.0.0.1:${port}: listen EADDRINUSE`,
   );
 });

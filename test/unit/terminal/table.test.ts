@@ -1,7 +1,8 @@
+import stringWidth from "string-width";
 import { expect, test } from "vitest";
 import { printableJson, printableName, printableText } from "../../../src/terminal/printable.ts";
 import { table } from "../../../src/terminal/table.ts";
-import { widthOf } from "../../../src/terminal/wrap.ts";
+import { wrap } from "../../../src/terminal/wrap.ts";
 
 test("columns are as wide as they need to be, and no line ends with blanks", () => {
   expect(
@@ -23,7 +24,7 @@ test("a word longer than its column is broken, and nothing of it is lost", () =>
   const lines = table([["a", word]], 80)
     .trimEnd()
     .split("\n");
-  expect(Math.max(...lines.map(widthOf))).toBe(80);
+  expect(Math.max(...lines.map((line) => stringWidth(line)))).toBe(80);
   expect(lines.join("").replaceAll(/[^x]/g, "")).toBe(word);
 });
 
@@ -44,6 +45,10 @@ test.each([
   ["blanks at the end", "a ", '"a "'],
 ])("%s is shown so that it can be told apart", (_, name, shown) => {
   expect(printableName(name)).toBe(shown);
+});
+
+test("counts an emoji as two columns", () => {
+  expect(wrap("🚀✅ go", 5)).toEqual(["🚀✅", "go"]);
 });
 
 test("a sentence is one line", () => {
