@@ -23,7 +23,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const config = loadConfig(argv, process.env);
   const logger = createLogger(config.log);
   process.on("unhandledRejection", (error) => {
-    logger.error("unhandled rejection: this is a defect", { error });
+    logger.error("unhandled promise rejection; please report this bug", { error });
     process.exit(1);
   });
   return run(config, logger);
@@ -55,7 +55,7 @@ async function run(config: Config, logger: Logger): Promise<number> {
     return 0;
   } catch (error) {
     if (stop.aborted) return 0;
-    logger.error("the operator ends", { error });
+    logger.error("the operator is exiting", { error });
     return 1;
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
@@ -75,8 +75,8 @@ function stopSignal(logger: Logger): AbortSignal {
   for (const name of ["SIGTERM", "SIGINT"] as const) {
     process.on(name, () => {
       if (controller.signal.aborted) process.exit(1);
-      logger.info("asked to end", { signal: name });
-      controller.abort(new Error(`asked to end by ${name}`));
+      logger.info("received a signal; shutting down", { signal: name });
+      controller.abort(new Error(`received ${name}`));
     });
   }
   return controller.signal;

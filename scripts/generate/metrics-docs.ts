@@ -1,4 +1,5 @@
 import { Registry } from "prom-client";
+import { createClusterMetrics } from "../../src/observability/cluster-metrics.ts";
 import { createMetrics } from "../../src/observability/metrics.ts";
 import type { Output } from "./output.ts";
 
@@ -12,10 +13,8 @@ interface Definition {
 /** Returns the metrics that the operator registers. Process metrics depend on the platform and are omitted. */
 function definitions(): readonly Definition[] {
   const registry = new Registry();
-  createMetrics(registry, {
-    ...{ controller: "jetcluster", workers: 1, unfinished: () => ({ sum: 0, longest: 0 }), now: () => 0 },
-    ...{ leaseName: "jet-operator", apiServer: "", version: "" },
-  });
+  createMetrics(registry, { leaseName: "jet-operator", apiServer: "", version: "" });
+  createClusterMetrics(registry, () => 0);
   const all: readonly Definition[] = registry.getMetricsAsArray();
   return all.filter(({ name }) => !/^(process|nodejs)_/.test(name));
 }

@@ -12,11 +12,11 @@ import type {
 } from "@kubernetes/client-node";
 import type { JetCluster } from "../api/jet-cluster.ts";
 import { label, managedBy } from "../api/names.ts";
-import type { KubeClient } from "../kube/client.ts";
-import { createInformer, type Informer } from "../kube/informer.ts";
+import type { Informer } from "../kube/informer.ts";
 import { type KubeObject, keyOf, objectKey, type Resource, resources } from "../kube/objects.ts";
-import type { Drop, ReflectorObserver } from "../kube/reflector.ts";
+import type { Drop } from "../kube/reflector.ts";
 import type { StoreChange } from "../kube/store.ts";
+import type { SharedInformers } from "../runtime/shared-informers.ts";
 import type { Urgency } from "./news.ts";
 
 /** Everything that a pass reads of Kubernetes: one watch a kind, of our own children only. */
@@ -37,36 +37,28 @@ export interface Caches {
 }
 
 export interface CacheOptions {
-  readonly client: KubeClient;
-  /** Empty: the whole cluster. */
-  readonly namespaces: readonly string[];
+  readonly informers: Pick<SharedInformers, "watch">;
   /** Called with the key of the JetCluster that a change may matter to; `initial` for what the first list brings. */
   readonly onChange: (key: string, change: { readonly initial: boolean; readonly urgency: Urgency }) => void;
   /** Default: each change is worth a pass at once. */
   readonly urgencyOf?: (change: StoreChange<KubeObject>) => Urgency;
-  readonly observer?: ReflectorObserver;
 }
 
 export function createCaches(options: CacheOptions): Caches {
-  const common = {
-    client: options.client,
-    ...(options.namespaces.length > 0 && { namespaces: options.namespaces }),
-    ...(options.observer && { observer: options.observer }),
-  };
   const tell = (change: StoreChange<KubeObject>, keys: Iterable<string>) => {
     const urgency = options.urgencyOf?.(change) ?? "Now";
     for (const key of keys) options.onChange(key, { initial: change.initial, urgency });
   };
   const children = <T>(resource: Resource, drop?: Drop, optional = false): Informer<T> =>
-    createInformer<T>({
-      ...common,
-      ...{ resource, drop, optional },
+    options.informers.watch<T>({
+      resource,
+      drop,
+      optional,
       labelSelector: `${label.managedBy}=${managedBy}`,
       onChange: (change) => tell(change as StoreChange<KubeObject>, ownersOf(change as StoreChange<KubeObject>)),
     });
   return {
-    jetClusters: createInformer<JetCluster>({
-      ...common,
+    jetClusters: options.informers.watch<JetCluster>({
       resource: resources.jetClusters,
       onChange: (change) => tell(change, [keyOf(change.object ?? change.previous)]),
     }),

@@ -15,8 +15,7 @@ export interface ControllerMetricsOptions {
  * Passes over objects under controller-runtime's names, and the queue before them. A conflict is a result of its own: it
  * is no failure, the next pass has the newer object.
  */
-export function createControllerMetrics(registry: Registry, options: ControllerMetricsOptions): ControllerObserver {
-  const { controller, workers } = options;
+export function createControllerMetrics(registry: Registry): (options: ControllerMetricsOptions) => ControllerObserver {
   const common = { labelNames: ["controller"] as const, registers: [registry] };
   const total = new Counter({
     name: "controller_runtime_reconcile_total",
@@ -35,32 +34,30 @@ export function createControllerMetrics(registry: Registry, options: ControllerM
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
     ...common,
   });
-  let active = 0;
-  new Gauge({
+  const active = new Gauge({
     name: "controller_runtime_active_workers",
     help: "Number of reconciles in progress.",
     ...common,
-    collect() {
-      this.set({ controller }, active);
-    },
   });
   const most = new Gauge({
     name: "controller_runtime_max_concurrent_reconciles",
     help: "Maximum number of concurrent reconciles.",
     ...common,
   });
-  most.set({ controller }, workers);
-  errors.inc({ controller }, 0);
-  for (const result of results) total.inc({ controller, result }, 0);
-  return {
-    ...createWorkqueueMetrics(registry, controller, options.unfinished),
-    activeWorkers: (count) => {
-      active = count;
-    },
-    reconciled(result, seconds) {
-      total.inc({ controller, result });
-      if (result === "error") errors.inc({ controller });
-      time.observe({ controller }, seconds);
-    },
+  const forQueue = createWorkqueueMetrics(registry);
+  return ({ controller, workers, unfinished }) => {
+    active.set({ controller }, 0);
+    most.set({ controller }, workers);
+    errors.inc({ controller }, 0);
+    for (const result of results) total.inc({ controller, result }, 0);
+    return {
+      ...forQueue(controller, unfinished),
+      activeWorkers: (count) => active.set({ controller }, count),
+      reconciled(result, seconds) {
+        total.inc({ controller, result });
+        if (result === "error") errors.inc({ controller });
+        time.observe({ controller }, seconds);
+      },
+    };
   };
 }

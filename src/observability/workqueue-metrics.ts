@@ -8,57 +8,51 @@ const buckets = [0.001, 0.004, 0.016, 0.064, 0.25, 1, 4, 16, 64, 256, 1_024];
 export type Unfinished = () => { readonly sum: number; readonly longest: number };
 
 /**
- * A workqueue under client-go's names, so that ready-made dashboards and alerts fit.
- * @param name value of the label `name`.
- * @param unfinished asked at each scrape.
+ * Registers the work queue metrics under client-go's names, so that existing dashboards and alerts work.
+ * @returns a function that creates the observer of one queue. Its `unfinished` is called at each scrape.
  */
-export function createWorkqueueMetrics(registry: Registry, name: string, unfinished: Unfinished): WorkqueueObserver {
+export function createWorkqueueMetrics(
+  registry: Registry,
+): (name: string, unfinished: Unfinished) => WorkqueueObserver {
   const common = { labelNames: ["name"] as const, registers: [registry] };
+  const queues = new Map<string, Unfinished>();
+  const histogram = (name: string, help: string) => new Histogram({ name, help, buckets, ...common });
+  const unfinishedGauge = (name: string, help: string, value: keyof ReturnType<Unfinished>) =>
+    new Gauge({
+      name,
+      help,
+      ...common,
+      collect() {
+        for (const [queue, unfinished] of queues) this.set({ name: queue }, unfinished()[value]);
+      },
+    });
   const adds = new Counter({ name: "workqueue_adds_total", help: "Number of items added to the queue.", ...common });
   const retries = new Counter({
     name: "workqueue_retries_total",
     help: "Number of items requeued after a failure.",
     ...common,
   });
-  let depth = 0;
-  gaugeOf("workqueue_depth", "Number of items waiting for a worker.", () => depth);
+  const depth = new Gauge({ name: "workqueue_depth", help: "Number of items waiting for a worker.", ...common });
   const waited = histogram("workqueue_queue_duration_seconds", "Time that items waited for a worker.");
   const worked = histogram("workqueue_work_duration_seconds", "Time taken to process an item.");
-  gaugeOf(
-    "workqueue_unfinished_work_seconds",
-    "Total time spent so far on the items in progress.",
-    () => unfinished().sum,
-  );
-  gaugeOf(
+  unfinishedGauge("workqueue_unfinished_work_seconds", "Total time spent so far on the items in progress.", "sum");
+  unfinishedGauge(
     "workqueue_longest_running_processor_seconds",
     "Time spent so far on the longest-running item.",
-    () => unfinished().longest,
+    "longest",
   );
-  // Present from the start: a rate over a counter that appears later misses its first step.
-  adds.inc({ name }, 0);
-  retries.inc({ name }, 0);
-  return {
-    added: () => adds.inc({ name }),
-    depth: (keys) => {
-      depth = keys;
-    },
-    waited: (seconds) => waited.observe({ name }, seconds),
-    worked: (seconds) => worked.observe({ name }, seconds),
-    retried: () => retries.inc({ name }),
+  return (name, unfinished) => {
+    queues.set(name, unfinished);
+    depth.set({ name }, 0);
+    // The counters start at 0, because a rate over a counter that appears later misses its first increase.
+    adds.inc({ name }, 0);
+    retries.inc({ name }, 0);
+    return {
+      added: () => adds.inc({ name }),
+      depth: (keys) => depth.set({ name }, keys),
+      waited: (seconds) => waited.observe({ name }, seconds),
+      worked: (seconds) => worked.observe({ name }, seconds),
+      retried: () => retries.inc({ name }),
+    };
   };
-
-  function histogram(metric: string, help: string) {
-    return new Histogram({ name: metric, help, buckets, ...common });
-  }
-
-  function gaugeOf(metric: string, help: string, value: () => number): void {
-    new Gauge({
-      name: metric,
-      help,
-      ...common,
-      collect() {
-        this.set({ name }, value());
-      },
-    });
-  }
 }

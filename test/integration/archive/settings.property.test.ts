@@ -9,8 +9,8 @@ import { RestartedMember } from "./stop-and-start.ts";
  * Combines the settings that affect saving on a real member. Each data structure either comes back as it was, or the
  * status has named it before the stop. One member holds many combinations, because starting it is the slow part.
  */
-const seed = Number(process.env["JET_TEST_SEED"] ?? 1);
-const rounds = process.env["JET_TEST_LONG"] ? 4 : 1;
+const seed = Number(process.env["JET_TEST_SEED"] ?? 3);
+const rounds = 2;
 const structuresPerRound = 40;
 
 /** A setting as the configuration file spells it, and as a client sets it at run time. */

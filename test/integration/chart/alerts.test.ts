@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
+import { createClusterMetrics } from "../../../src/observability/cluster-metrics.ts";
 import { createMetrics } from "../../../src/observability/metrics.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { type PrometheusPrograms, prometheusPrograms } from "../../cluster/prometheus-package.ts";
@@ -189,15 +190,7 @@ test("every metric in an alert is one that the operator exports", async () => {
 
 async function exportedNames(): Promise<string[]> {
   const registry = new Registry();
-  const unfinished = () => ({ sum: 0, longest: 0 });
-  createMetrics(registry, {
-    controller: "jetcluster",
-    workers: 1,
-    unfinished,
-    leaseName: "jet-operator",
-    apiServer: "x:1",
-    version: "0",
-    now: () => 0,
-  });
+  createMetrics(registry, { leaseName: "jet-operator", apiServer: "", version: "" });
+  createClusterMetrics(registry, () => 0);
   return (await registry.getMetricsAsJSON()).map(({ name }) => name);
 }

@@ -2,17 +2,19 @@ import { expect, test } from "vitest";
 import { allCaches, createCaches, unreadIn } from "../../../src/controller/caches.ts";
 import type { KubeClient } from "../../../src/kube/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
+import { createSharedInformers } from "../../../src/runtime/shared-informers.ts";
 import { scriptedWatches } from "../kube/fake-client.ts";
 import { settle } from "../kube/manual-clock.ts";
 
 /** With the rights of somebody who may not read objects of this kind. */
-async function without(forbidden: string, namespaces: readonly string[]) {
+async function without(forbidden: string, namespaces: readonly string[] | undefined) {
   const { client } = scriptedWatches(async () => ({ metadata: { resourceVersion: "1" }, items: [] }));
   const list = (async (resource, ...more) => {
     if (resource.plural === forbidden) throw apiError("list", 403, { reason: "Forbidden" });
     return await client.list(resource, ...more);
   }) as KubeClient["list"];
-  const caches = createCaches({ client: { ...client, list }, namespaces, onChange: () => {} });
+  const informers = createSharedInformers({ client: { ...client, list }, namespaces });
+  const caches = createCaches({ informers, onChange: () => {} });
   const stop = new AbortController();
   const running = allCaches(caches).map((cache) => cache.run(stop.signal));
   await settle();
@@ -23,7 +25,7 @@ async function without(forbidden: string, namespaces: readonly string[]) {
 }
 
 test.each([
-  ["the whole cluster", []],
+  ["the whole cluster", undefined],
   ["one namespace", ["shop"]],
 ])("an operator of %s whose rights are older than backups works as before", async (_, namespaces) => {
   expect(await without("cronjobs", namespaces)).toEqual({ begins: true, unread: [] });

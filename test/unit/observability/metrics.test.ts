@@ -5,15 +5,9 @@ import { createMetrics } from "../../../src/observability/metrics.ts";
 function operatorMetrics() {
   const registry = new Registry();
   const unfinished = { sum: 0, longest: 0 };
-  const metrics = createMetrics(registry, {
-    controller: "jetcluster",
-    workers: 4,
-    leaseName: "jet-operator",
-    apiServer: "10.96.0.1:443",
-    version: "0.1.0",
-    unfinished: () => unfinished,
-    now: () => 0,
-  });
+  const shared = createMetrics(registry, { leaseName: "jet-operator", apiServer: "10.96.0.1:443", version: "0.1.0" });
+  const controller = shared.forController({ controller: "jetcluster", workers: 4, unfinished: () => unfinished });
+  const metrics = { ...shared, controller };
   const lines = async () => (await registry.metrics()).split("\n");
   return { metrics, lines, unfinished, registry };
 }

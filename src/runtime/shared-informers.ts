@@ -1,0 +1,51 @@
+import { createInformer, type Informer, type InformerOptions } from "../kube/informer.ts";
+import type { StoreChange } from "../kube/store.ts";
+
+type Connection = Pick<InformerOptions<unknown>, "client" | "namespaces" | "observer">;
+
+/** What a controller wants to watch, and its handler for changes. */
+export type Watch<T> = Pick<InformerOptions<T>, "resource" | "labelSelector" | "drop" | "optional" | "onChange">;
+
+/** Gives all controllers that watch the same objects one informer, and thus one watch and one cache. */
+export interface SharedInformers {
+  /**
+   * Call this before `run`.
+   * @throws RangeError if another controller watches the same objects with a different `drop` or `optional`
+   */
+  watch<T>(watch: Watch<T>): Informer<T>;
+  /** Runs all informers until the signal aborts. Each run starts with new lists. */
+  run(signal: AbortSignal): Promise<void>;
+}
+
+interface Shared extends Pick<Watch<unknown>, "drop" | "optional"> {
+  readonly informer: Informer<unknown>;
+  readonly handlers: ((change: StoreChange<unknown>) => void)[];
+}
+
+export function createSharedInformers(connection: Connection): SharedInformers {
+  const byObjects = new Map<string, Shared>();
+  const create = ({ resource, labelSelector, drop, optional = false }: Omit<Watch<unknown>, "onChange">): Shared => {
+    const handlers: Shared["handlers"] = [];
+    const onChange = (change: StoreChange<unknown>) => {
+      for (const handler of handlers) handler(change);
+    };
+    const informer = createInformer({ ...connection, resource, labelSelector, drop, optional, onChange });
+    return { informer, handlers, drop, optional };
+  };
+  return {
+    watch<T>({ onChange, ...watch }: Watch<T>) {
+      const { resource, labelSelector = "", drop, optional = false } = watch;
+      const key = [resource.group, resource.version, resource.plural, labelSelector].join("/");
+      const shared = byObjects.get(key) ?? create(watch);
+      if (shared.drop !== drop || shared.optional !== optional) {
+        throw new RangeError(`${resource.plural} are already watched with different options`);
+      }
+      byObjects.set(key, shared);
+      if (onChange) shared.handlers.push(onChange as Shared["handlers"][number]);
+      return shared.informer as Informer<T>;
+    },
+    async run(signal) {
+      await Promise.all([...byObjects.values()].map(({ informer }) => informer.run(signal)));
+    },
+  };
+}
