@@ -6,10 +6,12 @@ import { benchStatus } from "./bench/status.ts";
 import { endedBySignal, StageFailed } from "./stages.ts";
 
 /**
- * What a part of the product can do on this machine: `npm run bench -- archive [--directory=…] [--rounds=…] [--archives=…]`,
- * `npm run bench -- backup [--directory=…] [--rounds=…] [--megabytes=…] [--bytes-per-second=…]`,
- * `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE] [--profile=DIRECTORY]`, or
- * `npm run bench -- status [--against=COMMIT] [--rounds=…]`.
+ * Runs one of the benchmarks on this machine:
+ * - `npm run bench -- archive [--directory=…] [--rounds=…] [--archives=…]`
+ * - `npm run bench -- backup [--directory=…] [--rounds=…] [--megabytes=…] [--bytes-per-second=…]`
+ * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
+ * [--profile=DIRECTORY]`
+ * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
  */
 const benches: Readonly<Record<string, typeof benchArchive>> = {
   archive: benchArchive,
@@ -31,7 +33,7 @@ try {
     console.error(error.message);
     process.exitCode = 2;
   } else if (error instanceof StageFailed) {
-    // It has said itself what is wrong.
+    // The child process has already printed the error.
     process.exitCode = 1;
   } else throw error;
 }

@@ -3,7 +3,10 @@ import { join } from "node:path";
 import process from "node:process";
 import { bundleAll, bundleOperator } from "./bundle.ts";
 
-/** `npm run build`: every program, into `dist`. `npm run build -- operator`: only those of the operator's image. */
+/**
+ * `npm run build` bundles every program into `dist`. `npm run build -- operator` bundles only the programs of the
+ * operator image.
+ */
 const bundles: Readonly<Record<string, typeof bundleAll>> = { all: bundleAll, operator: bundleOperator };
 
 const [name = "all"] = process.argv.slice(2);

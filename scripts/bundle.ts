@@ -5,7 +5,7 @@ import { licensesOf } from "./licenses.ts";
 
 const repository = join(import.meta.dirname, "..");
 
-/** The project's programs: each becomes one file that needs nothing but Node. */
+/** The project's programs. Each is bundled into one file that depends only on Node. */
 const programs = {
   main: "src/main.ts",
   archive: "src/archive.ts",
@@ -16,13 +16,13 @@ const programs = {
 } as const;
 type Program = keyof typeof programs;
 
-/** What the operator's image contains beside Node, as paths inside the bundle's directory. */
+/** The programs of the operator image, as paths relative to the bundle directory. */
 export const operatorBundle = { main: "main.mjs", archive: "archive.mjs" } as const;
 
 export interface Bundle {
   /** Size of each program's file. */
   readonly bytes: Readonly<Record<string, number>>;
-  /** Directories of the npm packages that went into it, as the repository names them: `node_modules/zod`. */
+  /** Directories of the bundled npm packages relative to the repository, such as `node_modules/zod`. */
   readonly packages: readonly string[];
 }
 
@@ -40,13 +40,14 @@ export function bundleAll(directory: string): Promise<Bundle> {
 const nodeCheck =
   'if (parseInt(process.versions.node) < 20) { console.error("Node.js 20.20 or newer is needed, this is " + process.version); process.exit(2); }';
 
-/** Some of the packages are CommonJS, and ask for Node's own modules by require. */
+/** Some packages are CommonJS and load Node's built-in modules with `require`. */
 const requireForPackages =
   'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);';
 
 /**
- * With the licences of the packages that went in. Identifiers keep their names, so that stack traces can be read. Memory counts: the
- * text of the bundle stays in memory, twice as large if one character is not ASCII.
+ * Bundles the programs and writes the licenses of the bundled packages. Identifiers are not minified, so that stack
+ * traces stay readable. The output is ASCII because the source text stays in memory, and a single non-ASCII character
+ * doubles its size.
  */
 async function bundlePrograms(directory: string, names: readonly Program[]): Promise<Bundle> {
   const { metafile } = await build({
@@ -77,7 +78,7 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
   };
 }
 
-/** Only what is left in the output counts: what was read and left out is not shipped. */
+/** Lists only the packages that contribute to the output. Code that esbuild read and then dropped is not shipped. */
 function packagesIn({ outputs }: Metafile): string[] {
   const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));
   const shipped = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file);
@@ -86,13 +87,14 @@ function packagesIn({ outputs }: Metafile): string[] {
 }
 
 /**
- * Of client-node only KubeConfig runs here, but its index imports a thousand generated models. They have no effects of
- * their own, which the package does not say; told so, esbuild leaves them out (0.7 MB).
+ * Only KubeConfig is used from client-node, but its index imports a thousand generated models. The package does not
+ * declare that they are free of side effects. This plugin does, so esbuild drops them (0.7 MB).
  */
 const withoutUnusedModels: Plugin = {
   name: "without unused models",
   setup(context) {
-    // Asked thousands of times: to let esbuild resolve each would take half a minute. The package names its files in full.
+    // This hook runs thousands of times, and having esbuild resolve each path would take 30 seconds. Joining the path
+    // is enough, because the package imports files by their full names.
     context.onResolve({ filter: /^\.{1,2}\/.*\.js$/ }, ({ path, importer, resolveDir }) =>
       importer.includes("/@kubernetes/client-node/") ? { path: join(resolveDir, path), sideEffects: false } : undefined,
     );
@@ -100,8 +102,8 @@ const withoutUnusedModels: Plugin = {
 };
 
 /**
- * KubeConfig imports what its generated clients and SOCKS proxies need. Neither is used here (src/kube/connection.ts), and they would
- * take a quarter of the operator's heap.
+ * KubeConfig imports the dependencies of its generated clients and of SOCKS proxies. Neither is used (see
+ * src/kube/connection.ts), and they would take a quarter of the operator's heap.
  */
 const withoutUnusedTransports: Plugin = {
   name: "without unused transports",
@@ -118,8 +120,8 @@ const withoutUnusedTransports: Plugin = {
 };
 
 /**
- * To import one of Node's own modules reads all its exports, also those that are made only when they are read: a second HTTP client
- * behind `http.WebSocket`, all root certificates, Web Crypto. To require it does not.
+ * Loads Node's built-in modules with `require`. An `import` evaluates all exports, including lazy ones: a second HTTP
+ * client behind `http.WebSocket`, all root certificates, and Web Crypto.
  */
 const builtinsByRequire: Plugin = {
   name: "builtins by require",

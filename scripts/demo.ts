@@ -1,7 +1,7 @@
 /**
- * What a new user sees first. It starts a real Kubernetes, installs the operator with Helm, and scales a cluster of real members
- * under a streaming job. Then it stops the cluster with four jobs and a 200 MB map, and starts it again without losing an update.
- * It can be run again at any time.
+ * The demo for new users. It starts a real Kubernetes cluster, installs the operator with Helm, and scales a cluster of
+ * real members while a streaming job runs. It then stops the cluster with four jobs and a 200 MB map, and starts it
+ * again without losing an update. It can be rerun at any time.
  */
 import type { JetCluster } from "../src/api/jet-cluster.ts";
 import { restartDaemons } from "../test/cluster/bring-up.ts";
@@ -23,7 +23,7 @@ const name = "orders";
 const clientLabels = { role: "client" };
 const engine = { clusterName: name, address: `${name}:5701` };
 const target = { namespace, version: "5.7.0", ...engine, engine, labels: clientLabels } as const;
-/** 200 MB that a user keeps in a map beside the jobs. */
+/** A 200 MB map of user data that is independent of the jobs. */
 const stock = { map: "stock", content: { entries: 10_000, length: 20_000 } };
 const running = ["count", "fixed", "guarded"] as const;
 const say = narrator();
@@ -88,7 +88,7 @@ async function addState(reader: EngineClient): Promise<void> {
   say.line(`a client has written ${stock.content.entries} entries, 200 MB, to the map "${stock.map}"`);
 }
 
-/** @returns how far the jobs had counted before the stop. */
+/** @returns the progress of the jobs before the stop */
 async function stop(reader: EngineClient): Promise<Counted> {
   say.chapter("Stopping the cluster with suspend: true, which saves the members' memory to the archive volume");
   const counted = await countOn(reader, running, say.line);
@@ -141,7 +141,7 @@ async function removeEarlierDemo(): Promise<void> {
   await removeWithClusters(namespace);
 }
 
-/** Asks for this many members, and shows the status until the cluster is Ready with them. */
+/** Sets the replica count and prints the status until the cluster is Ready with that many members. */
 async function runWith(replicas: number): Promise<void> {
   await apply({ replicas, suspend: false });
   await showUntil({ namespace, name }, (seen) => seen.ready && seen.replicas === replicas, say.quote);

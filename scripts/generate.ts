@@ -10,7 +10,9 @@ import { memberClassesOutputs } from "./generate/member-classes.ts";
 import { metricsDocsOutputs } from "./generate/metrics-docs.ts";
 import type { Output } from "./generate/output.ts";
 
-/** Everything in the repository that is made. The manifests come last: they are rendered from what the others write. */
+/**
+ * All generated files in the repository. The manifests come last because they are rendered from other generated files.
+ */
 const outputs: readonly Output[] = [
   ...memberClassesOutputs,
   ...crdOutputs,
@@ -28,7 +30,7 @@ if (unknown.length > 0) {
   console.error(`generate: "${unknown.join(" ")}" is not known; accepted is --check, or nothing`);
   process.exit(2);
 }
-// One at a time, because later outputs are made from the files that earlier ones write.
+// Generate sequentially, because later outputs read the files that earlier ones write.
 for (const output of outputs) {
   const stale = output.inputs ? !matchesDigest(output, top) : (await staleFiles([output], top)).length > 0;
   if (!stale) continue;

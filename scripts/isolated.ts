@@ -1,8 +1,9 @@
 import process from "node:process";
 
 /**
- * The command line, inside a network namespace of its own that has the loopback and no other interface: nothing in it
- * can reach outside, and its ports are its own. Needs util-linux and iproute2; without root a user namespace as well.
+ * Wraps a command line so that it runs in a new network namespace with only a loopback interface. The command cannot
+ * reach the outside, and its ports do not conflict with others. This requires util-linux and iproute2, and user
+ * namespaces when not running as root.
  */
 export function isolated(argv: readonly string[]): string[] {
   const asRoot = process.getuid?.() === 0 ? [] : ["--map-root-user"];

@@ -7,7 +7,10 @@ interface Manifest {
   readonly license?: string;
 }
 
-/** Name, version, licence and its text, for each of these directories of packages: most licences want to be passed on. */
+/**
+ * Returns the name, version, license and license text of each package directory. Most licenses require that their text
+ * is distributed with the code.
+ */
 export function licensesOf(packages: readonly string[]): string {
   return `${packages.map(notice).join(`\n\n${"-".repeat(80)}\n\n`)}\n`;
 }

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import process from "node:process";
 
 /**
- * How hard the planner is to read and to change, in figures (docs/decisions/0043).
+ * Prints statistics on how hard the planner is to read and change (docs/decisions/0043).
  * Usage: node scripts/planner-figures.ts [commit]
  */
 const [commit = "HEAD"] = process.argv.slice(2);
@@ -28,7 +28,7 @@ const fromMode =
 const all = sources("src");
 const comparing = all.filter(({ text }) => count([text], mode) > 0);
 
-/** Of the last commits that changed the planner, how many of its files each did. */
+/** The number of planner files changed by each recent commit that touched the planner. */
 const touched = git("log", "--max-count=200", "--name-only", "--format=%x00", commit, "--", "src/core")
   .split("\0")
   .map((files) => files.split("\n").filter((file) => planner.test(file)).length)

@@ -10,7 +10,7 @@ import { type Builder, builders, pushImage } from "./release/image.ts";
 import { packNpmPackage } from "./release/npm-package.ts";
 import { runStages, StageFailed } from "./stages.ts";
 
-/** `npm run release`: everything that people install, from a clean checkout; see docs/development.md. */
+/** `npm run release` builds all release artifacts from a clean checkout. See docs/development.md. */
 const usage = `Usage: npm run release -- --repository=REGISTRY/PATH/jet-operator [options]
 
   --repository   where the image goes; the chart goes beside it, to REGISTRY/PATH/charts
@@ -30,7 +30,7 @@ interface Release {
   readonly plainHttp: boolean;
 }
 
-/** @throws StageFailed with what is accepted */
+/** @throws StageFailed with the usage text if an argument is invalid */
 function releaseFrom(argv: readonly string[]): Release {
   const options = {
     repository: { type: "string" },
@@ -59,7 +59,10 @@ function releaseFrom(argv: readonly string[]): Release {
   }
 }
 
-/** What people get is what a commit has, and one version names all of it. */
+/**
+ * Returns the release version, after checking that all changes are committed and that package.json and the chart have
+ * the same version.
+ */
 async function versionOfCheckout(): Promise<string> {
   const changed = await run(["git", "status", "--porcelain"], { cwd: repositoryRoot });
   if (changed !== "") throw new StageFailed(`these files are not committed:\n${changed}`);

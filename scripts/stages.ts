@@ -1,15 +1,15 @@
 import { spawn } from "node:child_process";
 
-/** One part of a run: what it is called, and what it does. */
+/** A named step of a script. */
 export interface Stage {
   readonly name: string;
   readonly run: () => Promise<void>;
 }
 
-/** A stage ended badly; its output stands above. */
+/** Thrown when a stage fails. The stage's output has already been printed. */
 export class StageFailed extends Error {}
 
-/** Runs the stages in order, says when each begins and how long it took, and stops at the first that fails. */
+/** Runs the stages in order and stops at the first failure. Prints the start and the duration of each stage. */
 export async function runStages(stages: readonly Stage[]): Promise<void> {
   const started = Date.now();
   for (const [index, stage] of stages.entries()) {
@@ -23,7 +23,10 @@ export async function runStages(stages: readonly Stage[]): Promise<void> {
 
 const inSeconds = (millis: number) => `${Math.round(millis / 1000)} s`;
 
-/** Aborted when this process is asked to end: what it has started would go on otherwise. */
+/**
+ * Returns a controller that aborts when this process receives a termination signal. Child processes would otherwise
+ * keep running.
+ */
 export function endedBySignal(): AbortController {
   const stopping = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -33,20 +36,21 @@ export function endedBySignal(): AbortController {
 }
 
 export interface CommandOptions {
-  /** What error messages call the command. The default is its command line. */
+  /** The name of the command in error messages. The default is its command line. */
   readonly name?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly timeoutMillis?: number;
-  /** Ends the program. */
+  /** Terminates the program when aborted. */
   readonly signal?: AbortSignal;
 }
 
-/** What a program may take to end once it was asked to. */
+/** Time between SIGTERM and SIGKILL. */
 const endMillis = 30_000;
 
 /**
- * Runs a program with our own output. @throws StageFailed when it does not end with 0, or not within its time, or is
- * stopped: it is asked to end first, and killed if it does not.
+ * Runs a program with this process's stdout and stderr. On timeout or abort, the program receives SIGTERM, and SIGKILL
+ * if it does not exit.
+ * @throws StageFailed if it exits with a code other than 0, times out or is aborted
  */
 export function command(argv: readonly string[], options: CommandOptions = {}): Promise<void> {
   const { name = argv.join(" "), env, timeoutMillis = 1_800_000, signal } = options;

@@ -61,7 +61,10 @@ function stageFor({ part, files }: SelectedPart): Stage {
   }
 }
 
-/** These use the oldest supported Kubernetes if it can be installed; the end-to-end tests use a recent one. */
+/**
+ * The integration tests use the oldest supported Kubernetes if it can be installed. The end-to-end tests use a recent
+ * one.
+ */
 async function integration(files: readonly string[]): Promise<void> {
   const env = {
     ...((await canInstallPackages()) && { JET_KUBERNETES: oldestKubernetes }),
@@ -72,7 +75,9 @@ async function integration(files: readonly string[]): Promise<void> {
   await suite("integration", { files, env, isolated: true, processes: 2, timeoutMillis: (full ? 120 : 40) * minute });
 }
 
-/** The first engine runs all files, and each further engine runs those that depend on it. */
+/**
+ * Runs all files with the first engine. For each further engine, runs only the files that depend on the engine version.
+ */
 async function endToEnd(all: readonly string[]): Promise<void> {
   await withLanes(all.length, signal, async () => {
     const failures: unknown[] = [];
@@ -80,7 +85,7 @@ async function endToEnd(all: readonly string[]): Promise<void> {
       const files = index === 0 ? all : all.filter(dependsOnEngine);
       if (files.length === 0) break;
       const env = { JET_TEST_ENGINES: engine, JET_TEST_REST_SECONDS: full ? "300" : "60" };
-      // A failure with one engine says nothing about the next.
+      // Continue with the next engine after a failure, because its result may differ.
       await suite("e2e", { files, env, timeoutMillis: (full ? 300 : 75) * minute }).catch((error: unknown) => {
         failures.push(error);
       });
@@ -94,7 +99,7 @@ function downloadStage(parts: readonly SelectedPart[]): Stage {
   return {
     name: "download and build Kubernetes, the engine images and the operator image",
     async run() {
-      // Loaded late, so that a run without cluster tests does not pay for the whole test rig.
+      // Imported lazily, so that a run without cluster tests does not load the whole test rig.
       const { prepareAllTests, prepareMainStory } = await import("./test/downloads.ts");
       const onlyStory = parts.every(({ files }) => files.every((file) => tierOf(file) === "quick"));
       await (onlyStory ? prepareMainStory : prepareAllTests)((line) => console.log(line));

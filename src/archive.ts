@@ -7,18 +7,21 @@ const output = {
   complain: (text: string) => process.stderr.write(text),
 };
 
-/** The kubelet makes this file part of the pod's status. */
+/** The kubelet copies this file into the pod's status as the termination message. */
 const lastWords = "/dev/termination-log";
 
-/** Beside this program, whether it is bundled or not: its client library takes 25 MB, which a save and a restore have other uses for. */
+/**
+ * The object storage program, which is next to this one whether bundled or not. It is loaded on demand because its
+ * client library takes 25 MB of memory that a save or a restore needs.
+ */
 const storageProgram = new URL(
   import.meta.url.endsWith(".ts") ? "archive/object-storage/command.ts" : "archive-storage.mjs",
   import.meta.url,
 );
 
 /**
- * The image's second program: looks at an archive volume, does the work of the Jobs that save and restore, and brings archives to object
- * storage and back.
+ * Entry point of the image's second program. It inspects an archive volume, does the work of the save and restore Jobs,
+ * and transfers archives to and from object storage.
  */
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
@@ -32,7 +35,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const { signal } = ending;
   if (work) return runWork(work, rest, { output, signal, lastWords });
   const storage = (await import(storageProgram.href)) as typeof import("./archive/object-storage/command.ts");
-  // People run it elsewhere, too.
+  // Users also run this command outside a pod, where the termination log does not exist.
   return storage.runStorageCommand(argv, { output, signal, lastWords: existsSync(lastWords) ? lastWords : undefined });
 }
 

@@ -8,19 +8,21 @@ import {
   type Values,
 } from "./config/options.ts";
 
-/** What the operator was started with: checked once, frozen. Durations are milliseconds. */
+/** The operator's startup configuration, validated once and then frozen. Durations are in milliseconds. */
 export interface Config {
-  /** Sorted, without doubles; empty = every namespace. */
+  /** Sorted and without duplicates. An empty list means all namespaces. */
   readonly watchNamespaces: readonly string[];
-  /** Absent = the pod's service account. */
+  /** When undefined, the operator uses its pod's service account. */
   readonly kubeconfig: string | undefined;
-  /** The operator's own pod: its identity, and what engines' NetworkPolicies admit. */
+  /**
+   * The operator's own pod. It provides the operator's identity and the peer that the engines' NetworkPolicies admit.
+   */
   readonly pod: {
     readonly name: string;
     readonly namespace: string;
     readonly labels: Readonly<Record<string, string>>;
   };
-  /** Who may reach the metrics port of engines. */
+  /** The peers that may reach the engines' metrics port. */
   readonly metricsClients: readonly Peer[];
   readonly leaderElection: {
     readonly name: string;
@@ -33,19 +35,25 @@ export interface Config {
   readonly health: ListenAddress;
   readonly log: { readonly level: "error" | "warn" | "info" | "debug"; readonly format: "json" | "text" };
   readonly workers: number;
-  /** Repositories, without tag, of engine images. */
+  /** The repositories of the engine images, without a tag. */
   readonly engineImages: {
     readonly platform: string;
     readonly platformEnterprise: string;
     readonly jet: string;
     readonly jetEnterprise: string;
   };
-  /** This operator's own image, where the installation names it. There is no default: a name that is not registered belongs to the first who registers it. */
+  /**
+   * The operator's own image, if the installation sets it. There is no default, because anyone could register an
+   * unclaimed image name.
+   */
   readonly archiveImage: string | undefined;
   readonly archiveImagePullPolicy: "Always" | "IfNotPresent" | "Never";
 }
 
-/** Each line names the flag or variable, its value and what is accepted. Trying again with the same settings cannot help. */
+/**
+ * An invalid configuration. Each problem names the flag or environment variable, its value and the valid values.
+ * Retrying with the same settings cannot succeed.
+ */
 export class ConfigError extends Error {
   readonly problems: readonly string[];
 
@@ -57,7 +65,8 @@ export class ConfigError extends Error {
 }
 
 /**
- * @param argv arguments after the program's name.
+ * Reads and validates the configuration from flags and environment variables.
+ * @param argv the arguments after the program name.
  * @throws ConfigError with every problem found, not only the first.
  */
 export function loadConfig(argv: readonly string[], environment: Readonly<Record<string, string | undefined>>): Config {
@@ -76,7 +85,7 @@ export function loadConfig(argv: readonly string[], environment: Readonly<Record
   return deepFreeze(config);
 }
 
-/** For `--help`: every option with its variable, its default and what it accepts. */
+/** Returns the `--help` text, which lists every option with its environment variable, default and valid values. */
 export function usage(): string {
   const lines = optionNames().map((name) => {
     const { about, accepts, fallback } = options[name];
@@ -164,11 +173,14 @@ function compile(values: Values): Config {
   };
 }
 
-/** Of client-go's leader election: the leader must stop before others may begin, and must have tried more than once. */
+/**
+ * Checks the constraints between options. As in client-go's leader election, the leader must stop before another
+ * replica may take over, and must have time for more than one renewal attempt.
+ */
 function orderProblems({ leaderElection, metrics, health }: Config): string[] {
   const { leaseDurationMillis, renewDeadlineMillis, retryPeriodMillis } = leaderElection;
   const problems: string[] = [];
-  // The Lease holds whole seconds, at least one.
+  // A Lease stores its duration in whole seconds, with a minimum of one.
   if (leaseDurationMillis < 1_000 || leaseDurationMillis % 1_000 !== 0) {
     problems.push(`--leader-election-lease-duration ${leaseDurationMillis} ms: whole seconds are accepted`);
   }

@@ -10,7 +10,7 @@ import { createLogger, type Logger } from "./observability/logger.ts";
 import { WideRegistry } from "./observability/wide-gauge.ts";
 import { createOperator } from "./operator.ts";
 
-/** Composition root: reads the configuration, builds, runs, and gives the exit code. */
+/** The composition root. It loads the configuration, builds and runs the operator, and returns the exit code. */
 async function main(argv: readonly string[]): Promise<number> {
   if (argv.includes("--help")) {
     process.stdout.write(usage());
@@ -69,7 +69,10 @@ function kubeConfigOf(config: Config): KubeConfig {
   return kubeConfig;
 }
 
-/** Aborted by the first SIGTERM or SIGINT; the second ends the process at once. As PID 1 it has no default handler for them. */
+/**
+ * Returns a signal that the first SIGTERM or SIGINT aborts. A second one exits the process immediately. As PID 1, the
+ * process has no default handlers for these signals.
+ */
 function stopSignal(logger: Logger): AbortSignal {
   const controller = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {

@@ -1,7 +1,7 @@
-/** What the assertions of vitest and chai go by. */
+/** The symbols by which vitest recognizes an asymmetric matcher and chai finds a custom inspector. */
 const [matcher, inspected] = [Symbol.for("jest.asymmetricMatcher"), Symbol.for("chai/inspect")] as const;
 
-/** Any text that has each of these facts, in whatever order and whatever words stand between them. */
+/** Returns a matcher for any string that contains all the given substrings and patterns, in any order. */
 export function naming(...facts: readonly (string | RegExp)[]): unknown {
   const has = (text: string) => (fact: string | RegExp) =>
     typeof fact === "string" ? text.includes(fact) : fact.test(text);
@@ -9,7 +9,7 @@ export function naming(...facts: readonly (string | RegExp)[]): unknown {
   return {
     $$typeof: matcher,
     [inspected]: shown,
-    // Of any other object a failed assertion shows no more than 40 characters.
+    // Without this tag, a failed assertion truncates the matcher's description to 40 characters.
     [Symbol.toStringTag]: "Text",
     asymmetricMatch: (text: unknown) => typeof text === "string" && facts.every(has(text)),
     toString: shown,

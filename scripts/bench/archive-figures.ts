@@ -1,7 +1,9 @@
+/** The results of the archive benchmark, and the performance targets that they are checked against. */
+
 export const engineVersion = "5.7.0";
 
 export interface BenchTask {
-  /** Of the bundle; on the volume that is measured. */
+  /** Directory for the bundle and the archives, on the volume under test. */
   readonly directory: string;
   readonly rounds: number;
   readonly archives: readonly ArchiveSize[];
@@ -9,39 +11,45 @@ export interface BenchTask {
 
 export interface ArchiveSize {
   readonly valueBytes: number;
-  /** Of keys and values, of the largest of its archives. */
+  /** Total size of keys and values in the largest archive with this value size. */
   readonly bytes: number;
 }
 
-/** One round: the same bytes four times, one after the other. */
+/** One round, which transfers the same data in four ways, one after another. */
 export interface Round {
   readonly jobMillis: number;
   readonly fileMillis: number;
-  /** Of the official client, as users have it. */
+  /** Time taken by the official client, used as an application would use it. */
   readonly clientMillis: number;
-  /** Of the Job's own reader and writer, without files and without a look at what they carry: no Job can be faster. */
+  /**
+   * Time taken by the Job's own reader or writer without file I/O and without inspecting the data. No Job can be
+   * faster.
+   */
   readonly rawMillis: number;
-  /** Of the Job, all threads. */
+  /** CPU time of the Job across all threads. */
   readonly jobCpuMillis: number;
 }
 
-/** What was measured of saving, or of restoring, values of one size. */
+/** The measurements for saving or restoring values of one size. */
 export interface Figures {
   readonly does: "save" | "restore";
   readonly valueBytes: number;
-  /** Of keys and values in the largest archive. */
+  /** Total size of keys and values in the largest archive. */
   readonly bytes: number;
   readonly rounds: readonly Round[];
-  /** Of the Job, for archives of a quarter of that, a half, and the whole; the most of all runs. */
+  /** Peak memory of the Job for archives of a quarter, half and all of `bytes`. Each is the maximum over all runs. */
   readonly peaks: readonly number[];
 }
 
-/** What the Job promises. */
+/** The performance targets of the archive Job. */
 const promised = {
-  /** Of the slower of plain file and plain client. */
+  /** Minimum throughput relative to the slower of two baselines: the plain file and the official client. */
   ratio: 0.8,
   peakBytes: 256_000_000,
-  /** From the smallest to the largest archive, four times as large: what the collector has not collected yet differs by more than a fifth. */
+  /**
+   * Maximum memory growth from the smallest archive to the largest, which is four times as large. The margin is needed
+   * because uncollected garbage alone varies by more than 20%.
+   */
   growth: 1.5,
 } as const;
 
@@ -51,7 +59,10 @@ export interface Ratios {
   readonly toRaw: number;
 }
 
-/** Medians of the rounds, each of which had the same machine. */
+/**
+ * Returns the median throughput ratios. Each ratio is computed within one round, so both sides ran under the same
+ * machine load.
+ */
 export function ratiosOf({ rounds }: Figures): Ratios {
   return {
     toFile: median(rounds.map(({ fileMillis, jobMillis }) => fileMillis / jobMillis)),
@@ -64,14 +75,14 @@ export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }
 
-/** Promises that these figures break, as sentences. */
+/** Returns a message for each target that the results miss. */
 export function brokenPromises(figures: Figures): string[] {
   const { toFile, toClient } = ratiosOf(figures);
   const what = `${figures.does} of values of ${figures.valueBytes} B`;
   const [least = 0, most = 0] = [figures.peaks[0], Math.max(...figures.peaks)];
   const megabytes = figures.peaks.map((peak) => Math.round(peak / 1e6)).join(", ");
   const broken: string[] = [];
-  // The ratio to the slower of the two is the larger one. What is no number is no promise kept.
+  // The larger ratio is the one to the slower baseline. The comparisons are negated so that NaN counts as a miss.
   if (!(Math.max(toFile, toClient) >= promised.ratio)) {
     broken.push(
       `${what}: ${Math.max(toFile, toClient).toFixed(2)} of the slower of the two, promised ${promised.ratio}`,

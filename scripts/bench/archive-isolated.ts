@@ -6,7 +6,9 @@ import { type Archives, measureSaves } from "./archive-saves.ts";
 import { tableHead, tableLine } from "./archive-table.ts";
 import { network } from "./bench-cluster.ts";
 
-/** `npm run bench -- archive`, within a network namespace of its own. Its task is its one argument. */
+/**
+ * The part of `npm run bench -- archive` that runs in its own network namespace. Its only argument is the task as JSON.
+ */
 const task = JSON.parse(process.argv[2] ?? "") as BenchTask;
 const broken: string[] = [];
 const print = (figures: Figures) => {
@@ -14,7 +16,7 @@ const print = (figures: Figures) => {
   broken.push(...brokenPromises(figures));
 };
 
-// Addresses as pods have them: those of loopback are refused by what is measured.
+// Use pod-like addresses, because the code under test rejects loopback addresses.
 await run(["ip", "address", "add", `${network}.1/24`, "dev", "lo"]);
 console.log(
   `Three members; archives of so many MB of keys and values, half of each value random, and before of a quarter and a half of

@@ -10,27 +10,28 @@ import { operatorBundle } from "../bundle.ts";
 import { type Measured, runMeasured } from "./measured-process.ts";
 
 export interface JobPlaces {
-  /** Of the bundle that is in the operator's image. */
+  /** Directory of the bundle that the operator image contains. */
   readonly program: string;
-  /** Stands for the archive's volume. */
+  /** Directory that takes the place of the archive volume. */
   readonly volume: string;
 }
 
 export type JobRun = Saved & Omit<Measured, "output">;
 
-/** The Job that saves backs a running cluster up instead. */
+/** Options that make a save Job take a live backup of a running cluster instead. */
 export interface Backup {
   readonly flags?: readonly `--${string}`[];
   readonly started?: (child: ChildProcess) => void;
 }
 
-/** What Kubernetes gives the container, and we do not. */
+/** Arguments that refer to paths which exist only in the real container. They are replaced with local paths. */
 const mountedAt = { program: `/app/${operatorBundle.archive}`, volume: "--directory=/archive" } as const;
 const imageEnvironment = Object.fromEntries((operatorImageConfig.Env ?? []).map((line) => line.split("=", 2)));
 
 /**
- * Runs what the operator's Job runs: the bundle, with the environment of its image and of its pod, and the pod's arguments and
- * flags. Its last words go to a /dev of its own. @throws when it fails, with what it said
+ * Runs the bundle as the operator's Job would, with the environment of the image and the pod, and the pod's arguments.
+ * The process gets a private /dev for its termination message.
+ * @throws if the process fails; the error includes its output
  */
 export async function runArchiveJob(
   task: ArchiveTask,
@@ -60,7 +61,7 @@ function jobContainer(task: ArchiveTask): Partial<V1Container> {
   return pod?.containers[0] ?? {};
 }
 
-/** `JET_BENCH_PROFILE=<directory>`: each Job leaves a CPU profile there. */
+/** With `JET_BENCH_PROFILE=<directory>`, each Job writes a CPU profile to that directory. */
 function profiling(): string[] {
   const { JET_BENCH_PROFILE: directory } = process.env;
   return directory === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${directory}`];

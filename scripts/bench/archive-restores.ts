@@ -8,7 +8,7 @@ import type { Archives, BenchArchive } from "./archive-saves.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { forget, readPlainFile, writePlainFile } from "./plain-file.ts";
 
-/** Restores the archives into another cluster, which is emptied before each. */
+/** Restores the archives into a new cluster, which is cleared before each restore. */
 export async function measureRestores(
   task: BenchTask,
   archives: Archives,
@@ -23,7 +23,7 @@ export async function measureRestores(
   }
 }
 
-/** From the disk, into an empty map. */
+/** Restores into an empty map, reading from disk rather than from the page cache. */
 async function restore(
   cluster: BenchCluster,
   { directory }: BenchTask,

@@ -9,20 +9,20 @@ import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
 import { writePlainFile } from "./plain-file.ts";
 
-/** An archive that a save has left, to be restored. */
+/** An archive written by a save, which the restore benchmark reads. */
 export interface BenchArchive {
   readonly valueBytes: number;
   readonly volume: string;
   readonly saved: JobRun;
 }
 
-/** By size of value, then by size of archive, the smallest first. */
+/** Grouped by value size. Each group is ordered from the smallest archive to the largest. */
 export type Archives = readonly (readonly BenchArchive[])[];
 
-/** Of the largest archive: memory shall not grow from one to the next. */
+/** Archive sizes as fractions of the largest. Memory use must not grow from one to the next. */
 const parts = [0.25, 0.5, 1] as const;
 
-/** Saves maps of each size of value, first small, then larger, in one cluster. */
+/** For each value size, saves a map at increasing sizes. All saves use the same cluster. */
 export async function measureSaves(task: BenchTask, tell: (figures: Figures) => void): Promise<Archives> {
   await using cluster = await startBenchCluster();
   const archives: BenchArchive[][] = [];
@@ -56,7 +56,7 @@ async function save(cluster: BenchCluster, { directory }: BenchTask, volume: str
   return runArchiveJob(job, { program: directory, volume });
 }
 
-/** Saves the largest archive again and again, in turn with what it is compared with. */
+/** Saves the largest archive repeatedly, alternating with the baseline measurements. */
 async function rounds(
   cluster: BenchCluster,
   task: BenchTask,
@@ -72,7 +72,7 @@ async function rounds(
     await cluster.rest();
     const fileMillis = await writePlainFile(join(task.directory, "plain"), bytes);
     const read = { does: "read", streams: streams.save, valueBytes, first: 0, end } as const;
-    // It makes the map's proxy first, which a PASSIVE cluster refuses.
+    // The official client first creates the map's proxy, which a PASSIVE cluster rejects.
     await cluster.changeState("ACTIVE");
     const clientMillis = await cluster.plainClient({ ...read, by: "official" });
     await cluster.changeState("PASSIVE");

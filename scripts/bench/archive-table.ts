@@ -16,7 +16,7 @@ const columns = [
 
 export const tableHead = `${columns.map(([name, width]) => name.padStart(width)).join("")}   peak memory, MB`;
 
-/** One line; speeds are of keys and values. */
+/** Formats one table row. Throughput counts the bytes of keys and values. */
 export function tableLine(figures: Figures): string {
   const { does, valueBytes, bytes, rounds, peaks } = figures;
   const speed = (millis: readonly number[]) => String(Math.round(bytes / 1e3 / median(millis)));

@@ -11,10 +11,11 @@ import { type ArchiveSize, type BenchTask, engineVersion } from "./archive-figur
 import { wholeNumber } from "./arguments.ts";
 
 /**
- * How fast clusters are archived and restored, as ratios within one run, so that it does not depend on the machine: to a plain
- * file on the same volume, and to what the same members give a client that has no files. And how much memory that takes.
- * @param signal ends it, with the members that it has started
- * @throws StageFailed when it is slower or larger than promised; RangeError for an argument that is not accepted
+ * Measures the speed and memory use of saving and restoring a cluster. To be independent of the machine, speed is
+ * reported relative to two baselines from the same run: a plain file on the same volume, and a client of the same
+ * members that does no file I/O.
+ * @param signal aborts the benchmark and stops the members that it started
+ * @throws StageFailed if a speed or memory target is missed; RangeError for an invalid argument
  */
 export async function benchArchive(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const { values } = parseArgs({
@@ -29,7 +30,7 @@ export async function benchArchive(argv: readonly string[], signal: AbortSignal)
   const directory = mkdtempSync(join(values.directory, "bench-archive-"));
   const task: BenchTask = { directory, ...asked };
   try {
-    // Outside: the engine may have to be fetched.
+    // Do this outside the network namespace, because the engine may have to be downloaded.
     await engineClassPath(engineVersion);
     await bundleOperator(directory);
     const program = join(import.meta.dirname, "archive-isolated.ts");
@@ -39,7 +40,7 @@ export async function benchArchive(argv: readonly string[], signal: AbortSignal)
   }
 }
 
-/** @param text bytes of a value, and megabytes of the largest archive */
+/** @param text the value size in bytes and the size of the largest archive in megabytes, such as `1000:512` */
 function archiveSize(text: string): ArchiveSize {
   const [, valueBytes, megabytes] = /^([1-9]\d*):([1-9]\d*)$/.exec(text) ?? [];
   if (valueBytes === undefined || megabytes === undefined) {

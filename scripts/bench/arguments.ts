@@ -1,4 +1,4 @@
-/** @throws RangeError for anything but a whole number above zero */
+/** @throws RangeError unless the text is a positive integer */
 export function wholeNumber(name: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;

@@ -12,12 +12,16 @@ import type { BackupTask } from "./backup.ts";
 import { type BenchCluster, network, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
 
-/** `npm run bench -- backup`, within a network namespace of its own. Its task is its one argument. */
+/**
+ * The part of `npm run bench -- backup` that runs in its own network namespace. Its only argument is the task as JSON.
+ */
 const task = JSON.parse(process.argv[2] ?? "") as BackupTask;
 const valueBytes = 1_000;
 const warmMillis = 60_000;
 const turnMillis = 4_000;
-/** A backup that was halted first takes what has waited meanwhile. */
+/**
+ * Delay before each measurement, because a resumed backup first processes the data that queued up while it was paused.
+ */
 const settleMillis = 1_000;
 
 async function backUp({ hosts: members }: BenchCluster, backup: Backup = {}): Promise<JobRun> {
@@ -29,7 +33,7 @@ async function backUp({ hosts: members }: BenchCluster, backup: Backup = {}): Pr
   return await runArchiveJob(save, { program: task.directory, volume }, backup);
 }
 
-/** So many megabytes in the map, beside what is there. */
+/** Adds entries to grow the map from `from` to `to` megabytes. */
 async function fill(cluster: BenchCluster, from: number, to: number): Promise<void> {
   const entries = (megabytes: number) => Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
   const [first, end] = [entries(from), entries(to)];
@@ -38,12 +42,15 @@ async function fill(cluster: BenchCluster, from: number, to: number): Promise<vo
 
 interface Pace {
   readonly isBeside: boolean;
-  /** Numbers that the job has worked off in a second, and in a second of the members' processor time. */
+  /** Items that the job processed per second, and per second of the members' CPU time. */
   readonly perSecond: number;
   readonly perCpuSecond: number;
 }
 
-/** The job's pace while the backup works and while it is halted, in turn: other work on the machine slows both. */
+/**
+ * Samples the job's throughput with the backup alternately running and paused, so that other load on the machine
+ * affects both cases equally.
+ */
 async function pacesUntilEnd(cluster: BenchCluster, backup: ChildProcess): Promise<Pace[]> {
   const look = async () => ({ done: await doneBy(cluster), at: performance.now(), cpu: cluster.cpuMillis() });
   const paces: Pace[] = [];
@@ -59,7 +66,7 @@ async function pacesUntilEnd(cluster: BenchCluster, backup: ChildProcess): Promi
   }
 }
 
-/** Of each turn beside the backup to the two around it. */
+/** Returns the ratio of each sample with the backup running to the mean of its two neighbors. */
 function ratiosOf(paces: readonly Pace[], of: "perSecond" | "perCpuSecond"): number[] {
   return paces.flatMap((pace, index) => {
     const [before, after] = [paces[index - 1], paces[index + 1]];
@@ -67,13 +74,13 @@ function ratiosOf(paces: readonly Pace[], of: "perSecond" | "perCpuSecond"): num
   });
 }
 
-/** The largest number in the sample job's map. */
+/** Returns the largest number in the sample job's map, which measures the job's progress. */
 async function doneBy(cluster: BenchCluster): Promise<number> {
   const numbers = (await cluster.command("show totals")).matchAll(/=(\d+):/g);
   return Math.max(0, ...Array.from(numbers, ([, number]) => Number(number)));
 }
 
-// Addresses as pods have them: those of loopback are refused by what is measured.
+// Use pod-like addresses, because the code under test rejects loopback addresses.
 await run(["ip", "address", "add", `${network}.1/24`, "dev", "lo"]);
 await using cluster = await startBenchCluster(2, task.classPath);
 

@@ -12,11 +12,11 @@ import { engineVersion } from "./archive-figures.ts";
 import { wholeNumber } from "./arguments.ts";
 
 export interface BackupTask {
-  /** Of the bundle; on the volume that is written to. */
+  /** Directory for the bundle and the backups, on the volume that is written to. */
   readonly directory: string;
-  /** Backups beside a job. */
+  /** Number of backups to take while a job is running. */
   readonly rounds: number;
-  /** Of keys and values, of each backup whose memory is measured. */
+  /** Total size of keys and values for each backup whose memory use is measured. */
   readonly megabytes: readonly number[];
   readonly bytesPerSecond: number;
   readonly jar: string;
@@ -24,9 +24,10 @@ export interface BackupTask {
 }
 
 /**
- * What a backup of a running cluster costs: its own memory for backups of several sizes, and the throughput that a job has beside it.
- * @param signal ends it, with the members that it has started
- * @throws RangeError for an argument that is not accepted
+ * Measures the cost of a live backup: its memory use at several sizes, and its effect on the throughput of a running
+ * job.
+ * @param signal aborts the benchmark and stops the members that it started
+ * @throws RangeError for an invalid argument
  */
 export async function benchBackup(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const { values } = parseArgs({
@@ -45,7 +46,7 @@ export async function benchBackup(argv: readonly string[], signal: AbortSignal):
   };
   const directory = mkdtempSync(join(values.directory, "bench-backup-"));
   try {
-    // Outside: the engine may have to be fetched.
+    // Do this outside the network namespace, because the engine may have to be downloaded.
     await engineClassPath(engineVersion);
     const task: BackupTask = { directory, ...asked, ...(await sampleClasses(engineVersion)) };
     await bundleOperator(directory);

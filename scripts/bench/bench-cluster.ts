@@ -9,29 +9,33 @@ import type { PlainTask } from "./plain-client.ts";
 
 export const network = "10.77.0";
 const map = "bench";
-/** CPU that all members take in a second in which nobody asks anything: their heartbeats and statistics. */
+/** CPU time per second that all members together use when idle, for heartbeats and statistics. */
 const restingMillis = 100;
 
-/** A cluster that is measured. */
+/** The cluster under measurement. */
 export interface BenchCluster extends AsyncDisposable {
   readonly hosts: readonly string[];
   readonly changeState: ClusterJobs["changeState"];
-  /** Has a member do it: test/integration/engine/java/TestMember.java has the commands. */
+  /** Runs a command on a member. The commands are defined in test/integration/engine/java/TestMember.java. */
   command(line: string): Promise<string>;
-  /** Processor time that the members have taken. */
+  /** Total CPU time that the members have used. */
   cpuMillis(): number;
   /** Empties the map. */
   clear(): Promise<void>;
   /**
-   * Java compiles what it does most, for up to half a minute after each new kind of work and on a whole processor. Members that have run for
-   * a day have done with it: whatever is measured begins when these have. @throws when they go on for two minutes
+   * Waits until the members are idle. After each new kind of work, the JIT compiler occupies a whole CPU for up to 30
+   * seconds. Long-running members are past that stage, so measurements must not include it.
+   * @throws if the members are still busy after two minutes
    */
   rest(): Promise<void>;
-  /** A client without files; a process of its own. @returns milliseconds from the first question to the last answer */
+  /**
+   * Runs a client that does no file I/O in a separate process.
+   * @returns milliseconds from the first request to the last response
+   */
   plainClient(task: Omit<PlainTask, "clusterName" | "members" | "map">): Promise<number>;
 }
 
-/** @param classPath of the members, beside the engine */
+/** @param classPath entries for the members' class path in addition to the engine */
 export async function startBenchCluster(size = 3, classPath: readonly string[] = []): Promise<BenchCluster> {
   const cluster = await startCluster({
     version: engineVersion,
@@ -39,9 +43,9 @@ export async function startBenchCluster(size = 3, classPath: readonly string[] =
     classPath,
     heap: "4g",
     network,
-    // Java's own choice of compilers and collector, and memory that does not have to grow first.
+    // Use the JVM's default compilers and garbage collector, and a heap that does not have to grow.
     javaOptions: ["-Xms4g"],
-    // The ratios hold on a busy machine too, where three members have taken longer than tests allow.
+    // The ratios are valid on a busy machine too, where three members can take longer to start than the tests allow.
     startMillis: 600_000,
   });
   const jobs = jobsOf(cluster);

@@ -1,26 +1,32 @@
 import { randomFillSync } from "node:crypto";
 import type { RawEntry } from "../../src/engine/maps.ts";
 
-/** So much is different before anything comes again under another key: far more than one block of an archive. */
+/** Amount of distinct data before values repeat under other keys. It is much larger than one archive block. */
 const poolBytes = 16_000_000;
 const batchBytes = 500_000;
-/** The engine's form of a Java `Long` and of a `byte[]`, after four bytes that say nothing of the partition. */
+/**
+ * The engine's serialization type IDs for a Java `Long` and a `byte[]`. The ID follows a four-byte partition hash,
+ * which is left unset.
+ */
 const typeIds = { long: -8, bytes: -12 } as const;
 const keyBytes = 16;
 const valueHeadBytes = 12;
 
-/** What the entries of the benchmark are: their keys count up, half of each value is random, half is text that repeats. */
+/** Describes the benchmark entries. Keys are sequential. Half of each value is random and half is repeating text. */
 export interface EntryKind {
-  /** Of a value, without what the engine puts in front. */
+  /** Size of a value, excluding the engine's header. */
   readonly valueBytes: number;
 }
 
-/** Key and value, as the engine keeps them. */
+/** Returns the serialized size of a key and its value. */
 export function entryBytes({ valueBytes }: EntryKind): number {
   return keyBytes + valueHeadBytes + valueBytes;
 }
 
-/** Makes the entries' memory at once, so that a clock that starts later does not run for it. */
+/**
+ * Returns a source of entry batches. It allocates all memory up front, so that the measured time excludes the
+ * allocation.
+ */
 export function batchSource(kind: EntryKind): (first: number, end: number) => Batches {
   const perBatch = Math.max(1, Math.floor(batchBytes / entryBytes(kind)));
   const batches = Math.ceil(poolBytes / (perBatch * entryBytes(kind)));
@@ -30,7 +36,10 @@ export function batchSource(kind: EntryKind): (first: number, end: number) => Ba
 
 type Batches = Generator<readonly RawEntry[], void, void>;
 
-/** The entries with keys from `first` on, before `end`. A batch is good only until the next one: its memory is used again. */
+/**
+ * Yields the entries with keys from `first` (inclusive) to `end` (exclusive). A batch is valid only until the next one
+ * is requested, because its memory is reused.
+ */
 function* numbered(pool: readonly RawEntry[][], first: number, end: number): Batches {
   for (let next = first, turn = 0; next < end; turn++) {
     const batch = pool[turn % pool.length] ?? [];

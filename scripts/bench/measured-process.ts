@@ -3,19 +3,20 @@ import { readFileSync } from "node:fs";
 
 export interface Measured {
   readonly output: string;
-  /** The most memory that it had at once, resident. */
+  /** Peak resident memory. */
   readonly peakBytes: number;
-  /** Of all its threads. */
+  /** CPU time across all threads. */
   readonly cpuMillis: number;
 }
 
 const lookMillis = 25;
-/** `USER_HZ`, the same on every Linux that Node runs on. */
+/** Derived from `USER_HZ`, which is the same on every Linux that Node supports. */
 const millisPerTick = 10;
 
 /**
- * Runs a program to its end, and looks at what the kernel counts of it. @throws when it does not end with 0
- * @param started is told its process
+ * Runs a program to completion while sampling its resource usage from /proc.
+ * @param started receives the child process
+ * @throws if the exit code is not 0
  */
 export async function runMeasured(
   argv: readonly string[],
@@ -33,18 +34,18 @@ export async function runMeasured(
     started?.(child);
     const timer = setInterval(() => {
       const seen = usageOf(child.pid);
-      // The last look counts: before, it was the shell that became the program.
+      // Keep only the last sample. Early samples describe the shell before it execs the program.
       if (seen) [peakBytes, cpuMillis] = seen;
     }, lookMillis);
   });
   return { output, peakBytes, cpuMillis };
 }
 
-/** Undefined when it has ended. */
+/** Returns undefined if the process has exited. */
 export function usageOf(pid: number | undefined): readonly [peakBytes: number, cpuMillis: number] | undefined {
   try {
     const peak = /^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
-    // After the name, which may have blanks: the fields from the third on.
+    // Skip the command name, which may contain spaces. The array starts at the third field.
     const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
     if (peak === undefined) return undefined;
     return [1_024 * Number(peak), millisPerTick * (Number(fields[11]) + Number(fields[12]))];

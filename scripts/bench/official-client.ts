@@ -4,11 +4,15 @@ import { inParallel } from "../../src/archive/parallel.ts";
 import { entryBytes } from "./entries.ts";
 import type { PlainTask } from "./plain-client.ts";
 
-/** Of keys and values, in one question to the client, which it divides among the members. */
+/** Size of the keys and values in one client call. The client splits the call among the members. */
 const batchBytes = 4_000_000;
 const { signal } = new AbortController();
 
-/** What a user's program does with the official Node client: it has objects in its hands, not bytes. @returns milliseconds */
+/**
+ * Reads or writes through the official Node client as an application would, with deserialized objects rather than
+ * bytes.
+ * @returns the elapsed milliseconds
+ */
 export async function byOfficialClient(task: PlainTask): Promise<number> {
   const client = await Client.newHazelcastClient({
     clusterName: task.clusterName,
@@ -32,7 +36,7 @@ export async function byOfficialClient(task: PlainTask): Promise<number> {
   }
 }
 
-/** The keys as the engine has them, made before any clock starts. */
+/** Builds the keys in the engine's type before timing starts. */
 function batchesOf(task: PlainTask): readonly (readonly Long[])[] {
   const size = Math.max(1, Math.floor(batchBytes / entryBytes(task)));
   const count = Math.ceil((task.end - task.first) / size);

@@ -4,17 +4,23 @@ import { type ClusterMaps, openClusterMaps } from "../../src/engine/maps.ts";
 import { batchSource } from "./entries.ts";
 import { byOfficialClient } from "./official-client.ts";
 
-/** What a client does to a cluster, without any file. A program of its own, as the Job is, told all by one argument. */
+/**
+ * A read or write workload without file I/O. Like the archive Job, it runs as a separate program. The task is its only
+ * argument.
+ */
 export interface PlainTask {
   readonly does: "read" | "write";
-  /** The official client, as users have it; or the Job's own way to read and write bytes, which nobody looks at here. */
+  /**
+   * `official` uses the official client as an application would. `raw` uses the Job's own reader and writer and does
+   * not inspect the bytes.
+   */
   readonly by: "official" | "raw";
   readonly clusterName: string;
   readonly members: readonly string[];
   readonly map: string;
   readonly streams: number;
   readonly valueBytes: number;
-  /** Keys to write: from `first` on, before `end`. */
+  /** The keys to write run from `first` (inclusive) to `end` (exclusive). */
   readonly first: number;
   readonly end: number;
 }

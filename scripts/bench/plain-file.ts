@@ -3,7 +3,10 @@ import { open } from "node:fs/promises";
 
 const chunk = Buffer.alloc(1024 * 1024, 1);
 
-/** Writes so many bytes one after the other; on the disk (fdatasync) when it resolves. @returns milliseconds */
+/**
+ * Writes `bytes` bytes sequentially and flushes them to disk with fdatasync.
+ * @returns the elapsed milliseconds
+ */
 export async function writePlainFile(path: string, bytes: number): Promise<number> {
   const began = performance.now();
   const handle = await open(path, "w");
@@ -15,7 +18,10 @@ export async function writePlainFile(path: string, bytes: number): Promise<numbe
   return performance.now() - began;
 }
 
-/** Reads the file from the disk, not from the page cache. @returns milliseconds */
+/**
+ * Reads the file from disk rather than from the page cache.
+ * @returns the elapsed milliseconds
+ */
 export async function readPlainFile(path: string): Promise<number> {
   forget([path]);
   const began = performance.now();
@@ -26,7 +32,6 @@ export async function readPlainFile(path: string): Promise<number> {
   return performance.now() - began;
 }
 
-/** Puts the files out of the page cache. */
 export function forget(paths: readonly string[]): void {
   for (const path of paths) execFileSync("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
 }

@@ -13,18 +13,21 @@ import { StandInNode } from "./scale-node.ts";
 const namespace = "default";
 const nameOf = (index: number) => `bench-${index}`;
 const minute = 60_000;
-/** What else an edit brings is over by then, and does not count for the next one. */
+/** Pause after an edit, so that its side effects do not count toward the next one. */
 const afterEditMillis = 250;
 
-/** The JetClusters of a run, and a person who changes them. */
+/** The JetClusters of a benchmark run, and the changes that a user makes to them. */
 interface Clusters {
   create(count: number): Promise<void>;
   allReady(count: number, timeoutMillis: number): Promise<void>;
-  /** A client more that its NetworkPolicy is to admit: a child follows, and no member restarts. */
+  /**
+   * Sets a new client for each cluster's NetworkPolicy to admit. This updates a child object without restarting any
+   * member.
+   */
   edit(count: number, how: "one by one" | "at once"): Promise<Latency>;
-  /** The node that had the last member of so many clusters. */
+  /** Simulates the loss of a node that hosted the last member of `count` clusters. */
   loseNode(count: number): Promise<void>;
-  /** @throws what the stand-in for the node could not do */
+  /** @throws the first error that the fake node encountered */
   check(): void;
 }
 

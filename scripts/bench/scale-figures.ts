@@ -1,23 +1,23 @@
 import type { Cost } from "./scale-operator.ts";
 
-/** What one run is asked for. */
+/** The parameters of one benchmark run. */
 export interface ScaleTask {
   readonly clusters: number;
-  /** The operator's bundle, and the CustomResourceDefinition that belongs to it. */
+  /** Paths of the operator bundle and of its matching CustomResourceDefinition. */
   readonly program: string;
   readonly crd: string;
   readonly nodeOptions: readonly string[];
-  /** Running in each cluster. */
+  /** Number of jobs running in each cluster. */
   readonly jobs: number;
   readonly memoryMiB: number;
   readonly restSeconds: number;
-  /** Directory for CPU profiles of the operator, one for each time that it runs. They cost some CPU themselves. */
+  /** Directory for the operator's CPU profiles, one per operator start. Profiling adds some CPU cost. */
   readonly profile?: string;
-  /** File for the phases, as JSON. */
+  /** Output file for the phase results, as JSON. */
   readonly figures: string;
 }
 
-/** From an edit that the API server has taken to the child that follows it. */
+/** Time from the API server accepting an edit to the update of the child object. */
 export interface Latency {
   readonly p50: number;
   readonly p99: number;
@@ -25,7 +25,10 @@ export interface Latency {
 
 export interface Phase extends Cost {
   readonly name: string;
-  /** Until it had happened; what it cost counts on until nothing more is written, but for the CPU of `coming up`. */
+  /**
+   * Time until the phase reached its goal. Cost is counted further, until writes stop, except for the CPU time of
+   * `coming up`.
+   */
   readonly seconds: number;
   readonly latency?: Latency;
 }

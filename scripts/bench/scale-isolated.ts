@@ -9,16 +9,22 @@ import { type Phase, type ScaleTask, tableLine } from "./scale-figures.ts";
 import { podRange } from "./scale-node.ts";
 import { auditPolicy, type Cost, costMeter, operatorIdle, operatorProcess, operatorUser } from "./scale-operator.ts";
 
-/** `npm run bench -- scale`, within a network namespace of its own. Its task is its one argument; it writes its figures to a file. */
+/**
+ * The part of `npm run bench -- scale` that runs in its own network namespace. Its only argument is the task as JSON,
+ * and it writes the results to a file.
+ */
 const task = JSON.parse(process.argv[2] ?? "") as ScaleTask;
 const { clusters: count, program, nodeOptions, crd, memoryMiB, profile } = task;
 
 const minute = 60_000;
-/** No request but those of the Lease for so long: whatever was to follow has followed. */
+/** A phase is over once the operator has sent only Lease requests for this long. */
 const quietMillis = 15_000;
 const restMillis = Number(task.restSeconds) * 1_000;
 
-/** As most clouds have it. Nothing provides volumes here, and only a stop would use one. */
+/**
+ * A default StorageClass with delayed binding, as in most clouds. Nothing provisions volumes here, and only a stop
+ * would use one.
+ */
 const bindingLater = `apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: standard, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
@@ -26,7 +32,7 @@ provisioner: example.com/none
 volumeBindingMode: WaitForFirstConsumer
 `;
 
-// Addresses as pods have them: those of loopback are refused by what is measured.
+// Use pod-like addresses, because the code under test rejects loopback addresses.
 await run(["ip", "route", "add", "local", podRange, "dev", "lo"]);
 const directory = mkdtempSync(join(tmpdir(), "bench-scale-"));
 const auditLog = join(directory, "audit.log");
@@ -52,7 +58,7 @@ try {
   const phases: Phase[] = [];
   const costNow = costMeter(operator, auditLog);
 
-  /** The audit log is a second late. */
+  /** Waits until the operator is idle and returns the cost until then. The audit log lags by one second. */
   const untilQuiet = async (): Promise<Cost> => {
     const all: Cost[] = [];
     for (let quiet = 0; quiet < quietMillis; quiet += 5_000) {
@@ -87,7 +93,7 @@ try {
   await clusters.create(count);
   await clusters.allReady(count, 120 * minute);
   const [seconds, untilReady] = [(Date.now() - began) / 1_000, costNow()];
-  // A new claim is asked after for so long, and connections are opened that are kept.
+  // During this time, the operator still polls new PVCs and opens its pooled connections.
   await new Promise((resolve) => setTimeout(resolve, minute));
   const settling = sum([costNow(), await untilQuiet()]);
   record({ name: "coming up", seconds, ...sum([settling, untilReady]), cpuSeconds: untilReady.cpuSeconds });
@@ -115,7 +121,7 @@ try {
   await server.stop();
   rmSync(directory, { recursive: true, force: true });
 }
-// Watches and members of the stand-in may hold the process open.
+// The watches and members of the fake node may keep the process alive.
 process.exit();
 
 function sum(costs: readonly Cost[]): Cost {

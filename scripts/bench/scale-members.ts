@@ -8,7 +8,7 @@ import { createRest } from "../../test/fake-enterprise/rest.ts";
 import type { Reply } from "../../test/unit/engine/fake-member.ts";
 import { metricsBlob } from "../../test/unit/engine/metrics-blob.ts";
 
-/** What belongs to one JetCluster. */
+/** The fake members of one JetCluster. */
 interface Engine {
   readonly members: Map<string, Seat>;
   readonly clusterId: string;
@@ -22,23 +22,27 @@ interface Seat {
 
 const measured = metricsBlob([{ prefix: "map", metric: "ownedEntryCount", subject: "__jet.records", value: 1 }]);
 
-/** What an engine without data says of the size of its state: metrics, objects and configuration. */
+/** The responses of an empty engine to the state size queries: metrics, distributed objects and configuration. */
 const sizeReplies = new Map<number, Reply>([
   [0x200100, { fixed: [longField(1n)], fields: [[measured], longField(1n)] }],
   [0x000800, { fields: [[]] }],
   [0x200500, { fields: [Buffer.from("<hazelcast></hazelcast>")] }],
 ]);
 
-/** Engines of thousands of clusters, answered for by this one process. They agree at once, so that the operator is all that takes time. */
+/**
+ * Serves the fake engines of thousands of clusters from one process. Members agree on membership instantly, so that
+ * only the operator takes time.
+ */
 export class Engines {
   readonly #engines = new Map<string, Engine>();
   readonly #seats = new Map<string, Seat>();
   readonly #jobs: Job[];
 
-  /** @param jobs how many run in each cluster */
+  /** @param jobs the number of jobs running in each cluster */
   constructor(jobs: number) {
     this.#jobs = Array.from({ length: jobs }, (_, index) => runningJob(index + 1));
-    // One for all addresses of the bench's own network: a listener a member would take most of the process's file descriptors.
+    // One listener serves all addresses of the benchmark's private network. A listener per member would use most of the
+    // process's file descriptors.
     createServer((socket) => this.#serve(socket)).listen({ host: "0.0.0.0", port: 5701, backlog: 4_096 });
   }
 
@@ -57,7 +61,7 @@ export class Engines {
     });
   }
 
-  /** A member at this address, in one view with all others of its cluster. */
+  /** Adds a member at this address to the membership view of its cluster. */
   join(cluster: string, host: string): void {
     const engine = this.#engines.get(cluster) ?? { members: new Map<string, Seat>(), clusterId: crypto.randomUUID() };
     this.#engines.set(cluster, engine);
@@ -77,7 +81,7 @@ export class Engines {
     agree(engine, this.#jobs);
   }
 
-  /** Nobody answers at this address any more, and the others have noticed. */
+  /** Stops serving this address and removes the member from the view of the other members. */
   leave(cluster: string, host: string): void {
     const engine = this.#engines.get(cluster);
     for (const socket of this.#seats.get(host)?.sockets ?? []) socket.destroy();
@@ -86,7 +90,7 @@ export class Engines {
   }
 }
 
-/** It takes a small snapshot every ten seconds. */
+/** Returns a job that takes a small snapshot every ten seconds. */
 function runningJob(number: number): Job {
   const [submittedAt, intervalMillis] = [Date.now(), 10_000];
   return {

@@ -6,14 +6,17 @@ import { createInformer } from "../../src/kube/informer.ts";
 import { type KubeObject, resources } from "../../src/kube/objects.ts";
 import { Engines } from "./scale-members.ts";
 
-/** Addresses of the members; the whole range is this machine's own. */
+/** The address range of the members. The whole range is routed to this machine. */
 export const podRange = "10.78.0.0/16";
 const addressOf = (index: number) => `10.78.${Math.floor(index / 250)}.${(index % 250) + 1}`;
 const written = { fieldManager: "stand-in-node" };
 
 type Pod = V1Pod & KubeObject;
 
-/** Stands in for scheduler, kubelet and engines: a pod is Ready as soon as it is there, and gone as soon as it is let go. */
+/**
+ * Replaces the scheduler, the kubelet and the engines. A pod becomes Ready as soon as it is created, and disappears as
+ * soon as it is deleted.
+ */
 export class StandInNode {
   readonly #client: KubeClient;
   readonly #engines: Engines;
@@ -27,7 +30,7 @@ export class StandInNode {
     this.#client = client;
   }
 
-  /** Until the signal aborts. */
+  /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const pods = createInformer<Pod>({
       client: this.#client,
@@ -40,12 +43,12 @@ export class StandInNode {
     await pods.run(signal);
   }
 
-  /** @throws what went wrong with any pod */
+  /** @throws the first error that occurred for any pod */
   check(): void {
     if (this.#failure) throw this.#failure;
   }
 
-  /** Their members do not answer from now on, and Kubernetes says that they are not ready. */
+  /** Makes the members of the matching pods stop responding, and marks the pods as not ready. */
   async lose(isLost: (pod: string) => boolean): Promise<number> {
     this.#lost = isLost;
     const { items } = await this.#client.list<Pod>(resources.pods, {
@@ -59,7 +62,7 @@ export class StandInNode {
     return lost.length;
   }
 
-  /** A pod that went meanwhile is no failure. */
+  /** Records the first error. A pod that was deleted in the meantime is not an error. */
   #fail(error: unknown): void {
     if (!(error instanceof NotFoundError)) this.#failure ??= error;
   }

@@ -5,7 +5,7 @@ import { until } from "../../test/cluster/run.ts";
 import { type ManagedProcess, managedProcess } from "../../test/integration/managed-process.ts";
 import { usageOf } from "./measured-process.ts";
 
-/** Its user at the API server, by which the audit log tells its requests from all others. */
+/** The operator's user name at the API server, which identifies its requests in the audit log. */
 export const operatorUser = "jet-operator";
 
 export const auditPolicy = `apiVersion: audit.k8s.io/v1
@@ -16,24 +16,24 @@ rules:
 - {level: None}
 `;
 
-/** Those that the image of a checkout starts Node with. */
+/** Returns the Node options from the ENTRYPOINT of a Dockerfile. */
 export function nodeOptionsOf(dockerfile: string): string[] {
   const [, words = "[]"] = /^ENTRYPOINT (.*)$/m.exec(readFileSync(dockerfile, "utf8").replaceAll("\\\n", "")) ?? [];
   return (JSON.parse(words) as string[]).filter((word) => word.startsWith("--"));
 }
 
-/** As the chart's container has it. */
+/** The allocator settings of the chart's container. */
 const allocator = {
   ...{ MALLOC_ARENA_MAX: "1", MALLOC_TRIM_THRESHOLD_: "131072", MALLOC_MMAP_THRESHOLD_: "131072" },
 };
 
 interface OperatorOptions {
-  /** The bundle of its image. */
+  /** Path of the bundle that the operator image contains. */
   readonly program: string;
   readonly nodeOptions: readonly string[];
   readonly kubeconfig: string;
   readonly directory: string;
-  /** Of the pod, as the chart divides it. */
+  /** The pod's memory limit. The heap size is derived from it as in the chart. */
   readonly memoryMiB: number;
   readonly profile?: string | undefined;
 }
@@ -60,7 +60,10 @@ export function operatorProcess({
   );
 }
 
-/** Until it has looked twice at each cluster, which it takes to know its jobs. An operator with nothing to write shows that in no request. */
+/**
+ * Waits until the operator has reconciled each cluster twice, which it needs to learn the jobs. This reads the metrics,
+ * because an operator with nothing to write sends no requests.
+ */
 export async function operatorIdle(clusters: number): Promise<void> {
   const everyMillis = Math.max(5_000, 15 * clusters);
   const hasLooked = async () => {
@@ -71,20 +74,20 @@ export async function operatorIdle(clusters: number): Promise<void> {
   await until("the operator to look at all clusters", hasLooked, { timeoutMillis: 1_200_000, everyMillis });
 }
 
-/** What the operator cost from one moment to another. */
+/** The resources that the operator used during an interval. */
 export interface Cost {
   readonly cpuSeconds: number;
-  /** Beside its Lease and its watches, by verb and resource. */
+  /** Request counts by verb and resource, excluding the Lease and watches. */
   readonly requests: Readonly<Record<string, number>>;
   readonly writes: number;
   readonly residentMB: number;
-  /** The most that the process has had since it began. */
+  /** Peak memory since the process started. */
   readonly peakMB: number;
 }
 
 const isWrite = (request: string) => !/^(get|list) /.test(request);
 
-/** Looks at process and audit log; each call tells what was since the call before. */
+/** Returns a function that reads the process usage and the audit log, and reports the cost since its previous call. */
 export function costMeter(operator: ManagedProcess, auditLog: string): () => Cost {
   const log = openSync(auditLog, "r");
   let [cpuBefore, bytesBefore, pidBefore] = [0, 0, operator.pid];
@@ -119,5 +122,5 @@ function residentMB(pid: number | undefined): number {
   return Number(kilobytes) / 1_000;
 }
 
-/** 60 % of the limit, as `jet-operator.heapMiB` of the chart. */
+/** 60% of the limit, like `jet-operator.heapMiB` in the chart. */
 const heapMiB = (memoryMiB: number) => Math.floor(memoryMiB * 0.6);

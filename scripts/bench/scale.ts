@@ -16,9 +16,10 @@ const repository = join(import.meta.dirname, "../..");
 const crdPath = "crds/jet-operator.io_jetclusters.yaml";
 
 /**
- * What the operator itself costs with so many clusters: real etcd, API server and StatefulSet controller; nodes and engines are stood
- * in for. With `--against=COMMIT` the same is done with the operator of that commit first, on the same machine in the same hour.
- * @throws RangeError for an argument that is not accepted
+ * Measures the operator's resource use with many clusters. It uses a real etcd, API server and StatefulSet controller,
+ * and fake nodes and engines. With `--against=COMMIT`, it first measures the operator of that commit, so that both run
+ * on the same machine at about the same time.
+ * @throws RangeError for an invalid argument
  */
 export async function benchScale(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const { values } = parseArgs({
@@ -69,7 +70,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
   }
 }
 
-/** Its sources, with the packages of this checkout. */
+/** Extracts the sources of a commit and links them to the node_modules of this checkout. */
 async function checkout(commit: string, directory: string): Promise<string> {
   const home = join(directory, "against");
   mkdirSync(home);

@@ -18,9 +18,9 @@ import { wholeNumber } from "./arguments.ts";
 
 const namespace = "jet-bench-status";
 const size = 3;
-/** The engine drops a silent member after this; its default is a minute. */
+/** The engine removes an unresponsive member after this time. The default is one minute. */
 const heartbeatSeconds = 10;
-/** The operator looks at a cluster at rest every 10 s: it may have looked just before. */
+/** The operator's polling interval for an idle cluster. A fault may occur just after a poll. */
 const phaseMillis = 10_000;
 const atMost = { timeoutMillis: 240_000, everyMillis: 100 };
 
@@ -58,9 +58,9 @@ const mishaps: readonly Mishap[] = [
 ];
 
 /**
- * How long status takes to show what befalls real members of a cluster at rest, in the throw-away Kubernetes. With `--against=COMMIT`
- * the same is done with the operator of that commit first.
- * @throws RangeError for an argument that is not accepted
+ * Measures how long the status takes to report a fault in an idle cluster of real members, on the disposable test
+ * Kubernetes cluster. With `--against=COMMIT`, it first measures the operator of that commit.
+ * @throws RangeError for an invalid argument
  */
 export async function benchStatus(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const { values } = parseArgs({

@@ -6,23 +6,23 @@ import { type JobProgress, type SampleJob, waitForCount } from "../../test/e2e/s
 const keys = 10;
 const settings = { keys, rate: 100, snapshotMillis: 1_000 };
 
-/** One job of each kind that a stop and a start treat in a way of its own. Each writes a map of its name. */
+/** One job of each kind that a stop and start handles differently. Each job writes to a map with its own name. */
 export const demoJobs = {
   count: { ...settings, name: "count", map: "count" },
   fixed: { ...settings, name: "fixed", map: "fixed", autoScaling: false },
   guarded: { ...settings, name: "guarded", map: "guarded", protected: true },
-  /** Its user suspends it. */
+  /** The demo suspends this job as a user would. */
   resting: { ...settings, name: "resting", map: "resting" },
 } as const satisfies Record<string, SampleJob>;
 
 type DemoJob = keyof typeof demoJobs;
 
-/** How far each job was, by its name. */
+/** The progress of each job, by job name. */
 export type Counted = ReadonlyMap<DemoJob, JobProgress>;
 
 const patienceMillis = 900_000;
 
-/** Waits until each of these jobs has counted on by 300 numbers, and says how far. */
+/** Waits until each job has counted 300 more numbers, and prints its progress. */
 export async function countOn(
   client: EngineClient,
   jobs: readonly DemoJob[],
@@ -38,7 +38,10 @@ export async function countOn(
   return new Map(await Promise.all(jobs.map(count)));
 }
 
-/** What each job did since. @throws Error when one has not gone on from where it was, with every update applied once */
+/**
+ * Returns a summary of each job's progress between the two readings.
+ * @throws Error if a job did not continue from its earlier position with every update applied exactly once
+ */
 export function wentOn(before: Counted, after: Counted): string {
   return [...before]
     .map(([job, was]) => {
@@ -51,10 +54,13 @@ export function wentOn(before: Counted, after: Counted): string {
     .join(", ");
 }
 
-/** How they stand from the moment when all are submitted and one is suspended; a stop and a start change nothing of it. */
+/** The job statuses once all jobs are submitted and one is suspended. A stop and start must not change them. */
 const states = "count RUNNING, fixed RUNNING, guarded RUNNING, resting SUSPENDED";
 
-/** Waits until status says so of the jobs. @returns what it says @throws Error when it says something else for two minutes */
+/**
+ * Waits until the cluster's status reports the expected job statuses, and returns them.
+ * @throws Error if it does not do so within two minutes
+ */
 export async function untilAllStand(read: () => Promise<JetCluster>): Promise<string> {
   const stand = async () => {
     const { status } = await read();

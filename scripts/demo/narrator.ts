@@ -1,4 +1,4 @@
-/** Prints the demo's story. Everything goes through it, so that it knows when the demo has been silent. */
+/** Prints the demo's output. All output goes through it, so that it can print a reminder after a long silence. */
 export interface Narrator {
   chapter(title: string): void;
   /** Prints a line with the seconds since the start. */

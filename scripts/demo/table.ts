@@ -5,7 +5,7 @@ import { until } from "../../test/cluster/run.ts";
 
 export interface Seen {
   readonly ready: boolean;
-  /** Stopped as a whole, as asked for. */
+  /** Whether the whole cluster has stopped as the spec requests. */
   readonly suspended: boolean;
   readonly replicas: number;
 }
@@ -13,7 +13,10 @@ export interface Seen {
 const patience = { timeoutMillis: 900_000, everyMillis: 1_000 };
 const header = row("MEMBERS", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITING FOR");
 
-/** Prints a line for each change of what the operator reports, until it reports what is wanted. @throws after 15 minutes. */
+/**
+ * Prints a row whenever the cluster's status changes, until the status satisfies `wanted`.
+ * @throws after 15 minutes
+ */
 export async function showUntil(
   { namespace, name }: { readonly namespace: string; readonly name: string },
   wanted: (seen: Seen) => boolean,

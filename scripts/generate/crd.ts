@@ -10,13 +10,16 @@ import { type JsonSchema, type Structural, structural } from "./structural.ts";
 const schemaOf = (schema: z.ZodType) =>
   structural(z.toJSONSchema(schema, { target: "openapi-3.0", io: "input" }) as JsonSchema);
 
-/** Names of members' pods, claims and hosts are made from it, and must be DNS labels with room for their endings. */
+/**
+ * The names of member pods, PVCs and hosts are derived from the cluster name, and must be valid DNS labels including
+ * their suffixes.
+ */
 const nameRule = {
   rule: `self.metadata.name.size() <= ${maxNameLength} && self.metadata.name.matches('${namePattern}')`,
   message: `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, hold only a-z, 0-9 and "-", and not end with "-": names of pods and hosts are made from it`,
 };
 
-/** The whole object's schema. */
+/** Returns the schema of the whole JetCluster object. */
 export function jetClusterSchema(): Structural {
   return {
     type: "object",
@@ -28,14 +31,15 @@ export function jetClusterSchema(): Structural {
       kind: { type: "string", description: `Always ${kind}.` },
       metadata: { type: "object" },
       spec: schemaOf(jetClusterSpec),
-      // So that kstatus (Flux, Helm) does not take a JetCluster that no operator has seen yet for one that is there.
+      // The default prevents kstatus (Flux, Helm) from treating a JetCluster as ready before an operator has reconciled
+      // it.
       status: { ...schemaOf(jetClusterStatus), default: { observedGeneration: -1 } },
     },
     "x-kubernetes-validations": [nameRule, ...keysAgreeWithSpec],
   };
 }
 
-/** What `kubectl get jet` prints. */
+/** The columns of `kubectl get jet`. */
 export const printerColumns = [
   { name: "Replicas", type: "integer", jsonPath: ".spec.replicas", description: "The desired number of members." },
   { name: "Ready", type: "integer", jsonPath: ".status.readyMembers", description: "The number of ready members." },
@@ -61,13 +65,16 @@ export const printerColumns = [
   { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp", description: "Time since creation." },
 ];
 
-/** With the definition every JetCluster goes, whatever tool takes it for something that is not wanted any more. */
+/** Prevents GitOps tools from pruning the CRD, because deleting it deletes every JetCluster. */
 const neverPruned = {
   "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
   "kustomize.toolkit.fluxcd.io/prune": "disabled",
 };
 
-/** The CustomResourceDefinition; not in category `all`, so that `kubectl delete all --all` leaves clusters alone. */
+/**
+ * Returns the CustomResourceDefinition. It is not in the category `all`, so that `kubectl delete all --all` does not
+ * delete clusters.
+ */
 export function customResourceDefinition() {
   return {
     apiVersion: "apiextensions.k8s.io/v1",

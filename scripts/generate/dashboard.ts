@@ -9,7 +9,10 @@ import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/sta
 import { PanelBuilder as TimeSeriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
 import type { Output } from "./output.ts";
 
-/** The chart's Grafana dashboard. The builders have the types of Grafana's own schema; a test runs each query in a real Prometheus. */
+/**
+ * The chart's Grafana dashboard. The builders are typed from Grafana's own schema, and a test runs each query against a
+ * real Prometheus.
+ */
 export const dashboardOutputs: readonly Output[] = [
   {
     file: "charts/jet-operator/dashboards/jet-operator.json",

@@ -11,7 +11,7 @@ interface Row {
   readonly decision: Together;
 }
 
-/** Every key that all members must share, also those below names of users. */
+/** Returns every key on which all members must agree, including keys below user-defined names. */
 function shared(keys: Keys, above: string): Row[] {
   return Object.entries(keys).flatMap(([key, decision]) => {
     const path = `${above}.${key}`;
@@ -27,14 +27,14 @@ const stateAfter = {
   Lost: "lost, so the change is refused while the cluster has state",
 } as const;
 
-/** One line for all keys of one reason. */
+/** Returns one table row for each group of keys with the same outcome and reason. */
 function rows(): string[] {
   const all = [...shared(hazelcastKeys, "hazelcast"), ...shared(hazelcastJetKeys, "hazelcastJet")];
   const groups = Map.groupBy(all, ({ decision }) => `${stateAfter[decision.state]} | ${decision.because}`);
   return [...groups].map(([text, same]) => `| ${bySection(same.map(({ key }) => key))} | ${text} |`);
 }
 
-/** `section`: key, key. */
+/** Formats keys grouped by section, as "`section`: key, key". */
 function bySection(keys: readonly string[]): string {
   const sections = Map.groupBy(keys, (key) => key.slice(0, key.lastIndexOf(".")));
   return [...sections]

@@ -2,14 +2,14 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Output } from "./output.ts";
 
-/** A made file whose content in the repository differs from what would be made. */
+/** A generated file that is missing from the repository or out of date. */
 export interface Stale {
   readonly file: string;
   readonly wanted: string;
   readonly why: "is missing" | "is not current";
 }
 
-/** @param top Directory that the files' paths begin at. */
+/** @param repositoryRoot the directory that the file paths are relative to */
 export async function staleFiles(outputs: readonly Output[], top: string): Promise<Stale[]> {
   const stale: Stale[] = [];
   for (const { file, content } of outputs) {

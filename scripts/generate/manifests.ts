@@ -2,12 +2,12 @@ import { join } from "node:path";
 import { chart, helm } from "../../test/cluster/helm.ts";
 import type { Output } from "./output.ts";
 
-/** Where the plain manifests install to; a namespace that enforces Pod Security `restricted`. */
+/** The namespace that the plain manifests install into. It enforces the Pod Security level `restricted`. */
 export const namespace = "jet-operator";
 
 const inputs = ["charts/jet-operator", "scripts/generate/manifests.ts"];
 
-/** What people without Helm apply: the chart, rendered by the real Helm with the values of its `ci/` folder. */
+/** The manifests for installing without Helm. Helm renders them from the chart with the values in its `ci/` folder. */
 export const manifestOutputs: readonly Output[] = [
   { file: "manifests/install.yaml", content: () => rendered("cluster-wide"), inputs },
   { file: "manifests/install-namespaced.yaml", content: () => rendered("namespaced"), inputs },

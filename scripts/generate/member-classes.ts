@@ -5,9 +5,9 @@ import { run } from "../../test/cluster/run.ts";
 import { mavenArtifact } from "../../test/images/maven.ts";
 import type { Output } from "./output.ts";
 
-/** One exact compiler gives the same bytes on every machine, which the machine's own javac does not. */
+/** A pinned compiler produces the same bytes on every machine, which the locally installed javac would not. */
 export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.38.0", console.log);
-/** The oldest engine: what links with it links with all. */
+/** The oldest supported engine. Classes that link against it also link against all newer ones. */
 const engine = "com.hazelcast.jet:hazelcast-jet:4.5.4";
 const top = join(import.meta.dirname, "../..");
 

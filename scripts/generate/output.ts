@@ -1,11 +1,11 @@
-/** A file of the repository that is made, not written: `npm run generate` writes it, `--check` compares it. */
+/** A generated file in the repository. `npm run generate` writes it, and `--check` verifies that it is up to date. */
 export interface Output {
-  /** Path from the top of the repository. */
+  /** Path relative to the repository root. */
   readonly file: string;
   readonly content: () => string | Promise<string>;
   /**
-   * Set when `content` needs a program other than Node: the files and folders that it is made from. Such a file is
-   * checked against a recorded digest, and generated again only when that differs.
+   * The source files and folders, set only when `content` needs a program other than Node. Such a file is checked
+   * against a recorded digest, and is regenerated only when the digest differs.
    */
   readonly inputs?: readonly string[];
 }

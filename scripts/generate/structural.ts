@@ -1,4 +1,4 @@
-/** A structural OpenAPI v3 schema as a CustomResourceDefinition takes it. */
+/** A structural OpenAPI v3 schema, as required in a CustomResourceDefinition. */
 export interface Structural {
   type?: string;
   description?: string;
@@ -32,7 +32,7 @@ export interface Structural {
   "x-kubernetes-map-type"?: string;
 }
 
-/** Thrown for what the API server would refuse: a union, a reference, a constant. */
+/** Thrown for constructs that the API server would reject, such as a union, a reference or a constant. */
 export class NotStructural extends Error {
   constructor(path: string, keyword: string) {
     super(`${path}: "${keyword}" cannot be part of a structural schema; model it as one object with rules`);
@@ -40,7 +40,7 @@ export class NotStructural extends Error {
   }
 }
 
-/** What zod makes of a schema, as far as it is looked into here. */
+/** The parts of zod's JSON schema output that this module reads. */
 export interface JsonSchema {
   readonly anyOf?: unknown;
   readonly properties?: Readonly<Record<string, JsonSchema>>;
@@ -81,10 +81,13 @@ const known = new Set<string>([
   "$schema",
 ]);
 
-/** Makes zod's JSON schema structural. @throws NotStructural. */
+/**
+ * Converts zod's JSON schema to a structural schema.
+ * @throws NotStructural
+ */
 export function structural(schema: JsonSchema, path = "$"): Structural {
   for (const keyword of Object.keys(schema)) if (!known.has(keyword)) throw new NotStructural(path, keyword);
-  // What nobody looks into may be null; a field of ours is absent instead.
+  // Only opaque values may be null. Our own fields are omitted instead.
   const intOrString = schema["x-kubernetes-int-or-string"] === true;
   const open = intOrString || schema["x-kubernetes-preserve-unknown-fields"] === true;
   if (schema["nullable"] && !open) throw new NotStructural(path, "nullable");
@@ -104,14 +107,17 @@ function isEmptyObject(value: unknown): boolean {
   return typeof value === "object" && value !== null && !Array.isArray(value) && Object.keys(value).length === 0;
 }
 
-/** The API server evaluates rules on a default as it stands, before the defaults inside it are filled in. */
+/**
+ * Collects the defaults of an object's properties. The API server validates a default as written, before it applies
+ * nested defaults.
+ */
 function defaultsOf({ properties = {} }: Structural): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(properties).flatMap(([name, child]) => (child.default === undefined ? [] : [[name, child.default]])),
   );
 }
 
-/** zod bounds every integer by what a double can hold; the API server wants to hear how wide it is. */
+/** Replaces zod's implicit safe-integer bounds with the integer format that the API server expects. */
 function integer(node: Structural): void {
   if (node.minimum === Number.MIN_SAFE_INTEGER) delete node.minimum;
   if (node.maximum === Number.MAX_SAFE_INTEGER) delete node.maximum;

@@ -11,7 +11,10 @@ interface CycloneDx {
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn?: readonly string[] }[];
 }
 
-/** npm lists everything that the repository installs; only what went into the programs is shipped. CycloneDX, as JSON. */
+/**
+ * Writes a CycloneDX bill of materials as JSON. npm lists every dependency of the repository, so the list is reduced to
+ * the packages that are bundled into the programs.
+ */
 export async function writeBillOfMaterials(file: string): Promise<void> {
   const all = JSON.parse(
     await run(["npm", "sbom", "--sbom-format=cyclonedx", "--package-lock-only"], { cwd: repositoryRoot }),
@@ -28,7 +31,7 @@ export async function writeBillOfMaterials(file: string): Promise<void> {
   writeFileSync(file, `${JSON.stringify({ ...all, components, dependencies }, undefined, 2)}\n`);
 }
 
-/** `name@version`, as npm refers to them. */
+/** Returns the bundled packages as `name@version`, the form in which npm refers to them. */
 async function shippedPackages(): Promise<string[]> {
   const work = mkdtempSync(join(tmpdir(), "bundle-"));
   try {

@@ -13,8 +13,9 @@ interface Image {
 }
 
 /**
- * The chart names the image that was just pushed, so that it installs from its file without any value.
- * @returns the chart's file in `output`; the manifest for people without Helm stands beside it
+ * Packages the chart with the pushed image as its default, so that it can be installed without setting any value. Also
+ * writes the manifest for installing without Helm to `output`.
+ * @returns the path of the chart archive in `output`
  */
 export async function packageChart({ repository, digest }: Image, output: string): Promise<string> {
   const work = mkdtempSync(join(tmpdir(), "chart-"));
@@ -27,7 +28,7 @@ export async function packageChart({ repository, digest }: Image, output: string
     writeFileSync(join(chart, "values.yaml"), String(values));
     const said = await run(["helm", "package", chart, `--destination=${work}`]);
     const made = said.slice(said.lastIndexOf(": ") + 2).trim();
-    // The npm package has the name that Helm gives.
+    // Rename the archive, because Helm's file name would collide with that of the npm package.
     const file = join(output, basename(made).replace("jet-operator-", "jet-operator-chart-"));
     cpSync(made, file);
     const rendered = await run([

@@ -6,9 +6,9 @@ import { command } from "../stages.ts";
 const repositoryRoot = join(import.meta.dirname, "../..");
 
 export interface Wanted {
-  /** With its tag. */
+  /** The image reference, including its tag. */
   readonly image: string;
-  /** `linux/amd64,linux/arm64` */
+  /** A comma-separated list such as `linux/amd64,linux/arm64`. */
   readonly platforms: string;
   readonly plainHttp: boolean;
 }
@@ -20,7 +20,7 @@ export interface Builder {
 }
 
 const docker: Builder = {
-  // The registry of a plain address on loopback is taken for one without TLS by docker itself.
+  // There is no flag for plain HTTP. Docker itself assumes that a registry on a loopback address has no TLS.
   commands: ({ image, platforms }, digestFile) => [
     [
       ...["docker", "buildx", "build", `--platform=${platforms}`, `--tag=${image}`, "--push"],
@@ -47,7 +47,10 @@ const buildah: Builder = {
 
 export const builders: Readonly<Record<string, Builder>> = { docker, buildah };
 
-/** @returns the digest by which the registry knows it. @throws StageFailed when a program fails; its output stands above. */
+/**
+ * @returns the digest of the image in the registry
+ * @throws StageFailed if a command fails; its output has already been printed
+ */
 export async function pushImage(builder: Builder, wanted: Wanted): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "release-"));
   const digestFile = join(folder, "digest");

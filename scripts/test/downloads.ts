@@ -13,7 +13,10 @@ import { installedObjectStore } from "../../test/integration/archive/object-stor
 import { engineClassPath } from "../../test/integration/engine/members.ts";
 import { memberCompiler } from "../generate/member-classes.ts";
 
-/** What the demo and the main story need: Kubernetes, the newest engine, the operator, a client and the sample job. */
+/**
+ * Prepares what the demo and the main-story test need: Kubernetes, the newest engine, the operator, a client and the
+ * sample job.
+ */
 export async function prepareMainStory(progress: Progress): Promise<void> {
   const images: readonly ImageName[] = ["hazelcast-5.7.0", "operator", "node-client"];
   await Promise.all([
@@ -38,7 +41,7 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     prepareCondaPackages(progress),
     ...images.map((name) => ensureImage(name, progress)),
     sampleJobJar("jet", progress),
-    // The configuration schemas of all engines are read from their jars, whichever engines run.
+    // Tests read the configuration schemas from the jars of all engines, regardless of which engines run.
     ...knownEngines.map((version) => engineClassPath(version)),
     cacheApi(),
     memberCompiler(),

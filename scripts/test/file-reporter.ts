@@ -10,7 +10,7 @@ export interface EndedFile {
   errors(): readonly { readonly message: string }[];
 }
 
-/** Writes what each file showed as soon as it has ended, for `readReport`: a run that is stopped leaves what it had. */
+/** Writes the results for `readReport` after each test file, so that an interrupted run keeps its results so far. */
 export class FileReporter implements Reporter {
   readonly #path: string;
   readonly #files: FileResult[] = [];
@@ -19,7 +19,7 @@ export class FileReporter implements Reporter {
     this.#path = path;
   }
 
-  /** At once: the default reporter says why a test failed only when all files have ended. */
+  /** Prints failures immediately. The default reporter prints them only after all files have finished. */
   onTestCaseResult(test: TestCase): void {
     for (const { message, stack = message, diff = "" } of test.result().errors ?? []) {
       console.error(`failed: ${test.module.relativeModuleId}: ${test.fullName}\n${stack}\n${diff}`);
@@ -27,7 +27,7 @@ export class FileReporter implements Reporter {
   }
 
   onTestModuleEnd(file: TestModule): void {
-    // Of its set-up: no test of it says why none has run.
+    // These errors come from the file's setup, so no test result reports them.
     for (const { message, stack = message } of file.errors()) {
       console.error(`failed: ${file.relativeModuleId}\n${stack}`);
     }
@@ -45,7 +45,8 @@ export class FileReporter implements Reporter {
 }
 
 /**
- * A file that failed as a whole counts as one failed test, and so does a test that did not run: no test here may be skipped.
+ * Converts the result of a test file. A file that failed as a whole counts as one failed test. A test that did not run
+ * also counts as failed, because skipping tests is not allowed.
  */
 export function fileResult(ended: EndedFile): FileResult {
   const tests = [...ended.children.allTests()].map((test) => ({

@@ -2,16 +2,16 @@ import process from "node:process";
 import { cacheDirectory } from "../../test/cluster/paths.ts";
 import { command } from "../stages.ts";
 
-/** The same choice as in test/e2e/lane.ts. Three lanes suit a machine that has nothing else to do. */
+/** Must match the lane selection in test/e2e/lane.ts. Three lanes suit an otherwise idle machine. */
 const { JET_CLUSTER: onlyCluster, JET_TEST_LANES: laneCount = "2" } = process.env;
 const allLanes = onlyCluster === undefined ? ["a", "c", "e"].slice(0, Number(laneCount)) : [onlyCluster];
 
-/** Tests that damage or end a cluster use their lane's spare one. */
+/** Returns the lane's spare cluster, which is used by tests that damage or stop a cluster. */
 const spareOf = (lane: string) => ({ c: "d", d: "d", e: "f", f: "f" })[lane] ?? "b";
 
 /**
- * Runs `work` with an empty Kubernetes for each lane that has a file to run, and stops them all afterwards.
- * State from an interrupted run is removed first, because it is not what the tests are about.
+ * Runs `work` with an empty Kubernetes cluster for each lane that has a file to run, and stops the clusters afterwards.
+ * State from an interrupted run is removed first, so that it cannot affect the tests.
  */
 export async function withLanes(fileCount: number, signal: AbortSignal, work: () => Promise<void>): Promise<void> {
   const lanes = allLanes.slice(0, fileCount);

@@ -11,7 +11,7 @@ export interface FileResult {
   /** Includes the file's hooks, where cluster tests spend much of their time. */
   readonly seconds: number;
   readonly tests: readonly TestResult[];
-  /** The engine versions that the file was told to use. */
+  /** The engine versions that the file was configured to use. */
   readonly engines?: string;
 }
 
@@ -33,7 +33,7 @@ export function countTests(files: readonly FileResult[]): { readonly passed: num
   return { passed, failed: tests.length - passed };
 }
 
-/** The closing line of every run. */
+/** Returns the summary line that ends every run. */
 export function countLine(files: readonly FileResult[]): string {
   const { passed, failed } = countTests(files);
   return `${passed} passed, ${failed} failed`;

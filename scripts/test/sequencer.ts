@@ -1,7 +1,10 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { slowFiles } from "./tiers.ts";
 
-/** In a fresh clone Vitest orders files by size, which says little about how long a cluster test takes. */
+/**
+ * Starts known slow files first. In a fresh clone, Vitest orders files by size, which is a poor predictor of a cluster
+ * test's duration.
+ */
 export class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));

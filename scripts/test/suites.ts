@@ -11,7 +11,7 @@ export interface SuiteOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   readonly timeoutMillis: number;
-  /** Runs Vitest in its own network namespace, from which nothing reaches outside. */
+  /** Runs Vitest in its own network namespace, without access to the outside. */
   readonly isolated?: boolean;
   /** How many Vitest processes share the files. The default is one. */
   readonly processes?: number;

@@ -1,8 +1,8 @@
 /**
  * Decides which command runs which test file.
- *
- * - `quick`: `npm test`, which everybody runs before a commit.
- * - `cluster`: `npm run test:cluster`, which guards each landing together with `npm test`. The two share 70 minutes.
+ * - `quick`: `npm test`, which runs before every commit.
+ * - `cluster`: `npm run test:cluster`, which runs with `npm test` before every merge. Together they have a budget of 70
+ * minutes.
  * - `full`: only `npm run test:full`, which runs the other tiers too.
  */
 import { readdirSync, readFileSync } from "node:fs";
@@ -29,7 +29,7 @@ export const fullOnlyFiles = [
     "engine/partition-groups",
     "archive/own-serializer",
   ]),
-  // These take too long for each landing.
+  // These are too slow to run before every merge.
   ...paths("integration", ["archive/sql-catalog"]),
   ...paths("e2e", [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
@@ -55,13 +55,13 @@ export const slowFiles = [
   ...paths("sim", ["simulation", "kills", "conditions"]),
 ];
 
-/** A file that is not listed guards each landing, so a new test cannot be forgotten. */
+/** A file that is not listed runs before every merge, so a new test cannot be forgotten. */
 export function tierOf(file: string): Tier {
   if (file.startsWith("test/unit/") || quickFiles.includes(file)) return "quick";
   return fullOnlyFiles.includes(file) ? "full" : "cluster";
 }
 
-/** All test files of a suite, as paths from the top of the repository. */
+/** Returns all test files of a suite, as paths relative to the repository root. */
 export function testFiles(suite: Suite): string[] {
   return readdirSync(join(top, "test", suite), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".test.ts"))

@@ -6,7 +6,7 @@ const isIpv4 = (range: string) => `${range}.matches('^${octet}([.]${octet}){3}/(
 const group = "[0-9a-fA-F]{1,4}";
 const groups = `(${group}(:${group})*)?`;
 const prefix = "/(12[0-8]|1[01][0-9]|[1-9]?[0-9])$";
-/** Eight groups, or fewer than eight around one `::`. */
+/** Matches an IPv6 range that has eight groups, or fewer than eight groups and one `::`. */
 const isIpv6 = (range: string) =>
   `${range}.matches('^(${group}:){7}${group}${prefix}') || (${range}.matches('^${groups}::${groups}${prefix}') && !${range}.matches('(${group}[:/]+){8}'))`;
 

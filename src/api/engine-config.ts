@@ -21,7 +21,7 @@ interface Part {
   readonly file: string;
   readonly description: string;
   readonly keys: Keys;
-  /** Schemas of their own for some keys, by path. */
+  /** Custom schemas for individual keys, by path. */
   readonly special?: Readonly<Record<string, Node>>;
 }
 
@@ -64,8 +64,8 @@ const propertyRules = Object.keys(ownedProperties).map((name) => {
 });
 
 /**
- * An integer is rendered and hashed as it is, not converted to a string. Earlier operators do the same with it, so a rollback restarts
- * no member. Booleans need quotes, because CEL cannot read a map whose values have no declared type.
+ * An integer is rendered and hashed as it is, not converted to a string. Earlier operator versions do the same, so a
+ * rollback restarts no member. Booleans need quotes, because CEL cannot read a map whose values have no declared type.
  */
 const propertyValue = z.union([z.string().max(4_096), z.int()]).meta({
   "x-kubernetes-int-or-string": true,
@@ -127,14 +127,20 @@ export const engineConfig = z
 const propertyOf = (object: string, name: string) =>
   `(has(${object}.config) && has(${object}.config.properties) && '${name}' in ${object}.config.properties ? ${object}.config.properties['${name}'] : '')`;
 
-/** A member refuses to load data that was persisted with other values, so the cluster would never start again. */
+/**
+ * Rules that make these properties immutable in HotRestart mode. A member refuses to load data that was persisted with
+ * other values, so the cluster would never start again.
+ */
 export const hotRestartKeeps = ["hazelcast.partition.count", "hazelcast.operation.thread.count"].map((name) => ({
   rule: `self.losslessRestart.mode != 'HotRestart' || oldSelf.losslessRestart.mode != 'HotRestart' || ${propertyOf("self", name)} == ${propertyOf("oldSelf", name)}`,
   message: `config.properties["${name}"] cannot be changed, added or removed in mode HotRestart: the persisted data depends on it; create a new cluster instead`,
   fieldPath: ".config",
 }));
 
-/** These rules are on the spec, because they also depend on the engine's version and edition. */
+/**
+ * Rules that reject unknown keys and unsupported settings. They are attached to the spec, because they also depend on
+ * the engine's version and edition.
+ */
 export const keysThatWork = [
   ...unknownKeyRules(["config", "hazelcast"], hazelcastKeys),
   ...unknownKeyRules(["config", "hazelcastJet"], hazelcastJetKeys),

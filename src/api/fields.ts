@@ -48,7 +48,7 @@ export const dataKey = () => text(253, "^[-._a-zA-Z0-9]+$");
 
 const qualifiedName = "([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]";
 const labelKeyPattern = `^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?${qualifiedName}$`;
-/** `example.com/name` or `name`. */
+/** A label key, such as `example.com/name` or `name`. */
 export const labelKey = () => text(317, labelKeyPattern);
 export const labelValue = () =>
   z

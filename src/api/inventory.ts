@@ -29,7 +29,7 @@ const inventory = z.object({ inventory: z.array(item) });
 export type Inventory = z.output<typeof inventory>;
 export type InventoryItem = z.output<typeof item>;
 
-/** @returns undefined for any other log line */
+/** Parses a log line that holds an inventory. Returns undefined for any other line. */
 export function readInventory(line: string): Inventory | undefined {
   try {
     return inventory.safeParse(JSON.parse(line)).data;

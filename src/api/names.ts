@@ -26,7 +26,7 @@ export const label = {
   zone: "topology.kubernetes.io/zone",
 } as const;
 
-/** Value of `app.kubernetes.io/managed-by` on every child; the operator's watches select by it. */
+/** The value of `app.kubernetes.io/managed-by` on every child object. The operator's watches select by it. */
 export const managedBy = "jet-operator";
 
 export const annotation = {
@@ -65,7 +65,7 @@ export const annotation = {
   admissionHash: `${group}/admission-hash`,
   /** On the backup CronJob: hash of its spec, so that a field removed from the JetCluster is detected as a change. */
   backupHash: `${group}/backup-hash`,
-  /** On the archive PVC: the pods that write to it run with the identity that the spec gives the members. */
+  /** On the archive PVC: records that the pods that write to it run with the same identity as the members. */
   sharedIdentity: `${group}/shared-identity`,
   /** On Services and the ServiceAccount: hash of the annotations from the spec, used to detect that one was removed. */
   givenAnnotations: `${group}/given-annotations`,

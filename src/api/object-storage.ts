@@ -6,7 +6,9 @@ const endpointAccepted = {
   message: "must be a URL with http or https, without a user, such as https://minio.example.com:9000",
 };
 
-/** A rule instead of a schema pattern, which the API server would report as a bare regular expression. */
+/**
+ * Uses a CEL rule instead of a schema pattern, because the API server reports a pattern as a bare regular expression.
+ */
 const matching = (pattern: string, what: string, details: string): Rule => ({
   rule: `self.matches(r"^${pattern}$")`,
   message: `must be ${what}`,
@@ -25,7 +27,10 @@ const prefixSyntax = matching(
   "such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments",
 );
 
-/** Earlier versions accepted `.` and `..`, and before Kubernetes 1.33 an object that violates a rule cannot get status updates. */
+/**
+ * An unchanged prefix is always accepted. Earlier operator versions accepted `.` and `..`, and before Kubernetes 1.33
+ * an object that violates a rule cannot get status updates.
+ */
 const prefixAccepted: Rule = {
   ...prefixSyntax,
   rule: `oldSelf.hasValue() && oldSelf.value() == self || ${prefixSyntax.rule} && !self.matches(r'(^|/)[.][.]?(/|$)')`,

@@ -4,9 +4,9 @@ import { hazelcastJetKeys } from "./engine-keys/hazelcast-jet.ts";
 import { ownedKeysOf } from "./engine-keys/look-up.ts";
 
 /**
- * The engine configuration keys, engine properties, environment variables and JVM options that the operator manages. The CRD refuses
- * values that conflict with the operator's and says what to do instead. If users could set them too, members could end up with the
- * wrong ports, discovery, shutdown behaviour or data directories.
+ * The engine configuration keys, engine properties, environment variables and JVM options that the operator manages.
+ * The CRD rejects values that conflict with the operator's, with a message that explains what to do instead. If users
+ * could set them too, members could end up with the wrong ports, discovery, shutdown behavior or data directories.
  */
 
 export interface OwnedKey extends Owned {
@@ -77,7 +77,10 @@ export const agreeingProperties: Readonly<Record<string, string>> = {
   "hazelcast.socket.server.bind.any": "true",
 };
 
-/** The refusal of a managed property. @param subject how the user wrote the property */
+/**
+ * Returns the message with which the API server rejects a managed property.
+ * @param subject The property as the user wrote it.
+ */
 export function managedMessage(subject: string, property: string): string {
   const accepted = agreeingProperties[property];
   const condition = accepted === undefined ? "" : ` and is accepted only as "${accepted}"`;

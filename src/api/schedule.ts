@@ -42,11 +42,12 @@ export const timeZone = text(64, "^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+){0,2
   .default("UTC")
   .meta({
     description: "The time zone of the schedule, as an IANA name such as `Europe/Berlin`.",
-    // The API server itself fails to evaluate the rule for a name that it does not know, and says which.
+    // For an unknown time zone, the evaluation of the rule fails, and the API server's error names the zone.
     ...rules({
       rule: "oldSelf.hasValue() && oldSelf.value() == self || self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0",
       message: "must be a name of the IANA time zone database, such as UTC or Europe/Berlin",
-      // Earlier releases took any name, and Kubernetes below 1.33 lets nobody write the status of what a rule refuses.
+      // An unchanged value is always accepted. Earlier releases accepted any name, and before Kubernetes 1.33 an object
+      // that violates a rule cannot get status updates.
       optionalOldSelf: true,
     }),
   });

@@ -1,8 +1,9 @@
 type Source<T> = AsyncGenerator<T, void, void>;
 
 /**
- * Everything of one source after the other, with the beginnings of the next ones asked for already: so many sources are open
- * at once, by `depth` as it is then. At 0 nothing is asked for before the reader wants it. When it ends early, what was asked for has ended too.
+ * Yields the items of each source in order, and prefetches the next item of up to `depth()` open sources. The depth is
+ * evaluated again as iteration proceeds, and 0 disables prefetching. If iteration ends early, all pending reads have
+ * settled before this generator returns.
  */
 export async function* inOrderAhead<T>(sources: Iterable<Source<T>>, depth: () => number): Source<T> {
   const left = sources[Symbol.iterator]();
@@ -10,7 +11,7 @@ export async function* inOrderAhead<T>(sources: Iterable<Source<T>>, depth: () =
   const askAhead = (source: Source<T>) => {
     if (depth() === 0) return undefined;
     const next = source.next();
-    // The reader is told when it comes to it; it may not be waiting yet.
+    // Avoid an unhandled rejection. The consumer receives the error when it reaches this item.
     next.catch(() => {});
     return next;
   };

@@ -1,3 +1,8 @@
+/**
+ * Compresses blocks of entries and writes them to a map file, with bounded memory. src/archive/format.ts describes the
+ * layout.
+ */
+
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { releaseMemory } from "../engine/release-memory.ts";
@@ -15,50 +20,58 @@ import {
 } from "./format.ts";
 
 export interface BlockFileOptions {
-  /** Entries are put together to about so many bytes before they are compressed. An entry that is larger is a block of its own. */
+  /** The approximate size of a block before compression. A larger entry gets a block of its own. */
   readonly blockBytes?: number;
-  /** What may be on its way to the file when `store` resolves, in bytes of the memory that it holds. */
+  /** The most memory, in bytes, that pending writes may still hold when `store` resolves. */
   readonly behindBytes?: number;
-  /** Knows the file when it is read back. */
+  /** Records the file's digest, so that the file can be verified faster when it is read back. */
   readonly digests?: FileDigests;
 }
 
 /**
- * A full block is waited for: eight files at a time keep a disk busy, and each more that waits for it takes as many megabytes
- * (docs/decisions/0021).
+ * With these defaults, the writer waits for each full block. Eight concurrent files already keep a disk busy, and each
+ * additional pending block per file would cost another eight megabytes (docs/decisions/0021).
  */
 const defaults = { blockBytes: 1024 * 1024, behindBytes: 1024 * 1024 };
-/** The kernel keeps for seconds what is written: the disk would stand idle, and all would wait for it at the end. */
+/**
+ * Writeback is started after this many bytes. Otherwise the kernel would cache the data for seconds while the disk is
+ * idle, and all streams would wait for the disk at the end.
+ */
 const writeBackBytes = 8 * 1024 * 1024;
 
-/** A map file that is given its entries block by block. */
+/** A map file that is written one block at a time. */
 export interface BlockFile {
-  /** To be filled. After each `store` it may be another one. */
+  /** The buffer to fill with entries. It may be a different buffer after each call of `store`. */
   readonly block: Buffer;
   /**
-   * Compresses the first `bytes` of the block and writes them. When this resolves there is room for more: as long as it is awaited memory does not
-   * grow. @throws ArchiveIoError when this or anything before could not be written
+   * Compresses and writes the first `bytes` bytes of the block. Resolves when the file can accept more data, so memory
+   * stays bounded as long as the caller awaits it.
+   * @throws ArchiveIoError if this write or an earlier one failed
    */
   store(bytes: number, entries: number): Promise<void>;
-  /** The same with one entry that the block is too small for. */
+  /** Like `store`, for a single entry that does not fit into the block. */
   storeLarge(entry: Entry): Promise<void>;
-  /** Everything is on the disk when this resolves (fdatasync), but for the directory's entry. */
+  /** Writes the footer and syncs the file to disk with fdatasync. The directory entry is not synced. */
   finish(content: FileContent): Promise<FileTotals>;
-  /** Removes the file. May be called at any time, also after a failure. */
+  /** Removes the file. It is safe to call at any time, including after a failure. */
   abort(): Promise<void>;
 }
 
-/** In this thread. */
+/** A block file that is written by the current thread. */
 export interface OwnBlockFile extends BlockFile {
-  /** As `store`, with a block from elsewhere. It is not needed any more when this returns, before it resolves. */
+  /**
+   * Like `store`, for a block that the caller provides. The caller may reuse the block as soon as the call returns,
+   * before the promise resolves.
+   */
   write(block: Buffer, entries: number): Promise<void>;
 }
 
 export type FileContent = Pick<FileTotals, "entries" | "bytes">;
 
 /**
- * @throws ArchiveIoError when the file exists already or cannot be made.
- * @throws RangeError for a header that the format cannot hold.
+ * Creates a new map file and writes its header.
+ * @throws ArchiveIoError if the file already exists or cannot be created
+ * @throws RangeError if the format cannot represent the header
  */
 export async function createBlockFile(
   path: string,
@@ -85,13 +98,13 @@ class OpenBlockFile implements OwnBlockFile {
   readonly #digest: NewFileDigest;
   readonly #compressor = new Compressor();
   #storedBytes = 0;
-  /** The last write: they come one after the other. Never rejects. */
+  /** The most recent write. Writes are chained so that they run in order. This promise never rejects. */
   #tail: Promise<void> = Promise.resolve();
-  /** Blocks on their way, oldest first. */
+  /** The pending writes, oldest first. */
   #behind: { readonly bytes: number; readonly written: Promise<void> }[] = [];
-  /** Written since the disk was last told to begin, in bytes. */
+  /** The number of bytes written since the last writeback was started. */
   #held = 0;
-  /** Never rejects. */
+  /** The writeback in progress. This promise never rejects. */
   #writingBack: Promise<void> | undefined;
   #failure: ArchiveError | undefined;
   #closed = false;
@@ -152,7 +165,7 @@ class OpenBlockFile implements OwnBlockFile {
 
   async abort(): Promise<void> {
     await this.#tail;
-    // What the disk could not take is gone with the file.
+    // Errors about unwritten data do not matter, because the file is about to be removed.
     await this.#close().catch(() => {});
     await rm(this.#path, { force: true });
   }
@@ -168,7 +181,7 @@ class OpenBlockFile implements OwnBlockFile {
 
   #enqueue(parts: readonly Buffer[]): void {
     this.#storedBytes += lengthOf(parts);
-    // What they hold: compressing takes room for the worst case.
+    // Count the allocated memory and not the length, because compression allocates for the worst case.
     const bytes = parts.reduce((sum, { buffer }) => sum + buffer.byteLength, 0);
     const previous = this.#tail;
     const write = async () => {
@@ -182,7 +195,10 @@ class OpenBlockFile implements OwnBlockFile {
     this.#behind.push({ bytes, written: this.#tail });
   }
 
-  /** Only `finish` waits for it: Linux tells of bytes that it could not write once, and then no more. */
+  /**
+   * Starts a background sync that only `finish` waits for. Its error must be recorded, because Linux reports a failed
+   * write only once.
+   */
   #writeBack(written: readonly Buffer[]): void {
     this.#held += lengthOf(written);
     if (this.#writingBack || this.#held < writeBackBytes) return;
@@ -199,7 +215,7 @@ class OpenBlockFile implements OwnBlockFile {
     this.#failure ??= ioError(this.#path, "cannot be written", error);
   };
 
-  /** Waits until what is on its way is within the bound. */
+  /** Waits until the pending writes hold no more than `behindBytes` of memory. */
   async #room(): Promise<void> {
     while (this.#behind.reduce((sum, block) => sum + block.bytes, 0) > this.#options.behindBytes) {
       await this.#behind.shift()?.written;
@@ -218,7 +234,7 @@ class OpenBlockFile implements OwnBlockFile {
   }
 }
 
-/** One entry as a block. */
+/** Encodes a single entry as a block. */
 export function blockOf({ key, value }: Entry): Buffer {
   const block = Buffer.allocUnsafeSlow(entryHeadBytes + key.length + value.length);
   block.writeUInt32LE(key.length, 0);
@@ -232,7 +248,7 @@ function lengthOf(parts: readonly Buffer[]): number {
   return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
-/** All of it: a disk that fills up takes a part first. */
+/** Writes all parts. A write can be partial, for example when the disk is filling up. */
 async function writeAll(handle: FileHandle, parts: readonly Buffer[]): Promise<void> {
   let rest = parts.filter((part) => part.length > 0);
   while (rest.length > 0) {

@@ -1,3 +1,5 @@
+/** Reads and verifies map files. src/archive/format.ts describes the layout. */
+
 import { type FileHandle, open } from "node:fs/promises";
 import { releaseMemory } from "../engine/release-memory.ts";
 import { inOrderAhead } from "./ahead.ts";
@@ -24,22 +26,22 @@ import {
 
 export interface BlockCounts {
   readonly entries: number;
-  /** Of keys and values. */
+  /** The total size of the keys and values. */
   readonly bytes: number;
 }
 
-/** Each entry is made when it is asked for, as views of the block, which is given back when this is disposed of. */
+/** The entries of one block. They are created lazily as views of the block's buffer, which is released on disposal. */
 export interface BlockEntries extends Entries, Disposable {
-  /** Of keys and values. */
+  /** The total size of the keys and values. */
   readonly bytes: number;
 }
 
 /**
- * The entries, block by block, in the order they were written. A block is given only when it is whole; that the *file* is
- * whole is known when the iteration ends without an error.
- * @param expected what the manifest says of the file.
- * @param digests know the file when it was written or read before.
- * @throws DamagedFileError, WrongFileError, UnknownFormatError or ArchiveIoError, which name the file.
+ * Yields the entries block by block, in the order in which they were written. Each block is verified before it is
+ * yielded. The file as a whole is known to be intact only when the iteration ends without an error.
+ * @param expected the manifest's description of the file
+ * @param digests the digests of files that this process has already written or read
+ * @throws DamagedFileError, WrongFileError, UnknownFormatError or ArchiveIoError, each of which names the file
  */
 export function readMapFile(
   path: string,
@@ -49,7 +51,10 @@ export function readMapFile(
   return readBlocks(path, { expected, digests }, (reader) => unpackedBlocks(path, reader.blocks("used"), entriesOf));
 }
 
-/** Checks all that `readMapFile` checks, and throws the same. Of a file that `digests` know it may not say where it is damaged. */
+/**
+ * Performs the same checks as `readMapFile` and throws the same errors. If the file is already in `digests`, the error
+ * may not give the offset of the damage.
+ */
 export function checkMapFile(
   path: string,
   expected: MapFileHeader & FileTotals,
@@ -61,8 +66,8 @@ export function checkMapFile(
 }
 
 /**
- * Checks that each byte is the one that was written, by the digest, in half the time: for a file that `checkMapFile` has found
- * good. Throws the same, but does not always know where in the file the damage is.
+ * Checks by digest alone that the file is unchanged, which takes half the time. Use it for a file that `checkMapFile`
+ * has already verified. It throws the same errors, but cannot always give the offset of the damage.
  */
 export function compareMapFile(
   path: string,
@@ -77,7 +82,7 @@ interface Unpacked<T> {
   readonly content: T;
 }
 
-/** @returns undefined for bytes that are no entries. */
+/** @returns undefined if the bytes are not valid entries */
 type Unpack<T> = (raw: Buffer) => Unpacked<T> | undefined;
 
 interface KnownOfFile {
@@ -113,16 +118,16 @@ async function* unpackedBlocks<T>(
   blocks: AsyncGenerator<ReadBlock, void, void>,
   unpack: Unpack<T>,
 ): AsyncGenerator<T, void, void> {
-  // The next block is read while the caller has this one.
+  // Read the next block while the caller processes this one.
   for await (const block of inOrderAhead([blocks], () => 1)) yield contentOf(path, block, unpack(block.raw));
 }
 
 interface ReadBlock {
   readonly raw: Buffer;
-  /** Size of `raw`, which may have been given back. */
+  /** The size of `raw`, kept separately because that buffer may have been released. */
   readonly rawBytes: number;
   readonly entries: number;
-  /** In the file. */
+  /** The offset of the block in the file. */
   readonly offset: number;
 }
 
@@ -150,7 +155,7 @@ class BlockReader {
     this.#digest = digests.ofRead(path);
   }
 
-  /** Reads up to the first record's head. */
+  /** Reads and checks the file header, and reads the head of the first record. */
   async open(): Promise<void> {
     const start = await this.#read(headerStartBytes);
     const length = headerLength(this.#path, start);
@@ -169,15 +174,19 @@ class BlockReader {
   }
 
   /**
-   * All blocks, up to the footer. Those that are used need their checksums: the digest says only at the end whether they were right. Those
-   * that are only checked need none where it compares them with what this process has written.
+   * Yields all blocks up to the footer. Blocks whose entries are used need their checksums verified, because the digest
+   * is known only at the end of the file. Blocks that are only checked skip the checksum if the digest compares them
+   * with what this process wrote.
    */
   async *blocks(are: "used" | "checked"): AsyncGenerator<ReadBlock, void, void> {
     const needChecksum = are === "used" || !this.#digest.isKnown;
     while (this.#head?.kind === "block") yield await this.#next(this.#head, needChecksum);
   }
 
-  /** What the heads say of all blocks, up to the footer: of what is in them only the digest is taken. */
+  /**
+   * Yields the counts from the heads of all blocks up to the footer. The payloads are added to the digest but not
+   * decompressed.
+   */
   async *packedBlocks(): AsyncGenerator<BlockCounts, void, void> {
     while (this.#head?.kind === "block") {
       const head = this.#head;
@@ -199,12 +208,12 @@ class BlockReader {
     return { raw, rawBytes: head.rawBytes, entries: head.entries, offset: at };
   }
 
-  /** The block of this head, and the head that follows. */
+  /** Reads the payload of this record together with the head of the next one. */
   #withNextHead({ storedBytes }: RecordHead): Promise<Buffer> {
     return this.#fill(Buffer.allocUnsafeSlow(storedBytes + recordHeadBytes));
   }
 
-  /** Goes on to the head that follows. */
+  /** Adds the block to the digest and the totals, and advances to the next record. */
   #pass({ entries, rawBytes, storedBytes }: RecordHead, withNextHead: Buffer): BlockCounts {
     this.#digest.update(withNextHead.subarray(0, storedBytes));
     this.#takeHead(withNextHead.subarray(storedBytes));
@@ -214,7 +223,7 @@ class BlockReader {
     return { entries, bytes };
   }
 
-  /** The footer, and what the manifest says of the whole. */
+  /** Reads the footer and compares the totals with it and with the manifest. */
   async close(): Promise<void> {
     const at = this.#offset;
     const payload = await this.#read(footerPayloadBytes);
@@ -276,7 +285,10 @@ class BlockReader {
     return this.#fill(Buffer.alloc(length));
   }
 
-  /** Reads on until the buffer is full. @returns the same buffer */
+  /**
+   * Reads until the buffer is full.
+   * @returns the same buffer
+   */
   async #fill(bytes: Buffer): Promise<Buffer> {
     const { length } = bytes;
     let filled = 0;
@@ -309,7 +321,7 @@ function countsOnlyOf(raw: Buffer): Unpacked<BlockCounts> | undefined {
   return counted;
 }
 
-/** @param raw a whole block: its lengths have been checked. */
+/** @param raw a complete block whose entry lengths have been validated */
 function* entriesIn(raw: Buffer): Generator<Entry, void, void> {
   const lengths = new DataView(raw.buffer, raw.byteOffset, raw.length);
   for (let at = 0; at < raw.length; ) {
@@ -321,10 +333,10 @@ function* entriesIn(raw: Buffer): Generator<Entry, void, void> {
   }
 }
 
-/** @returns undefined when a length leads out of the block. */
+/** @returns undefined if an entry's length points beyond the end of the block */
 function countsOf(raw: Buffer): Unpacked<BlockCounts> | undefined {
   const lengths = new DataView(raw.buffer, raw.byteOffset, raw.length);
-  // Asked once: it is not free where memory could be given away.
+  // Read the length only once, because the access is slower for buffers that can be detached.
   const end = raw.length;
   let entries = 0;
   let at = 0;

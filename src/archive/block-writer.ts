@@ -3,22 +3,24 @@ import { type BlockFile, type BlockFileOptions, createBlockFile } from "./block-
 import { ByteCopier, viewOf } from "./copy-bytes.ts";
 import { type Entries, entryHeadBytes, type FileTotals, type MapFileHeader, maxEntryBytes } from "./format.ts";
 
-/** One file. Calls of `add` come one after the other, each awaited. */
+/** Packs entries into the blocks of one file. Each call of `add` must be awaited before the next one. */
 export interface MapFileWriter {
   /**
-   * Resolves when there is room for more: as long as it is awaited, memory does not grow. The entries have been copied.
-   * @throws ArchiveIoError when this or anything before could not be written; the file is of no use then: `abort`.
+   * Copies the entries into the file. Resolves when the writer can accept more, so memory stays bounded as long as the
+   * caller awaits it.
+   * @throws ArchiveIoError if this write or an earlier one failed. The file is then unusable, and the caller must call
+   * `abort`.
    */
   add(entries: Entries): Promise<void>;
-  /** Of all keys and values that were added. */
+  /** The total size of the keys and values added so far. */
   readonly bytes: number;
-  /** Everything is on the disk when this resolves (fdatasync), but for the directory's entry. */
+  /** Writes the remaining entries and syncs the file to disk with fdatasync. The directory entry is not synced. */
   finish(): Promise<FileTotals>;
-  /** Removes the file. May be called at any time, also after a failure. */
+  /** Removes the file. It is safe to call at any time, including after a failure. */
   abort(): Promise<void>;
 }
 
-/** @throws as `createBlockFile` */
+/** @throws the same errors as `createBlockFile` */
 export async function createMapFileWriter(
   path: string,
   header: MapFileHeader,
@@ -27,7 +29,7 @@ export async function createMapFileWriter(
   return writerInto(await createBlockFile(path, header, options));
 }
 
-/** @param file with nothing in it yet */
+/** @param file must not contain any blocks yet */
 export function writerInto(file: BlockFile): MapFileWriter {
   return new BlockWriter(file);
 }
@@ -35,9 +37,12 @@ export function writerInto(file: BlockFile): MapFileWriter {
 class BlockWriter implements MapFileWriter {
   readonly #file: BlockFile;
   #block: Buffer;
-  /** Of the block: a third faster than a Buffer's own methods, which counts with small entries. */
+  /**
+   * A view of the block for writing lengths. It is a third faster than the methods of Buffer, which matters for small
+   * entries.
+   */
   #lengths: DataView;
-  /** Of every block of the file. */
+  /** The capacity of each block of the file. */
   readonly #blockBytes: number;
   #used = 0;
   #blockEntries = 0;
@@ -78,7 +83,10 @@ class BlockWriter implements MapFileWriter {
     }
   }
 
-  /** Adds what the block has room for. @returns whether there is an entry, at its place now, for which it has none */
+  /**
+   * Adds entries until the block is full.
+   * @returns true if an entry did not fit, in which case `places` points to that entry
+   */
   #fill(copier: ByteCopier, places: EntryPlaces): boolean {
     while (places.next()) {
       const keyBytes = places.keyEnd - places.keyStart;
@@ -107,7 +115,10 @@ class BlockWriter implements MapFileWriter {
     this.#block.set(value, at + key.length);
   }
 
-  /** Writes an entry's lengths and counts it. @returns where its key goes; undefined where the block has no room for it */
+  /**
+   * Writes the key and value lengths of an entry and counts it.
+   * @returns the offset for the key, or undefined if the entry does not fit into the block
+   */
   #begin(keyBytes: number, valueBytes: number): number | undefined {
     const at = this.#used + entryHeadBytes;
     const end = at + keyBytes + valueBytes;
@@ -125,7 +136,7 @@ class BlockWriter implements MapFileWriter {
     this.#bytes += bytes;
   }
 
-  /** Stores the block that was filled and begins the next. */
+  /** Stores the current block and starts a new one. */
   async #seal(): Promise<void> {
     if (this.#blockEntries === 0) return;
     await this.#file.store(this.#used, this.#blockEntries);

@@ -6,12 +6,15 @@ import { ArchiveRefusedError } from "./refusal.ts";
 import { recordsOf, type SavedJob } from "./saved-jobs.ts";
 
 /**
- * A busy job is one that did not come to rest, because one of its steps blocks, or that cannot start. It is saved as of the last snapshot
- * that it finished, which nothing changes until the next one is finished: the engine writes snapshots to two maps in turn
- * (docs/decisions/0042-save-despite-stuck-jobs.md).
+ * A stuck job (`busy` in arguments and fields) could not be suspended, because one of its processors blocks or because
+ * it cannot start. It is saved as of its last completed snapshot. That snapshot does not change until the next one
+ * completes, because the engine alternates between two snapshot maps (docs/decisions/0042-save-despite-stuck-jobs.md).
  */
 
-/** Without the maps in which a busy job's next snapshot may be under way: a part of one would pass for a damaged one. */
+/**
+ * Excludes the maps to which a stuck job may be writing its next snapshot. A partial snapshot would be mistaken for a
+ * damaged one.
+ */
 export function withoutUnfinished(maps: readonly ChosenMap[], jobs: readonly SavedJob[]): ChosenMap[] {
   const unfinished = new Set(
     jobs.flatMap(({ busy, archived: { id }, record }) => {
@@ -23,15 +26,18 @@ export function withoutUnfinished(maps: readonly ChosenMap[], jobs: readonly Sav
   return maps.filter(({ name }) => !unfinished.has(name));
 }
 
-/** A restored job must be listed as suspended, or the engine starts it before its snapshot is there. */
+/**
+ * Marks execution records as suspended. Otherwise the engine would start a restored job before its snapshot is loaded.
+ */
 export function restingRecords(map: string, entries: RawEntries): RawEntries {
   if (map !== executionRecordsMap) return entries;
   return Array.from(entries, ({ key, value }) => ({ key, value: suspendedRecord(value) }));
 }
 
 /**
- * What was copied of a job's snapshot is whole only if no other one was finished meanwhile. A cluster that is not PASSIVE also lets a
- * suspended job go on when a client asks for it. @throws ArchiveRefusedError
+ * Checks that no job completed another snapshot during the copy, which would make the copied snapshot incomplete. This
+ * applies to suspended jobs too, because clients can resume them while the cluster is not PASSIVE.
+ * @throws ArchiveRefusedError
  */
 export async function checkUnchanged(cluster: OpenCluster, jobs: readonly SavedJob[]): Promise<void> {
   const now = await recordsOf(
@@ -47,12 +53,12 @@ export async function checkUnchanged(cluster: OpenCluster, jobs: readonly SavedJ
   }
 }
 
-/** Which snapshot a job goes on from. */
+/** Identifies the snapshot from which a job would resume. */
 export function snapshotOf({ snapshot, exportedSnapshotName }: ExecutionRecord): string {
   return `${snapshot?.id}/${snapshot?.dataMapIndex}/${exportedSnapshotName}`;
 }
 
-/** For the people who read the manifest. */
+/** Returns manifest notes that show the user from which point each stuck job will resume. */
 export function doneAgain(jobs: readonly SavedJob[]): LeftOut[] {
   return jobs
     .filter(({ busy }) => busy)

@@ -5,37 +5,47 @@ import type { OpenCluster } from "./cluster.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
 
 /**
- * Beside a busy job the cluster is not PASSIVE, so that members take what clients write. The operator has closed the network to them by
- * then, but some networks leave connections alone that are open already.
+ * Disconnects clients before a save with a stuck job. Such a cluster is not PASSIVE, so its members still accept
+ * writes. The operator has already blocked clients at the network level, but some network plugins keep established
+ * connections open.
  */
 
-/** In milliseconds. */
+/** All durations are in milliseconds. */
 interface Times {
-  /** Some networks take seconds until they do what a NetworkPolicy says. A client that is cut before that is back at once, and stays. */
+  /**
+   * The wait for the NetworkPolicy to take effect, which takes seconds on some networks. A client that is disconnected
+   * earlier reconnects immediately and stays connected.
+   */
   readonly closing: number;
-  /** A client that no network keeps out is back by then. */
+  /** The time within which a client reconnects if the network does not block it. */
   readonly back: number;
-  /** Between two of `looks`: probes, and questions of the operator, are connected for a moment. */
+  /**
+   * The interval between polls of the connection count. Several polls are needed, because probes and the operator's
+   * requests connect briefly.
+   */
   readonly look: number;
 }
 
 const usual: Times = { closing: 10_000, back: 3_000, look: 250 };
 const looks = 20;
 
-/** @throws ArchiveRefusedError when clients come back and that matters */
+/**
+ * Disconnects all clients from the members.
+ * @throws ArchiveRefusedError if clients reconnect and `clients` is `Gone`
+ */
 export async function endClients(cluster: OpenCluster, clients: "Gone" | "Any", times = usual): Promise<void> {
   const { access, signal } = cluster;
   const engine = createEngineClients(access.addresses);
   const isAwaited = clients === "Gone" && (await stillReached(cluster, times)).length > 0;
   if (isAwaited) await pause(times.closing, undefined, { signal });
-  // Where a member refuses to end them the number of connections says so.
+  // If a member refuses the request, its connection count reveals that later.
   for (const address of access.members) await engine.disconnect({ address, clusterName: access.clusterName }, signal);
   if (clients === "Any") return;
   await pause(times.back, undefined, { signal });
   await refuseClients(cluster, times);
 }
 
-/** @throws ArchiveRefusedError when a member has other connections than ours */
+/** @throws ArchiveRefusedError if a member has client connections other than ours */
 export async function refuseClients(cluster: OpenCluster, times = usual): Promise<void> {
   const others = await stillReached(cluster, times);
   if (others.length === 0) return;
@@ -46,7 +56,7 @@ export async function refuseClients(cluster: OpenCluster, times = usual): Promis
   );
 }
 
-/** Members that a client is connected to, by their hosts. */
+/** Returns the hosts of the members that still have a client connected. */
 async function stillReached({ access, signal }: OpenCluster, { look: every }: Times): Promise<string[]> {
   const engine = createEngineClients(access.addresses);
   const isAlone = async (address: MemberAddress) => {

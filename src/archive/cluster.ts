@@ -4,17 +4,17 @@ import { createEngineJobs, type EngineJobs, type Job } from "../engine/jobs.ts";
 import type { CopyLimits } from "../engine/maps/limits.ts";
 import { type ClusterMaps, openClusterMaps } from "../engine/maps.ts";
 
-/** The cluster that is copied from or to. */
+/** Describes how to reach the cluster that is saved or restored. */
 export interface ClusterAccess {
   readonly clusterName: string;
-  /** Every member, whichever holds data. */
+  /** All members that hold data. */
   readonly members: readonly MemberAddress[];
-  /** Default: pod addresses, loopback refused. */
+  /** The addresses that may be connected to. By default, pod addresses are allowed and loopback is rejected. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<CopyLimits>;
 }
 
-/** A cluster that we are connected to. */
+/** An open connection to a cluster. */
 export interface OpenCluster extends Disposable {
   readonly access: ClusterAccess;
   readonly maps: ClusterMaps;
@@ -29,7 +29,10 @@ export async function openCluster(access: ClusterAccess, signal: AbortSignal): P
   return { access, maps, jobs, signal, [Symbol.dispose]: () => maps.close() };
 }
 
-/** Jobs that have not ended, as the first member lists them. @throws when no list was had */
+/**
+ * Returns the jobs that have not ended, as listed by the first member.
+ * @throws if the list cannot be retrieved
+ */
 export async function liveJobs({ access, jobs, signal }: OpenCluster): Promise<readonly Job[]> {
   const [address] = access.members;
   if (!address) throw new RangeError("no member is named; at least one is needed");
@@ -37,7 +40,10 @@ export async function liveJobs({ access, jobs, signal }: OpenCluster): Promise<r
   return listed.filter(({ status }) => status !== "FAILED" && status !== "COMPLETED");
 }
 
-/** @throws for an answer that is unknown */
+/**
+ * Returns the value of a response.
+ * @throws if the result is unknown
+ */
 export function told<T>(answer: Answer<T>, what: string): T {
   if (!answer.known) throw new Error(`${what}: ${answer.reason}`);
   return answer.value;

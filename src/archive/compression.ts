@@ -1,21 +1,21 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { releaseMemory } from "../engine/release-memory.ts";
 
-/** Of zstd, the quickest first. What others gain and cost is in docs/performance.md. */
+/** The zstd levels to try, fastest first. docs/performance.md compares the other levels. */
 const levels = [-50, -5, 1] as const;
-/** What does not get smaller by a fifth is not worth twice the work. */
+/** A slower level doubles the work, so it must reduce the size by a fifth to be chosen. */
 const worthwhile = 0.8;
 const blocksBetweenTrials = 64;
 
 /**
- * Compresses the blocks of one file. One in 64 is compressed at each level, to see whether being thorough pays: texts become a quarter
- * as large by it, random bytes with little between them no smaller.
+ * Compresses the blocks of one file. Every 64th block is compressed at all levels to choose the level for the following
+ * blocks. A slower level shrinks text to a quarter of the size, but gains nothing on mostly random bytes.
  */
 export class Compressor {
   #level: number = levels[0];
   #blocksToTrial = 0;
 
-  /** @returns a zstd frame, in memory of its own */
+  /** @returns a zstd frame in a newly allocated buffer */
   compress(raw: Buffer): Buffer {
     if (this.#blocksToTrial-- > 0) return compressed(raw, this.#level);
     this.#blocksToTrial = blocksBetweenTrials - 1;
@@ -31,22 +31,25 @@ export class Compressor {
   }
 }
 
-/** At once: in one piece it takes a third of the time that Node's way to another thread and back takes of both. */
+/**
+ * Compresses synchronously and in one chunk. This takes a third of the total CPU time of Node's asynchronous API, which
+ * hands the work to another thread and back.
+ */
 function compressed(raw: Buffer, level: number): Buffer {
   return zstdCompressSync(raw, {
     params: { [constants.ZSTD_c_compressionLevel]: level },
-    // One piece: the most that zstd makes of it.
+    // Allocate for the worst case, so that the output fits into one chunk.
     chunkSize: compressBound(raw.length),
   });
 }
 
-/** @throws Error when the bytes are no zstd frame, or more than `rawBytes` come of them. */
+/** @throws Error if the bytes are not a zstd frame or decompress to more than `rawBytes` */
 export function decompress(stored: Buffer, rawBytes: number): Buffer {
-  // One byte more: Node makes another piece as soon as one is full.
+  // Add one byte, because Node allocates another chunk as soon as one is full.
   return zstdDecompressSync(stored, { chunkSize: Math.max(rawBytes + 1, 64), maxOutputLength: Math.max(rawBytes, 1) });
 }
 
-/** Of zstd.h: the most that compressing so many bytes can give, and some room for the last, empty, call. */
+/** The worst-case compressed size according to zstd.h, plus some space for the final, empty call. */
 function compressBound(rawBytes: number): number {
   return rawBytes + Math.floor(rawBytes / 256) + 1_024;
 }

@@ -2,8 +2,8 @@ import { crc32 } from "node:zlib";
 import type { RawEntries } from "../engine/maps.ts";
 
 /**
- * A sum over entries that does not depend on their order, which is another in each cluster: equal for equal contents, and
- * different when an entry is missing, twice, or changed. Good against mistakes, not against malice.
+ * A checksum of entries that is independent of their order, because the order differs between clusters. It changes when
+ * an entry is missing, duplicated or modified. It detects accidental errors but not tampering.
  */
 export class ContentSum {
   #entries = 0;
@@ -12,7 +12,7 @@ export class ContentSum {
 
   add(entries: RawEntries): void {
     for (const { key, value } of entries) {
-      // Begins with the key's length: a byte may not wander from the key to the value unseen.
+      // Start from the key length, so that moving a byte from the key to the value changes the checksum.
       const check = crc32(value, crc32(key, key.length));
       this.#entries += 1;
       this.#sum = (this.#sum + check) >>> 0;

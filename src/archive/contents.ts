@@ -1,3 +1,5 @@
+/** Names the engine's internal maps, and selects the maps and data structures that go into an archive. */
+
 import { matchesAny } from "../api/map-name.ts";
 import { hasMapStore, type MapStores } from "../api/map-stores.ts";
 import { structures } from "../api/structures.ts";
@@ -8,22 +10,25 @@ import type { MapKind } from "./manifest.ts";
 
 export const recordsMap = "__jet.records";
 export const executionRecordsMap = "__jet.executionRecords";
-/** Of jobs that have ended, by their ids. */
+/** Holds the results of ended jobs, keyed by job ID. */
 export const resultsMap = "__jet.results";
 
-/** The two maps that hold a job's snapshots in turn. */
+/** Returns the name of one of the two maps between which a job's snapshots alternate. */
 export function snapshotMap(id: JobId, index: number): string {
   return `__jet.snapshot.${id}.${index}`;
 }
 
-/** Classes, jars and files that the job was submitted with. */
+/** Returns the name of the map with the classes, JARs and files that the job was submitted with. */
 function resourcesMap(id: JobId): string {
   return `__jet.resources.${id}`;
 }
 
 const exportedPrefix = "__jet.exportedSnapshot.";
 
-/** State that a job begins with that is submitted with the snapshot's name. */
+/**
+ * Returns the name of an exported snapshot's map. A job that is submitted with the snapshot's name starts from this
+ * state.
+ */
 export function exportedSnapshotMap(snapshot: string): string {
   return `${exportedPrefix}${snapshot}`;
 }
@@ -32,7 +37,7 @@ export function isExportedSnapshot(map: string): boolean {
   return map.startsWith(exportedPrefix);
 }
 
-/** Maps that go with the job. */
+/** Returns the maps that belong to a job. */
 export function mapsOfJob(id: JobId): ChosenMap[] {
   return [
     { name: snapshotMap(id, 0), kind: "snapshot" },
@@ -42,16 +47,17 @@ export function mapsOfJob(id: JobId): ChosenMap[] {
 }
 
 /**
- * Whether a restore makes the map known by name. Not so a job's own maps: the engine deletes those that it knows and whose
- * job it does not know, every few seconds. It makes them known itself when the job starts.
+ * Whether a restore creates a proxy for the map, which registers its name with the members. A job's own maps get none,
+ * because every few seconds the engine deletes registered maps whose job it does not know. The engine registers them
+ * itself when the job starts.
  */
 export function isKnownByName(map: string): boolean {
   return !(map.startsWith("__jet.snapshot.") || map.startsWith("__jet.resources."));
 }
 
-/** What a user leaves out of the archive, and what cannot be in it. */
+/** The settings that determine which maps and configurations are archived. */
 export interface Choice {
-  /** Names of maps; `*` stands for any characters. The engine's own maps are never left out. */
+  /** Map name patterns, in which `*` matches any characters. The engine's internal maps are never excluded. */
   readonly exclude: readonly string[];
   readonly mapStores: MapStores;
   /** Maps to archive although they have a `map-store`. */
@@ -67,7 +73,7 @@ export interface ChosenMap {
 
 export interface LeftOut {
   readonly name: string;
-  /** `map`, `queue` … */
+  /** The kind of object, such as `map` or `queue`. */
   readonly kind: string;
   readonly reason: string;
 }
@@ -79,8 +85,8 @@ export interface Contents {
 }
 
 /**
- * Decides what goes into the archive. A job's maps are taken by the job's id, whether the engine lists them or not: it
- * forgets the names of maps that a restore has written until their job has run again.
+ * Selects what goes into the archive. A job's maps are selected by job ID even if the engine does not list them,
+ * because it does not list restored maps until their job has run again.
  */
 export function contentsOf(objects: readonly DistributedObject[], jobs: readonly JobId[], choice: Choice): Contents {
   const maps: ChosenMap[] = [
@@ -107,7 +113,7 @@ export function contentsOf(objects: readonly DistributedObject[], jobs: readonly
   return { maps, structures: held, leftOut };
 }
 
-/** Undefined: of a job that has no record any more; the engine deletes it itself. */
+/** Returns undefined for a map of a job that no longer has a record. The engine deletes such maps itself. */
 function mapKindOf(name: string): MapKind | undefined {
   if (!isKnownByName(name)) return undefined;
   if (name.startsWith("__sql.")) return "sql";

@@ -17,31 +17,34 @@ import { SchemaCollection } from "./schemas.ts";
 
 export type CopierOptions = Omit<MapsOptions, "archived" | "onEntries" | "firstFile" | "isSampled">;
 
-/** What is done with the entries of some maps beside copying them. */
+/** Hooks and overrides for one call of `Copier.maps`. */
 export interface EntryHooks extends Pick<MapsOptions, "archived" | "isSampled"> {
-  /** Sees every entry that is archived. */
+  /** Called with every batch of entries that is archived. */
   readonly onEntries?: (name: string, entries: RawEntries) => void;
-  /** Default: that of all copies. */
+  /** Defaults to the copier's signal. */
   readonly signal?: AbortSignal;
 }
 
-/** A map as it was copied. */
+/** The result of copying one map. */
 export interface MapCopy {
   readonly archived: ArchivedMap;
-  /** Its entries that end by age or idleness. */
+  /** The map's entries that have a time to live or a maximum idle time. */
   readonly expiring: ArchivedStructure;
-  /** Entries that are in no file, because their time was over. */
+  /** The number of entries that were not written because they had already expired. */
   readonly expired: number;
-  /** A sample of it had no entry that ends, so that all were taken for such. */
+  /** A sample contained no expiring entries, so all entries were copied as permanent. */
   readonly isSampled: boolean;
 }
 
-/** Copies what it is told to into the files of one generation, one after the other, and collects the schemas that all of it needs. */
+/**
+ * Copies maps and data structures into the consecutively numbered files of one generation, and collects the Compact
+ * schemas that their entries need.
+ */
 export class Copier {
   readonly #maps: ClusterMaps;
   readonly #options: CopierOptions;
   readonly #schemas: SchemaCollection;
-  /** Number of the next map's or structure's files. */
+  /** The file number for the next map or data structure. */
   #next = 0;
 
   constructor(maps: ClusterMaps, options: CopierOptions) {
@@ -54,7 +57,10 @@ export class Copier {
     return this.#schemas.all;
   }
 
-  /** @returns one for each, in their order. @throws as `copyMaps`; no file of them is left then */
+  /**
+   * @returns one result for each map, in the given order
+   * @throws the same errors as `copyMaps`, after removing all files of these maps
+   */
   async maps(chosen: readonly SizedMap[], { onEntries, ...options }: EntryHooks = {}): Promise<MapCopy[]> {
     const firstFile = this.#numbers(chosen.length);
     const copying = copyMaps(this.#maps, chosen, {
@@ -74,7 +80,7 @@ export class Copier {
     });
   }
 
-  /** @throws as `copyStructures` */
+  /** @throws the same errors as `copyStructures` */
   structures(chosen: readonly SizedStructure[]): Promise<ArchivedStructure[]> {
     return copyStructures(this.#maps.structures, chosen, {
       ...this.#options,
@@ -83,7 +89,10 @@ export class Copier {
     });
   }
 
-  /** Writes entries that are in memory, as those of this map. @throws as `copyStream` */
+  /**
+   * Writes entries from memory as the contents of the given map.
+   * @throws the same errors as `copyStream`
+   */
   async entries({ name, kind }: ChosenMap, entries: readonly RawEntry[]): Promise<ArchivedMap> {
     const path = `${String(this.#numbers(1)).padStart(4, "0")}-0.entries`;
     const options = { ...this.#options, onEntries: () => Promise.resolve() };
@@ -91,12 +100,18 @@ export class Copier {
     return totalled(name, kind, [file]);
   }
 
-  /** Removes the files of what is not to be in the archive after all. @throws ArchiveIoError */
+  /**
+   * Removes the files of copies that will not be part of the archive.
+   * @throws ArchiveIoError
+   */
   async discard(copies: readonly (ArchivedMap | ArchivedStructure)[]): Promise<void> {
     await this.#remove(copies.flatMap(({ files }) => files.map(({ path }) => path)));
   }
 
-  /** Removes what copies have left since. @throws the error that ended them */
+  /**
+   * Removes the files numbered `firstFile` and above after a failed copy.
+   * @throws the given error
+   */
   async #removeSince(firstFile: number, error: unknown): Promise<never> {
     const paths = await readdir(this.#options.generation.directory).catch(() => []);
     await this.#remove(paths.filter((path) => Number.parseInt(path, 10) >= firstFile)).catch(() => {});

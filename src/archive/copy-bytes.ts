@@ -1,14 +1,17 @@
 const wordBytes = 8;
-/** `set` takes as long as copying so many bytes by words, before it has copied any. */
+/** The fixed overhead of `set` equals the time to copy this many bytes word by word. */
 const mostByWords = 256;
 
-/** Copies from one buffer to another, in a third of the time of their own methods where the pieces are small. */
+/** Copies ranges from one buffer to another. For small ranges it takes a third of the time of Buffer's own methods. */
 export class ByteCopier {
   readonly #from: Buffer;
   readonly #into: Buffer;
   readonly #fromWords: DataView;
   readonly #intoWords: DataView;
-  /** The last places where a word begins: to ask a buffer for its length is not free where it could be given away. */
+  /**
+   * The last offsets at which a whole word fits. They are cached because reading the length is slower for buffers that
+   * can be detached.
+   */
   readonly #fromLast: number;
   readonly #intoLast: number;
 
@@ -18,7 +21,7 @@ export class ByteCopier {
     [this.#fromLast, this.#intoLast] = [from.length - wordBytes, into.length - wordBytes];
   }
 
-  /** Also changes up to seven bytes behind the copy. */
+  /** May also overwrite up to seven bytes after the destination range. */
   copy(start: number, end: number, at: number): void {
     const length = end - start;
     const isNearEnd = end > this.#fromLast || at + length > this.#intoLast;

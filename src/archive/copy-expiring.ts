@@ -7,13 +7,16 @@ import type { ArchivedFile } from "./manifest.ts";
 
 export interface CopiedByExpiry {
   readonly permanent: ArchivedFile;
-  /** Undefined when no entry expires. */
+  /** Undefined if no entry expires. */
   readonly expiring: ArchivedFile | undefined;
-  /** Entries whose time was over. They are in no file. */
+  /** The number of entries that were not written because they had already expired. */
   readonly expired: number;
 }
 
-/** Copies permanent entries into one file, and expiring ones into another, which is made for the first of them. After a failure both are removed. */
+/**
+ * Copies permanent entries into one file and expiring entries into another, which is created only when needed. Both
+ * files are removed after a failure.
+ */
 export async function copyByExpiry(
   batches: AsyncIterable<EntriesByExpiry>,
   to: { readonly permanent: Destination; readonly expiring: Destination },

@@ -11,39 +11,46 @@ import { inParallel, type Task } from "./parallel.ts";
 
 export type SizedMap = ChosenMap & { readonly size: number };
 
-/** A further stream is a further file: not worth it for less. */
+/** Each stream writes its own file, which is not worthwhile for fewer entries than this. */
 const entriesPerStream = 500;
-/** Partitions of a stream that are read at once. Of a small map more: there is little in each, so it is the round trips that count. */
+/**
+ * The number of partitions that a stream reads concurrently. It is higher for small maps, whose partitions hold so
+ * little that round trips dominate.
+ */
 const partitionsAhead = { small: 8, large: 2 };
-/** Of batches larger than this none is read ahead, and few are held at once: eight streams would need more memory than the Job may have. */
+/**
+ * Batches larger than this are not prefetched, and only a few are held at once. Eight streams of them would exceed the
+ * Job's memory limit.
+ */
 const largeBatchBytes = 8 * 1024 * 1024;
 const largeBatchesAtOnce = 2;
 
 export interface CopiedMap {
-  /** One a stream; none for an empty map. */
+  /** One file for each stream. An empty map has no files. */
   readonly files: ArchivedFile[];
-  /** Of entries that end by age or idleness. */
+  /** The files with entries that have a time to live or a maximum idle time. */
   readonly expiring: ArchivedFile[];
-  /** Entries that are in no file, because their time was over. */
+  /** The number of entries that were not written because they had already expired. */
   expired: number;
-  /** No entry ends, by a sample. */
+  /** A sample indicated that no entry expires. */
   isSampled: boolean;
 }
 
 export interface MapsOptions extends CopyOptions {
-  /** Partitions that are read at once. */
+  /** The number of streams that read partitions concurrently. */
   readonly streams: number;
-  /** Number of the first map's files. */
+  /** The file number of the first map. */
   readonly firstFile: number;
-  /** Clients go on writing. */
+  /** Whether clients keep writing during the copy. */
   readonly isRunning?: boolean;
-  /** Whether a sample may decide that no entry of a large map ends. Default: yes. */
+  /** Whether a sample may be used to conclude that a large map has no expiring entries. Defaults to true. */
   readonly isSampled?: boolean;
 }
 
 /**
- * Copies the maps, partition by partition, into one file a map and stream. @returns by the map's name
- * @throws EngineError, MalformedError, NoAnswerError, ArchiveError; the files of streams that did not end are removed
+ * Copies the maps partition by partition, into one file for each map and stream.
+ * @returns the results by map name
+ * @throws EngineError, MalformedError, NoAnswerError or ArchiveError, after removing the files of unfinished streams
  */
 export async function copyMaps(
   maps: ClusterMaps,
@@ -92,7 +99,10 @@ export async function copyMaps(
   return copied;
 }
 
-/** All batches of these partitions. One that may be large is asked for when there is room, and counts until the next one is. */
+/**
+ * Yields all batches of the partitions. A batch that may be large is requested only when a slot is free, and holds that
+ * slot until the next batch is requested.
+ */
 async function* batchesOf<T>(
   partitions: readonly AsyncGenerator<T, void, void>[],
   reader: { readonly largestBatch: number },
@@ -117,7 +127,10 @@ async function* batchesOf<T>(
   }
 }
 
-/** Where the entries of a small map are, so that its many empty partitions need no question each. @returns undefined where all are to be read */
+/**
+ * Finds the partitions that hold a small map's entries, to avoid a request for each of the many empty ones.
+ * @returns undefined if all partitions must be read
+ */
 async function filledPartitions(
   maps: ClusterMaps,
   { name, size }: Pick<SizedMap, "name" | "size">,

@@ -30,20 +30,21 @@ import { lightJobs } from "./saved-jobs.ts";
 import { watched } from "./watched.ts";
 
 export interface RunningRequest extends CopyRequest {
-  /** Undefined: whichever it is. */
+  /** The expected cluster ID. If undefined, any cluster is accepted. */
   readonly clusterId?: string | undefined;
-  /** Undefined: as many as there are. */
+  /** The rate limit. Undefined means unlimited. */
   readonly bytesPerSecond: number | undefined;
-  /** Whether one job that cannot be copied is a reason to copy nothing. */
+  /** `Whole` fails the backup if one job cannot be copied. `Any` omits that job. */
   readonly snapshots: "Whole" | "Any";
   readonly times?: Partial<Times>;
-  /** Milliseconds between two looks at the cluster. Default: 10 s. */
+  /** The interval between checks of the cluster, in milliseconds. Defaults to 10 seconds. */
   readonly every?: number;
 }
 
 /**
- * Copies a cluster that goes on working: each job as of a whole snapshot, each entry of a map and each other structure as it was at some
- * moment of the copy. The files are as those of `copyCluster`, and are restored in the same way.
+ * Copies a running cluster. Each job is copied as of a complete snapshot. Each map entry and each other data structure
+ * is copied as it was at some moment during the copy. The files have the same format as those of `copyCluster` and are
+ * restored in the same way.
  * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function copyRunningCluster(request: RunningRequest, generation: Generation): Promise<Manifest> {
@@ -51,7 +52,7 @@ export async function copyRunningCluster(request: RunningRequest, generation: Ge
   return await copyRunningFrom(cluster, request, generation);
 }
 
-/** The same, from a cluster that is open. */
+/** Like `copyRunningCluster`, with an existing connection. */
 export async function copyRunningFrom(
   cluster: OpenCluster,
   request: RunningRequest,
@@ -60,14 +61,14 @@ export async function copyRunningFrom(
   const { maps } = cluster;
   const before = await active(maps);
   refuseOther(before, request);
-  // A stop has begun, or members went: what was copied is of no use, and a stop needs its room.
+  // Abort if a stop has begun or members have left. The copy is then useless, and a stop needs the disk space.
   const look = async () => checkUnmoved(before, await active(maps));
   const copy = async (signal: AbortSignal) => {
     const manifest = await copyAll(cluster, { ...request, signal }, { generation, before });
     await look();
     return manifest;
   };
-  // Slow to answer is no reason to begin again: when a member is gone the copy finds out itself.
+  // A slow response is no reason to start over. If a member is gone, the copy itself fails.
   const lookNow = () =>
     look().catch((error: unknown) => (error instanceof NoAnswerError ? undefined : Promise.reject(error)));
   return await watched(copy, { look: lookNow, every: request.every ?? 10_000, signal: request.signal });
@@ -86,7 +87,8 @@ async function copyAll(
   const meter = new Meter("copying", await entriesNow(maps, ids, choice), request.onProgress);
   const pace = bytesPerSecond === undefined ? {} : { pace: paceOf(bytesPerSecond) };
   const copier = new Copier(maps, { generation, files, streams, signal, meter, isRunning: true, ...pace });
-  // Jobs first: what one has written until its snapshot is then in the maps that are copied, and what it writes later it writes again.
+  // Copy the jobs first. Everything that a job wrote before its snapshot is then in the copied maps, and it repeats
+  // later writes after a restore.
   const jobs = await copyJobs(maps, listed, { copier, signal, snapshots: needed, ...(times && { times }) });
   const others = await copyOthers(maps, jobs.copied, { copier, choice, signal, ...pace });
   const records = await copyRecords(maps, jobs, { copier, ended: others.ended });
@@ -116,7 +118,11 @@ async function copyAll(
   };
 }
 
-/** Another state means that a stop has begun, or that somebody is at work on the cluster. @throws ArchiveRefusedError */
+/**
+ * Returns the current view of the cluster. A state other than ACTIVE means that a stop has begun or that an
+ * administrator is working on the cluster.
+ * @throws ArchiveRefusedError if the cluster is not ACTIVE
+ */
 async function active(maps: ClusterMaps): Promise<ClusterSight> {
   const sight = await maps.look();
   if (sight.state === "ACTIVE") return sight;
@@ -124,7 +130,10 @@ async function active(maps: ClusterMaps): Promise<ClusterSight> {
   throw new ArchiveRefusedError("ClusterState", `the cluster is ${sight.state}, not ACTIVE`, remedy);
 }
 
-/** @throws ArchiveRefusedError when members came or went, or entries move between them, of which some might be missing in the copy */
+/**
+ * @throws ArchiveRefusedError if members joined or left or partitions migrated, because the copy might then lack
+ * entries
+ */
 function checkUnmoved(before: ClusterSight, now: ClusterSight): void {
   checkSame(before, now);
   if (String(before.owners) === String(now.owners)) return;
@@ -133,8 +142,9 @@ function checkUnmoved(before: ClusterSight, now: ClusterSight): void {
 }
 
 /**
- * The members that were to be copied are all gone, and others are there without their state: their backup would take the place of one that has
- * it. @throws ArchiveRefusedError
+ * Rejects a cluster whose members were all replaced and have lost the state. Its backup would displace one that still
+ * contains that state.
+ * @throws ArchiveRefusedError
  */
 function refuseOther({ clusterId: found }: ClusterSight, { clusterId: wanted }: RunningRequest): void {
   if (wanted === undefined || found === wanted) return;
@@ -142,7 +152,7 @@ function refuseOther({ clusterId: found }: ClusterSight, { clusterId: wanted }: 
   throw new ArchiveRefusedError("OtherCluster", observed, "the JetCluster's condition StateLost says what helps");
 }
 
-/** For the forecast alone: there are others when they are copied. */
+/** Counts the entries for the progress estimate only. The number changes during the copy. */
 async function entriesNow(maps: ClusterMaps, jobs: readonly JobId[], choice: Choice): Promise<number> {
   const contents = contentsOf(await maps.objects(), jobs, choice);
   const { chosen } = await filledStructures(maps.structures, contents.structures);
@@ -157,11 +167,11 @@ interface Others {
   readonly maps: readonly ArchivedMap[];
   readonly structures: readonly ArchivedStructure[];
   readonly leftOut: readonly LeftOut[];
-  /** Jobs whose results are in the copy. */
+  /** The jobs whose results are in the copy. */
   readonly ended: ReadonlySet<JobId>;
 }
 
-/** Everything but the jobs' snapshots and records. */
+/** Copies everything except the jobs' snapshots and records. */
 async function copyOthers(
   maps: ClusterMaps,
   jobs: readonly CopiedJob[],
@@ -178,8 +188,8 @@ async function copyOthers(
   const copies = await copyWritten(maps, await sized(maps, contents.maps.filter(isOther)), options);
   const filled = await filledStructures(maps.structures, contents.structures);
   const structures = await copier.structures(filled.chosen);
-  // The engine writes a job's result first, and then removes its maps and its record. So whose maps were removed while they were copied
-  // has its result in here.
+  // The engine writes a job's result before it removes the job's maps and record. Results are copied last, so any job
+  // whose maps were removed during the copy has its result here.
   const ended = new Set<JobId>();
   const results = await copier.maps(await sized(maps, [{ name: resultsMap, kind: "results" }]), {
     onEntries(_, entries) {
@@ -195,13 +205,16 @@ async function copyOthers(
 }
 
 interface Records {
-  /** Those that had not ended by then. */
+  /** The jobs that had not ended when the records were copied. */
   readonly jobs: readonly CopiedJob[];
   readonly maps: readonly ArchivedMap[];
   readonly leftOut: readonly LeftOut[];
 }
 
-/** Each record has its execution record and the other way round: a restored job that lacks one starts from nothing. */
+/**
+ * Copies job records and execution records in matching pairs. A restored job that lacks one of them would start without
+ * its state.
+ */
 async function copyRecords(
   maps: ClusterMaps,
   { copied, leftOut }: CopiedJobs,

@@ -12,23 +12,23 @@ export interface CopyOptions {
   readonly files: FileWork;
   readonly signal: AbortSignal;
   readonly meter: Meter;
-  /** Default: as fast as it goes. */
+  /** Limits the copy rate. By default it is unlimited. */
   readonly pace?: Pace;
-  /** What is archived of these entries, where it is not they themselves: others with the same keys. */
+  /** Transforms entries before they are archived. It must not change their keys. */
   readonly archived?: (name: string, entries: RawEntries) => RawEntries;
-  /** Sees every entry. */
+  /** Called with every batch of entries. */
   readonly onEntries: (name: string, entries: RawEntries) => Promise<void>;
 }
 
-/** Where entries of a map or structure go. */
+/** The file to which the entries of a map or data structure are written. */
 export interface Destination {
-  /** Of the map or structure. */
+  /** The name of the map or data structure. */
   readonly name: string;
-  /** Of the file, within the generation. */
+  /** The path of the file, relative to the generation's directory. */
   readonly path: string;
 }
 
-/** Begins one file of a generation. */
+/** Creates a file in the generation and returns its writer. */
 export async function beginFile(
   { name, path }: Destination,
   { generation: { directory, nonce, digests }, files }: CopyOptions,
@@ -36,7 +36,7 @@ export async function beginFile(
   return writerInto(await files.create(join(directory, path), { nonce, map: name }, digests));
 }
 
-/** Copies all of the batches into one file. What did not end is removed. */
+/** Copies all batches into one file. The file is removed if the copy fails. */
 export async function copyStream(
   batches: AsyncIterable<OwnedEntries>,
   to: Destination,

@@ -14,7 +14,10 @@ export interface FilledStructures {
   readonly leftOut: readonly LeftOut[];
 }
 
-/** Those that hold something. @throws EngineError, MalformedError, NoAnswerError */
+/**
+ * Selects the data structures that are not empty, and omits those that are backed by an external store.
+ * @throws EngineError, MalformedError, NoAnswerError
+ */
 export async function filledStructures(
   structures: ClusterStructures,
   named: readonly NamedStructure[],
@@ -31,8 +34,9 @@ export async function filledStructures(
 const stored = "its content is in a store outside of the cluster, and writing it back would write into the store";
 
 /**
- * Copies each into a file of its own, in its order, so many at once.
- * @param firstFile number of the first file, behind those of the maps
+ * Copies each data structure into its own file, preserving the order of its items. Up to `streams` structures are
+ * copied concurrently.
+ * @param firstFile the number of the first file, which follows those of the maps
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function copyStructures(
@@ -52,8 +56,9 @@ export async function copyStructures(
 }
 
 /**
- * No client writes in a PASSIVE cluster, but entries of a replicated map and items of a ringbuffer may expire.
- * @throws ArchiveRefusedError when one has not as many entries as were copied
+ * Checks that the data structures did not change during the copy. Clients cannot write to a PASSIVE cluster, but
+ * replicated map entries and ringbuffer items may expire.
+ * @throws ArchiveRefusedError if the size of a structure does not match the number of copied entries
  */
 export async function checkStructures(
   structures: ClusterStructures,

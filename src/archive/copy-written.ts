@@ -4,9 +4,10 @@ import type { SizedMap } from "./copy-maps.ts";
 import { mayExpire, type SampleOptions } from "./expiry-samples.ts";
 
 /**
- * Copies maps that clients write to meanwhile. They may give an entry of a large one a time to live after a sample has said that none ends, and
- * restored it would stay for ever: so there is a second sample afterwards, and such a map is copied again, entry by entry.
- * @throws as `Copier.maps`
+ * Copies maps while clients write to them. A client may set a time to live on an entry of a large map after the sample
+ * found no expiring entries, and that entry would never expire after a restore. Such maps are therefore sampled again
+ * afterwards, and copied again entry by entry if needed.
+ * @throws the same errors as `Copier.maps`
  */
 export async function copyWritten(
   maps: ClusterMaps,

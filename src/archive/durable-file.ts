@@ -3,8 +3,8 @@ import { basename, dirname, join } from "node:path";
 import { ioError } from "./errors.ts";
 
 /**
- * Writes a small file so that after a loss of power there is either nothing under its name, or what was there, or all of
- * this; and all of this once it has resolved.
+ * Writes a small file atomically and durably. After a power loss, the path is either unchanged or has the complete new
+ * content. Once the promise resolves, it has the new content.
  * @throws ArchiveIoError
  */
 export async function writeDurably(path: string, text: string): Promise<void> {
@@ -25,7 +25,10 @@ export async function writeDurably(path: string, text: string): Promise<void> {
   await syncDirectory(dirname(path));
 }
 
-/** Names of files that were made, renamed or removed in it are on the disk when this resolves. @throws ArchiveIoError */
+/**
+ * Syncs a directory, so that the creation, renaming and removal of its files are durable.
+ * @throws ArchiveIoError
+ */
 export async function syncDirectory(path: string): Promise<void> {
   try {
     const handle = await open(path, "r");

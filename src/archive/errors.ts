@@ -1,4 +1,7 @@
-/** What is wrong with an archive, always with the file's path first. Trying again cannot help: the bytes are what they are. */
+/**
+ * A problem with an archive. The message always starts with the file's path. Retrying does not help, because it does
+ * not change the stored bytes.
+ */
 export class ArchiveError extends Error {
   readonly file: string;
 
@@ -9,9 +12,9 @@ export class ArchiveError extends Error {
   }
 }
 
-/** Bytes that are not what a writer wrote: flipped, cut off, or too many. */
+/** A file differs from what was written: it is corrupted, truncated or too long. */
 export class DamagedFileError extends ArchiveError {
-  /** Where in the file, in bytes from its start. */
+  /** The byte offset of the damage in the file. */
   readonly offset: number;
   readonly found: string;
   readonly expected: string;
@@ -24,7 +27,7 @@ export class DamagedFileError extends ArchiveError {
   }
 }
 
-/** A whole file, but not the one that was asked for: of another generation, map or cluster. */
+/** A file is intact but belongs to a different generation, map or cluster than expected. */
 export class WrongFileError extends ArchiveError {
   readonly found: string;
   readonly expected: string;
@@ -36,7 +39,7 @@ export class WrongFileError extends ArchiveError {
   }
 }
 
-/** Written by a version of the operator whose format this one does not know. */
+/** A file was written by another operator version in a format that this version does not support. */
 export class UnknownFormatError extends ArchiveError {
   readonly version: number;
 
@@ -51,7 +54,7 @@ export class UnknownFormatError extends ArchiveError {
 
 const larger = "make the volume larger (spec.losslessRestart.archive.storage.size) or keep fewer archives";
 
-/** What helps, by the operating system's code, where its own words do not say it. */
+/** Remedies by operating system error code, for errors whose own message does not suggest one. */
 const remedies: Readonly<Record<string, string>> = {
   EROFS:
     "the volume is read-only, as a node makes it after an error of the disk: look at the node's kernel log, and repair or replace the volume",
@@ -59,9 +62,9 @@ const remedies: Readonly<Record<string, string>> = {
   EDQUOT: larger,
 };
 
-/** The operating system said no: no space, read-only, no such file. */
+/** A file system operation failed, for example because the disk is full or read-only or the file does not exist. */
 class ArchiveIoError extends ArchiveError {
-  /** Code of the operating system, e.g. `ENOSPC`; empty when it gave none. */
+  /** The operating system's error code, such as `ENOSPC`, or an empty string if there is none. */
   readonly code: string;
 
   constructor(file: string, action: "cannot be read" | "cannot be written", cause: unknown) {
@@ -73,7 +76,10 @@ class ArchiveIoError extends ArchiveError {
   }
 }
 
-/** @returns the error as it is when it already names a file, else as ArchiveIoError of this file. */
+/**
+ * Wraps an error in an ArchiveIoError for the given file. An ArchiveError already names a file and is returned
+ * unchanged.
+ */
 export function ioError(file: string, action: "cannot be read" | "cannot be written", error: unknown): ArchiveError {
   return error instanceof ArchiveError ? error : new ArchiveIoError(file, action, error);
 }

@@ -1,12 +1,15 @@
 import type { ExpiringEntry, RawEntry } from "../engine/maps.ts";
 import { DamagedFileError } from "./errors.ts";
 
-/** In front of an expiring entry's value: what is left of its time to live, and its maximum idle time, in milliseconds. 0: unlimited. */
+/**
+ * The size of the prefix of an expiring entry's value. It holds the remaining time to live and the maximum idle time in
+ * milliseconds, where 0 means unlimited.
+ */
 const headBytes = 16;
-/** More than 8,000 years. The engine adds the time of day to it. */
+/** More than 8,000 years. Durations are capped because the engine adds the current time to them. */
 const mostMillis = 2 ** 48;
 
-/** The same entry with its expiry in its value, as a file has it. */
+/** Encodes an entry for a file by prefixing its value with its expiry settings. */
 export function encodeExpiring({ key, value, expiry }: ExpiringEntry): RawEntry {
   const head = Buffer.alloc(headBytes);
   head.writeBigUInt64LE(BigInt(Math.min(expiry.ttlMillis, mostMillis)), 0);
@@ -14,7 +17,10 @@ export function encodeExpiring({ key, value, expiry }: ExpiringEntry): RawEntry 
   return { key, value: Buffer.concat([head, value]) };
 }
 
-/** @param file names the file in errors. @throws DamagedFileError */
+/**
+ * @param file names the file in errors
+ * @throws DamagedFileError
+ */
 export function decodeExpiring(file: string, { key, value }: RawEntry): ExpiringEntry {
   const [ttlMillis, maxIdleMillis] = value.length < headBytes ? [-1, -1] : [numberAt(value, 0), numberAt(value, 8)];
   if (ttlMillis < 0 || maxIdleMillis < 0) {
@@ -24,7 +30,7 @@ export function decodeExpiring(file: string, { key, value }: RawEntry): Expiring
   return { key, value: value.subarray(headBytes), expiry: { ttlMillis, maxIdleMillis } };
 }
 
-/** −1 for a time that `encodeExpiring` does not write. */
+/** Returns -1 for a duration that `encodeExpiring` cannot have written. */
 function numberAt(bytes: Buffer, at: number): number {
   const number = Number(bytes.readBigUInt64LE(at));
   return number <= mostMillis ? number : -1;

@@ -2,23 +2,28 @@ import type { ClusterMaps } from "../engine/maps.ts";
 import type { Pace } from "./pace.ts";
 import { inParallel } from "./parallel.ts";
 
-/** Of a larger map so many entries are looked at. */
+/** The number of entries that are sampled from a map that is larger than this. */
 const mostSampled = 50_000;
-/** From this size on, in bytes, the request for each entry costs nothing beside its value. One that is smaller costs members as much. */
+/**
+ * For entries of at least this many bytes, a request per entry costs little compared with transferring the value. A
+ * smaller entry costs the members as much as one of this size.
+ */
 export const largeEntryBytes = 4_096;
 const partitionsAtOnce = 8;
 
 export interface SampleOptions {
   readonly expiresByDefault?: boolean;
   readonly signal: AbortSignal;
-  /** Default: as fast as it goes. */
+  /** Limits the read rate. By default it is unlimited. */
   readonly pace?: Pace;
 }
 
 /**
- * Whether a map's entries are read one by one. Only so does the engine tell when one expires, and for small entries it takes ten times as long. Of
- * a large map of small entries a sample from all partitions decides: one in 5,000 that expires is found in it. An earlier sample would not
- * do: until clients are kept out, they may give any entry a time to live.
+ * Decides whether a map must be read entry by entry. That is the only way in which the engine reports expiry times, but
+ * it is ten times slower for small entries.
+ * For a large map of small entries, a sample from all partitions decides. The sample detects expiry if at least one
+ * entry in 5,000 expires. It cannot be taken earlier, because clients may set a time to live on any entry until they
+ * are blocked.
  */
 export async function mayExpire(
   maps: ClusterMaps,
@@ -40,7 +45,7 @@ export async function mayExpire(
       await pace?.(largeEntryBytes * permanent.length, stop);
       if (isFound || entries >= perPartition) break;
     }
-    // Too large to read thousands at once.
+    // The entries are too large to read thousands of them at once.
     if (bytes > largeEntryBytes * entries) isFound = true;
   });
   await inParallel(looks, partitionsAtOnce, signal);

@@ -1,3 +1,8 @@
+/**
+ * Restores the state of jobs as exported snapshots. This is used for another minor version of the engine, which cannot
+ * read the archived job records.
+ */
+
 import { isSnapshotSummary } from "../engine/job-data.ts";
 import { exportedSnapshotsList } from "../engine/jobs.ts";
 import type { ClusterMaps, RawEntries } from "../engine/maps.ts";
@@ -11,16 +16,18 @@ import { archivedEntries } from "./restored-jobs.ts";
 import { damageOf, stateMap } from "./saved-jobs.ts";
 
 interface ExportedSnapshot {
-  /** By which a job is submitted with it. */
+  /** The name to specify when submitting a job from this snapshot. */
   readonly name: string;
   readonly map: ArchivedMap;
-  /** The state of a job of the archive, and none that had been exported before. */
+  /** True for the state of an archived job, false for a snapshot that had already been exported. */
   readonly job: boolean;
 }
 
 /**
- * Each job's last snapshot under the job's name, or its id where it has none. One that had been exported before under the same name is left out as
- * soon as the job has one of its own, whole or not: it would take the job back to what it once went on from. @throws ArchiveError, MalformedError
+ * Returns the snapshots to export. Each job's last snapshot is named after the job, or after its ID if it has no name.
+ * A previously exported snapshot of the same name is omitted once the job has its own snapshot, even an incomplete one,
+ * because it would reset the job to the state from which it once started.
+ * @throws ArchiveError, MalformedError
  */
 export async function snapshotsToExport(generation: VerifiedGeneration): Promise<readonly ExportedSnapshot[]> {
   const { jobs, maps, notArchived } = generation.manifest;
@@ -36,7 +43,7 @@ export async function snapshotsToExport(generation: VerifiedGeneration): Promise
     const map = record && byName.get(stateMap(id, record) ?? "");
     const entries = (of: string) => byName.get(of)?.entries ?? 0;
     if (!map || map.entries === 0 || damageOf(name, id, record, { entries })) continue;
-    // The engine has unique names; what is known of very long ones is their beginning.
+    // Job names are unique in the engine, but very long names are truncated here and can collide.
     const free = exported.has(exportedSnapshotMap(name)) ? id : name;
     exported.set(exportedSnapshotMap(free), { name: free, map, job: true });
   }
@@ -47,7 +54,7 @@ export async function snapshotsToExport(generation: VerifiedGeneration): Promise
   return [...exported.values()];
 }
 
-/** How many jobs have left their state, and which have none to be submitted with. */
+/** Counts the jobs whose state was exported, and lists the jobs that have no state to start from. */
 export function summaryOf(snapshots: readonly ExportedSnapshot[], { jobs }: Manifest) {
   const kept = new Set(snapshots.map(({ name }) => name));
   const withoutState = jobs.map(({ id, name = id }) => name).filter((name) => !kept.has(name));
@@ -57,7 +64,10 @@ export function summaryOf(snapshots: readonly ExportedSnapshot[], { jobs }: Mani
   };
 }
 
-/** Writes them, and then their names into the engine's list of those that there are. @throws as `loadMap` */
+/**
+ * Writes the snapshots and registers each in the engine's list of exported snapshots.
+ * @throws the same errors as `loadMap`
+ */
 export async function loadSnapshots(
   maps: ClusterMaps,
   snapshots: readonly ExportedSnapshot[],
@@ -66,7 +76,7 @@ export async function loadSnapshots(
   if (snapshots.length > 0) await maps.makeProxy(exportedSnapshotsList);
   for (const { name, map } of snapshots) {
     const target = exportedSnapshotMap(name);
-    // Of another archive, or of one that was restored in part.
+    // Remove leftovers of another archive or of a partial restore.
     if ((await maps.size(target)) > 0) await maps.remove(target);
     let summary: Buffer | undefined;
     const onEntries = (entries: RawEntries) => {

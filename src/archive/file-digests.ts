@@ -1,20 +1,20 @@
 import { type CipherGCM, createCipheriv, createHash, type Hash, randomBytes } from "node:crypto";
 
-/** Of one file, from its beginning. */
+/** Computes the digest of one file incrementally, starting at its first byte. */
 export interface FileDigest {
-  /** The file was written or read before by this process: its bytes are compared with those. */
+  /** Whether this process has already written or read the file. If so, the bytes are compared with the earlier ones. */
   readonly isKnown: boolean;
   update(bytes: Buffer): void;
-  /** SHA-256 of all bytes, hexadecimal. Undefined when the file was known and has other bytes now. */
+  /** Returns the SHA-256 of all bytes in hexadecimal, or undefined if a known file has changed. */
   end(): string | undefined;
 }
 
-/** Of a file whose content is not known yet. */
+/** The digest of a file that this process has not seen before. */
 export interface NewFileDigest extends FileDigest {
   end(): string;
 }
 
-/** What another reader in this process needs to compare a file's bytes. */
+/** The data that a later reader in this process needs to check that a file is unchanged. */
 export interface KnownFile {
   readonly digest: string;
   readonly key: Uint8Array;
@@ -22,14 +22,14 @@ export interface KnownFile {
 }
 
 /**
- * Takes the SHA-256 of each file once, when it is written or first read. A later reader in the same process has its bytes
- * compared by a message authentication code, for less than a tenth of the time (docs/decisions/0020). Its key is new for each
- * file and leaves the process nowhere, so that no other bytes laid on the volume would pass.
+ * Computes the SHA-256 of each file only once, when it is written or first read. Later reads in the same process are
+ * compared by a message authentication code, which takes less than a tenth of the time (docs/decisions/0020). The key
+ * is new for each file and never leaves the process, so a file that was replaced on the volume cannot match.
  */
 export class FileDigests {
   readonly #known = new Map<string, KnownFile>();
 
-  /** Of a file that another thread has written or read. */
+  /** Registers a file that another thread has written or read. */
   add(path: string, file: KnownFile): void {
     this.#known.set(path, file);
   }
@@ -38,7 +38,7 @@ export class FileDigests {
     return this.#known.get(path);
   }
 
-  /** @param path by which it is known when it is read */
+  /** @param path the path under which the file will later be read */
   ofWritten(path: string): NewFileDigest {
     return new FirstDigest((file) => this.add(path, file));
   }
@@ -91,7 +91,10 @@ class RepeatedDigest implements FileDigest {
   }
 }
 
-/** GMAC: GCM that encrypts nothing. One key is for one file's bytes only, so the nonce need not differ. */
+/**
+ * Creates a GMAC, which is GCM without any plaintext. Each key authenticates the bytes of only one file, so a constant
+ * nonce is sufficient.
+ */
 function codeBy(key: Uint8Array): CipherGCM {
   return createCipheriv("aes-256-gcm", key, Buffer.alloc(12));
 }

@@ -5,11 +5,20 @@ import type { FileTotals, MapFileHeader } from "./format.ts";
 
 export type ExpectedFile = MapFileHeader & FileTotals;
 
-/** Who compresses and writes an archive's files, and reads them back: this thread alone, or a second one as well (second-thread.ts). */
+/**
+ * Compresses, writes and verifies the files of an archive, either on the current thread alone or together with a worker
+ * thread (src/archive/second-thread.ts).
+ */
 export interface FileWork {
-  /** @param digests know the file when it has been written. @throws as `createBlockFile` */
+  /**
+   * @param digests receives the file's digest when the file is finished
+   * @throws the same errors as `createBlockFile`
+   */
   create(path: string, header: MapFileHeader, digests: FileDigests): Promise<BlockFile>;
-  /** @param onBlock told of each block; what it throws ends the check. @throws as `checkMapFile` */
+  /**
+   * @param onBlock called for each block. If it throws, the check is aborted.
+   * @throws the same errors as `checkMapFile`
+   */
   check(
     path: string,
     expected: ExpectedFile,

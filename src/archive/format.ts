@@ -3,14 +3,15 @@ import type { EntryPlaces } from "../engine/maps.ts";
 import { DamagedFileError, UnknownFormatError, WrongFileError } from "./errors.ts";
 
 /**
- * A map file: a header, then records, the last of which is the footer. All numbers are little-endian.
- *
- *   header   magic(8) version(4) length(4) nonce(8) map name(length − 8, UTF-8) crc32 of all before(4)
- *   record   kind(4) entries(4) raw bytes(4) stored bytes(4) crc32 of the payload(4) crc32 of this head(4), payload
- *   block    a record whose payload is zstd of entries: key length(4) value length(4) key value
- *   footer   a record whose payload is entries(8) bytes of keys and values(8) sha-256 of the file before the footer(32)
- *
- * Why so: docs/decisions/0020-archive-format.md.
+ * The binary format of a map file. A file consists of a header followed by records, the last of which is the footer.
+ * All numbers are little-endian, and sizes in parentheses are in bytes.
+ * - header: magic(8), version(4), length(4), nonce(8), map name(length - 8, UTF-8), CRC-32 of the preceding bytes(4)
+ * - record: kind(4), entries(4), raw bytes(4), stored bytes(4), CRC-32 of the payload(4), CRC-32 of this head(4),
+ * payload
+ * - block: a record whose payload is zstd-compressed entries, each as key length(4), value length(4), key, value
+ * - footer: a record whose payload is entries(8), bytes of keys and values(8), SHA-256 of the file before the
+ * footer(32)
+ * See docs/decisions/0020-archive-format.md for the rationale.
  */
 const formatVersion = 1;
 
@@ -18,44 +19,47 @@ const magic = Buffer.from("\x89JETARC\n", "latin1");
 const fixedHeaderBytes = magic.length + 8;
 const nonceBytes = 8;
 const crcBytes = 4;
-/** Longest name of a map, in bytes of UTF-8. */
+/** The maximum length of a map name, in UTF-8 bytes. */
 const maxNameBytes = 65_535;
 
 export const recordHeadBytes = 24;
 export const footerPayloadBytes = 48;
-/** Bytes in front of each key. */
+/** The size of the two length fields that precede each key. */
 export const entryHeadBytes = 8;
-/** Key and value of one entry together, in bytes. Larger ones are refused; the engine's own practical limit is far below. */
+/**
+ * The maximum combined size of an entry's key and value, in bytes. Larger entries are rejected. The engine's practical
+ * limit is much lower.
+ */
 export const maxEntryBytes = 256 * 1024 * 1024;
-/** What one map file says of itself, in front. */
+/** The header that identifies a map file. */
 export interface MapFileHeader {
-  /** Of the generation: 16 hexadecimal digits. */
+  /** The generation's nonce, as 16 hexadecimal digits. */
   readonly nonce: string;
-  /** Name of the map. */
+  /** The name of the map. */
   readonly map: string;
 }
 
 export interface Entry {
-  /** Serialised form, as the engine keeps it. */
+  /** The serialized form, as the engine stores it. */
   readonly key: Buffer;
   readonly value: Buffer;
 }
 
-/** In their order, any number of times; most sources make each only when it is asked for. */
+/** An ordered batch of entries that can be iterated repeatedly. Most implementations create each entry lazily. */
 export interface Entries extends Iterable<Entry> {
   readonly length: number;
-  /** Of entries as a member sent them, with the place of each. */
+  /** The raw frames, if the entries came from a member. `places` gives the position of each entry in them. */
   readonly frames?: Buffer;
   places?(): EntryPlaces;
 }
 
 export interface FileTotals {
   readonly entries: number;
-  /** Of keys and values, before compression. */
+  /** The total size of the keys and values before compression. */
   readonly bytes: number;
-  /** Of the file, in bytes. */
+  /** The size of the file in bytes. */
   readonly storedBytes: number;
-  /** sha-256 of the file before its footer, hexadecimal. */
+  /** The SHA-256 of the file up to its footer, in hexadecimal. */
   readonly digest: string;
 }
 
@@ -71,7 +75,7 @@ export interface RecordHead {
   readonly crc: number;
 }
 
-/** @throws RangeError for a nonce or a name that the format cannot hold. */
+/** @throws RangeError if the format cannot represent the nonce or the name */
 export function encodeHeader({ nonce, map }: MapFileHeader): Buffer {
   const name = Buffer.from(map);
   if (!/^[0-9a-f]{16}$/.test(nonce)) throw new RangeError(`nonce "${nonce}": 16 hexadecimal digits are accepted`);
@@ -88,10 +92,13 @@ export function encodeHeader({ nonce, map }: MapFileHeader): Buffer {
   return bytes;
 }
 
-/** Bytes to read before `headerLength` can be asked. */
+/** The number of bytes that `headerLength` needs. */
 export const headerStartBytes = fixedHeaderBytes;
 
-/** @param start the first `headerStartBytes` of the file. @returns the length of the whole header in bytes. */
+/**
+ * @param start the first `headerStartBytes` bytes of the file
+ * @returns the length of the whole header in bytes
+ */
 export function headerLength(file: string, start: Buffer): number {
   if (!start.subarray(0, magic.length).equals(magic)) {
     throw new DamagedFileError(file, {
@@ -113,7 +120,10 @@ export function headerLength(file: string, start: Buffer): number {
   return fixedHeaderBytes + length + crcBytes;
 }
 
-/** @param bytes the whole header. @throws DamagedFileError or WrongFileError when it is not the one expected. */
+/**
+ * @param bytes the whole header
+ * @throws DamagedFileError or WrongFileError if it is not the expected header
+ */
 export function checkHeader(file: string, bytes: Buffer, expected: MapFileHeader): void {
   checkCrc(file, 0, bytes.readUInt32LE(bytes.length - crcBytes), bytes.subarray(0, -crcBytes));
   const nonce = bytes.toString("hex", fixedHeaderBytes, fixedHeaderBytes + nonceBytes);
@@ -136,7 +146,10 @@ export function encodeRecordHead(head: RecordHead): Buffer {
   return bytes;
 }
 
-/** The head is known to be whole before a length in it is believed. @throws DamagedFileError */
+/**
+ * Decodes a record head. Its checksum is verified before any length in it is trusted.
+ * @throws DamagedFileError
+ */
 export function decodeRecordHead(file: string, offset: number, bytes: Buffer): RecordHead {
   checkCrc(file, offset, bytes.readUInt32LE(20), bytes.subarray(0, 20));
   const number = bytes.readUInt32LE(0);
@@ -158,9 +171,9 @@ export function decodeRecordHead(file: string, offset: number, bytes: Buffer): R
 }
 
 /**
- * @param offset of the bytes in the file.
- * @param stored what was written with them.
- * @throws DamagedFileError when the bytes are not those that the checksum was taken of.
+ * @param offset the position of the bytes in the file
+ * @param stored the checksum that was written with them
+ * @throws DamagedFileError if the bytes do not match the checksum
  */
 export function checkCrc(file: string, offset: number, stored: number, bytes: Buffer): void {
   const computed = crc32(bytes);
@@ -168,7 +181,7 @@ export function checkCrc(file: string, offset: number, stored: number, bytes: Bu
   throw new DamagedFileError(file, { offset, found: `checksum ${hex(computed)}`, expected: hex(stored) });
 }
 
-/** The footer's record, head and payload. */
+/** Encodes the footer record, including its head. */
 export function encodeFooter({ entries, bytes, digest }: Omit<FileTotals, "storedBytes">): Buffer {
   const payload = Buffer.alloc(footerPayloadBytes);
   payload.writeBigUInt64LE(BigInt(entries), 0);

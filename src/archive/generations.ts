@@ -9,41 +9,47 @@ import { directoriesOf } from "./volume.ts";
 
 export interface GenerationName {
   readonly number: number;
-  /** Tells two attempts of the same number apart: 16 hexadecimal digits. */
+  /** 16 hexadecimal digits that distinguish two attempts with the same number. */
   readonly nonce: string;
 }
 
-/** One archive on a volume: a directory `generation-<number>-<nonce>`. A higher number is a later one. */
+/**
+ * A generation is one archive on a volume, stored in the directory `generation-<number>-<nonce>`. Later generations
+ * have higher numbers.
+ */
 export interface Generation extends GenerationName {
   readonly directory: string;
-  /** Of its files, as far as they were written or read by this process. */
+  /** The digests of the files that this process has written or read. */
   readonly digests: FileDigests;
 }
 
-/** A generation as it was found. */
+/** A generation on the volume, together with its state. */
 export type FoundGeneration = Generation & { readonly content: Content };
 
 export type Content =
-  /** Without a manifest: its save has not ended, or never will. */
+  /** There is no manifest, because the save is still running or was interrupted. */
   | { readonly kind: "interrupted" }
-  /** Its manifest is none, or not of this directory. */
+  /** The manifest is invalid or belongs to another generation. */
   | { readonly kind: "unreadable"; readonly error: ArchiveError }
-  /** `verified`: every file was read back after it was written. */
+  /** `verified` means that every file was read back after it was written. */
   | ({ readonly kind: "complete"; readonly verified: boolean } & ReadManifest);
 
 export interface ReadManifest {
   readonly manifest: Manifest;
-  /** Of the manifest's file: names every byte of the generation. */
+  /** The digest of the manifest file, which identifies the entire content of the generation. */
   readonly digest: string;
 }
 
 export const manifestName = "manifest.json";
-/** Holds the manifest's digest. Without it the generation is not counted as good. */
+/** The marker file that holds the manifest's digest. A generation without it does not count as verified. */
 export const verifiedName = "verified";
 
 export const maxManifestBytes = 256 * 1024 * 1024;
 
-/** Newest first. @throws ArchiveIoError when the volume cannot be read */
+/**
+ * Lists the generations on a volume, newest first.
+ * @throws ArchiveIoError if the volume cannot be read
+ */
 export async function listGenerations(volume: string): Promise<FoundGeneration[]> {
   const named = (await directoriesOf(volume))
     .map((name) => generationOf(volume, name))
@@ -55,8 +61,8 @@ export async function listGenerations(volume: string): Promise<FoundGeneration[]
 }
 
 /**
- * Makes the directory of the next generation, empty.
- * @param nonce by which its caller will know it
+ * Creates an empty directory for the next generation.
+ * @param nonce lets the caller identify the generation later
  * @throws ArchiveIoError
  */
 export async function createGeneration(
@@ -69,8 +75,8 @@ export async function createGeneration(
 }
 
 /**
- * Makes the directory of a generation that has its number and nonce from elsewhere, empty.
- * @throws ArchiveIoError when there is one already, too
+ * Creates an empty directory for a generation with the given number and nonce.
+ * @throws ArchiveIoError, also if the directory already exists
  */
 export async function makeGeneration(volume: string, name: GenerationName): Promise<Generation> {
   const generation = generationAt(volume, name);
@@ -84,7 +90,8 @@ export async function makeGeneration(volume: string, name: GenerationName): Prom
 }
 
 /**
- * Makes an archive of the directory: its files are on the disk already. What is not verified yet replaces nothing.
+ * Writes the manifest, which turns the directory into an archive. The data files must already be on disk. The archive
+ * does not replace older ones until it is verified.
  * @returns the manifest's digest
  * @throws ArchiveIoError
  */
@@ -92,19 +99,28 @@ export function completeGeneration(generation: Generation, manifest: Manifest): 
   return writeManifest(generation, encodeManifest(manifest));
 }
 
-/** As `completeGeneration`, for a manifest that was written elsewhere: no byte of it changes, by whatever version it was written. */
+/**
+ * Like `completeGeneration`, for a manifest that was encoded elsewhere. The text is written unchanged, whichever
+ * version produced it.
+ */
 export async function writeManifest({ directory }: Generation, text: string): Promise<string> {
   await syncDirectory(directory);
   await writeDurably(join(directory, manifestName), text);
   return manifestDigest(text);
 }
 
-/** @param digest of the manifest that was verified. @throws ArchiveIoError */
+/**
+ * @param digest the digest of the verified manifest
+ * @throws ArchiveIoError
+ */
 export async function markVerified({ directory }: Generation, digest: string): Promise<void> {
   await writeDurably(join(directory, verifiedName), `${digest}\n`);
 }
 
-/** Exactly the generation that was noted when it was saved. @throws ArchiveError when it is not there or not the same */
+/**
+ * Finds the generation with exactly the number, nonce and digest that were recorded when it was saved.
+ * @throws ArchiveError if it is missing or differs
+ */
 export async function findGeneration(
   volume: string,
   noted: { readonly number: number; readonly nonce: string; readonly digest: string },
@@ -117,17 +133,20 @@ export async function findGeneration(
 }
 
 /**
- * Makes room before a save: removes what interrupted ones have left. No other save may be under way.
- * @returns what was removed. @throws ArchiveIoError
+ * Frees space before a save by removing the leftovers of interrupted saves. No other save may be running.
+ * @returns the removed generations
+ * @throws ArchiveIoError
  */
 export async function removeInterrupted(volume: string): Promise<Generation[]> {
   return removeAll((await listGenerations(volume)).filter(({ content }) => content.kind === "interrupted"));
 }
 
 /**
- * Removes what saves have left that were killed while they read it back: the operator has not noted it, and it takes the room of a whole archive.
- * @param noted as of `prune`
- * @returns what was removed. @throws ArchiveIoError
+ * Removes generations whose save was killed during verification. The operator has not recorded them, and each takes the
+ * space of a whole archive.
+ * @param noted the nonce of the generation that the ledger names, which is kept (see `prune`)
+ * @returns the removed generations
+ * @throws ArchiveIoError
  */
 export async function removeUnverified(volume: string, noted?: string): Promise<Generation[]> {
   const isLeft = ({ nonce, content }: FoundGeneration) =>
@@ -136,13 +155,16 @@ export async function removeUnverified(volume: string, noted?: string): Promise<
 }
 
 /**
- * Keeps the newest verified generations, `keep` of them, and removes what is older than these, and what is not verified and
- * older than the newest. So what is not verified makes nothing else go, and without a verified one nothing goes at all.
+ * Keeps the newest `keep` verified generations and removes older ones. Also removes unverified generations that are
+ * older than the newest verified one. An unverified generation therefore never displaces another, and nothing is
+ * removed unless a verified one exists.
  * @param keep at least 1
- * @param stays nonces of those that stay however old they are. The one that the cluster's ledger names: after it came verified ones
- * whose stop went no further, because all members were lost, and what a person goes back to then is the noted one. And one that was
- * just made: another one may have been laid on the volume meanwhile.
- * @returns what was removed. @throws ArchiveIoError
+ * @param protectedNonces generations to keep regardless of age. One is the generation that the ledger names: newer
+ * verified ones may come from stops that never finished because all members were lost, and the user then goes back to
+ * the recorded one. Another is the generation that was just created, because a different one may have been placed on
+ * the volume in the meantime.
+ * @returns the removed generations
+ * @throws ArchiveIoError
  */
 export async function prune(volume: string, keep: number, stays: readonly string[] = []): Promise<Generation[]> {
   if (keep < 1) throw new RangeError(`keep ${keep}: at least 1 is accepted`);
@@ -158,23 +180,23 @@ export async function prune(volume: string, keep: number, stays: readonly string
   return removeAll(generations.filter(superseded));
 }
 
-/** @throws ArchiveIoError; what is left then is no archive, and is removed before the next save. */
+/** @throws ArchiveIoError. Any leftovers do not count as an archive and are removed before the next save. */
 export async function removeGeneration(generation: Generation): Promise<void> {
   await removeAll([generation]);
 }
 
-/** As its directory is called. */
+/** Returns the name of a generation's directory. */
 export function generationDirectory({ number, nonce }: GenerationName): string {
   return `generation-${number}-${nonce}`;
 }
 
-/** @returns undefined for a directory that is none. */
+/** @returns undefined if the name is not that of a generation's directory */
 export function parseGenerationDirectory(name: string): GenerationName | undefined {
   const [, number = "", nonce = ""] = /^generation-([1-9]\d{0,8})-([0-9a-f]{16})$/.exec(name) ?? [];
   return nonce === "" ? undefined : { number: Number(number), nonce };
 }
 
-/** @throws UnknownFormatError, DamagedFileError, WrongFileError when it is another generation's */
+/** @throws UnknownFormatError, DamagedFileError, or WrongFileError if the manifest belongs to another generation */
 export function readManifestOf({ number, nonce }: GenerationName, file: string, text: string): ReadManifest {
   const manifest = decodeManifest(file, text);
   const { generation } = manifest;
@@ -211,7 +233,10 @@ async function readManifest(generation: Generation): Promise<ReadManifest> {
   return readManifestOf(generation, file, await readText(file));
 }
 
-/** @returns undefined when there is none. */
+/**
+ * Reads the digest from the `verified` marker file.
+ * @returns undefined if the file does not exist
+ */
 async function readMark({ directory }: Generation): Promise<string | undefined> {
   try {
     return (await readText(join(directory, verifiedName))).trimEnd();
@@ -221,7 +246,7 @@ async function readMark({ directory }: Generation): Promise<string | undefined> 
   }
 }
 
-/** @throws ArchiveIoError, ArchiveError when it is larger than any manifest */
+/** @throws ArchiveIoError, or ArchiveError if the file exceeds the maximum size of a manifest */
 export async function readText(file: string): Promise<string> {
   try {
     const { size } = await stat(file);
@@ -233,7 +258,7 @@ export async function readText(file: string): Promise<string> {
   }
 }
 
-/** The manifest goes first: what is left of a removal that was interrupted is no archive. */
+/** Removes the manifest first, so that an interrupted removal does not leave something that looks like an archive. */
 async function removeAll(generations: readonly Generation[]): Promise<Generation[]> {
   for (const { directory } of generations) {
     try {

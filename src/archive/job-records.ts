@@ -3,7 +3,10 @@ import { type JobId, jobIdOf } from "../engine/job-id.ts";
 import type { RawEntries } from "../engine/maps.ts";
 import { readLong } from "../engine/protocol/data.ts";
 
-/** Keys of the engine's maps of records. @throws MalformedError */
+/**
+ * Decodes the keys of the engine's job record maps.
+ * @throws MalformedError
+ */
 export function jobIdsOf(entries: RawEntries): JobId[] {
   return Array.from(entries, ({ key }) => jobIdOf(readLong(key)));
 }

@@ -1,3 +1,8 @@
+/**
+ * Combines the steps on a volume: creating, verifying and pruning generations for a save, and opening a verified
+ * generation for a restore.
+ */
+
 import { ArchiveError } from "./errors.ts";
 import {
   completeGeneration,
@@ -14,41 +19,41 @@ import { requireVerified, type VerifyOptions } from "./verify.ts";
 import { backupsOn, checkVolume, claimVolume, directoriesOf, type VolumeOwner } from "./volume.ts";
 
 export interface ArchiveVolume {
-  /** Where it is mounted. */
+  /** The mount path of the volume. */
   readonly directory: string;
   readonly owner: VolumeOwner;
 }
 
-/** What names an archive for good: it is noted before the cluster that it was made of is stopped. */
+/** Identifies an archive permanently. The operator records it before it stops the archived cluster. */
 export interface ArchiveName {
   readonly number: number;
   readonly nonce: string;
-  /** Of the manifest. */
+  /** The digest of the manifest. */
   readonly digest: string;
 }
 
 export interface KeptGeneration extends ArchiveName {
   readonly manifest: Manifest;
-  /** Numbers of the older ones that were removed for it. */
+  /** The numbers of the older generations that were pruned. */
   readonly removed: readonly number[];
-  /** Why older ones could not be removed; the archive is good nevertheless, and it is tried again after the next. */
+  /** The reason why pruning failed. The new archive is still valid, and pruning is retried after the next save. */
   readonly notRemoved?: ArchiveError;
 }
 
 /**
- * Makes an archive of what `copy` writes into a generation's directory, verifies it, and only then lets older ones go.
- * After a failure nothing of it is left, and every older generation is as it was. No other save may be under way.
- * @param copy gives the manifest that is true of its files, all of which are on the disk
- * @throws ArchiveError, and whatever `copy` throws
+ * Creates a generation from the files that `copy` writes, verifies it, and only then prunes older generations. After a
+ * failure, the new generation is removed and the older ones are unchanged. No other save may be running.
+ * @param copy writes the files, syncs them to disk and returns their manifest
+ * @throws ArchiveError, and any error of `copy`
  */
 export async function keepGeneration(
   { directory, owner }: ArchiveVolume,
   keep: number,
   options: VerifyOptions & {
     readonly copy: (generation: Generation) => Promise<Manifest>;
-    /** By which its caller will know it; default: one of its own. */
+    /** Lets the caller identify the generation later. Defaults to a random value. */
     readonly nonce?: string;
-    /** Nonce of the one that the cluster's ledger names. */
+    /** The nonce of the generation that the cluster's ledger names. */
     readonly noted?: string | undefined;
     /** Nonce of the generation that a user has asked to restore, which is never deleted. */
     readonly pinned?: string | undefined;
@@ -66,7 +71,8 @@ export async function keepGeneration(
     await requireVerified(generation, manifest, options);
     await markVerified(generation, digest);
   } catch (error) {
-    // It is no archive without its mark; what cannot be removed now is removed before the next one.
+    // Without its marker file the generation does not count as an archive. If this removal fails, it is repeated before
+    // the next save.
     await removeGeneration(generation).catch(() => {});
     throw error;
   }
@@ -79,7 +85,7 @@ export async function keepGeneration(
   };
 }
 
-/** As `prune`, but what cannot be removed is no failure. */
+/** Like `prune`, but returns a failed removal in the result instead of throwing. */
 export async function removeOlder(
   directory: string,
   keep: number,
@@ -99,7 +105,10 @@ export interface VerifiedGeneration extends Pick<Generation, "directory" | "dige
   readonly manifest: Manifest;
 }
 
-/** Backups lie by themselves, and whoever noted one may not say so. */
+/**
+ * Returns the directory that contains the generation. Backups have their own directory, and the recorded name does not
+ * show whether a generation is a backup.
+ */
 async function placeOf(volume: string, { number, nonce }: ArchiveName): Promise<string> {
   for (const backups of await backupsOn(volume)) {
     if ((await directoriesOf(backups)).includes(`generation-${number}-${nonce}`)) return backups;
@@ -108,14 +117,14 @@ async function placeOf(volume: string, { number, nonce }: ArchiveName): Promise<
 }
 
 /**
- * Exactly the archive that was noted, every byte of it verified. Changes nothing on the volume.
- * @throws ArchiveError when the volume is another cluster's, or the archive is not there, not the same or damaged
+ * Opens exactly the recorded archive and verifies all of its bytes. It does not modify the volume.
+ * @throws ArchiveError if the volume belongs to another cluster, or if the archive is missing, different or damaged
  */
 export async function openGeneration(
   { directory, owner }: ArchiveVolume,
   noted: ArchiveName,
   options: VerifyOptions & {
-    /** Told what is to be verified, before it is. */
+    /** Called with the manifest before verification starts. */
     readonly onFound?: (manifest: Manifest) => void;
   } = {},
 ): Promise<VerifiedGeneration & Generation> {

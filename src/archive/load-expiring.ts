@@ -6,7 +6,8 @@ import type { LoadOptions } from "./load-map.ts";
 import type { ArchivedStructure } from "./manifest.ts";
 
 /**
- * Writes expiring entries of a map, each with the time that was left when the cluster stopped. When it is repeated, that time begins again.
+ * Writes the expiring entries of a map, each with the time that remained when the cluster stopped. Repeating the
+ * restore restarts that time.
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function loadExpiring(

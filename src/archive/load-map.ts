@@ -14,27 +14,27 @@ import { ArchiveRefusedError } from "./refusal.ts";
 
 export interface LoadOptions {
   readonly generation: VerifiedGeneration;
-  /** Files that are read, and partitions that are read back, at once. */
+  /** The number of files that are read concurrently, and of partitions that are read back concurrently. */
   readonly streams: number;
   readonly signal: AbortSignal;
   readonly meter: Meter;
-  /** No job shall need more members than these: the user has accepted it. */
+  /** An upper limit for the quorum of each job, which the user has accepted. */
   readonly mostQuorum?: number | undefined;
-  /** Gives data of users the form in which this cluster would write it; undefined: it has that. */
+  /** Converts serialized user data to the form that this cluster would write. Undefined if no conversion is needed. */
   readonly renew?: ((data: Buffer) => Buffer) | undefined;
 }
 
 export interface LoadTarget {
-  /** Of the map that is written. */
+  /** The name of the map to write to. */
   readonly name: string;
-  /** Sees all that is written, as long as the call lasts. */
+  /** Called with every batch that is written. The entries are valid only during the call. */
   onEntries?(entries: RawEntries): void;
 }
 
 /**
- * Writes one map and makes sure that it is there: all entries, and of what jobs live from each byte. Writing again what is
- * there already changes nothing.
- * @throws ArchiveRefusedError when the cluster has something else afterwards
+ * Writes one map and verifies its entry count. Maps that jobs depend on are also verified by content. The operation is
+ * idempotent.
+ * @throws ArchiveRefusedError if the map in the cluster differs afterwards
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function loadMap(
@@ -49,7 +49,7 @@ export async function loadMap(
     (each) => each.kind === expiringKind && each.name === map.name,
   );
   const entries = map.entries + (expiring?.entries ?? 0);
-  // What it has by now comes from a MapStore that it was given meanwhile.
+  // Any entries that the map has now come from a MapStore that was configured after the save.
   if (entries === 0) return;
   const { content, partitions } = await writeFiles(maps, map, options, target);
   if (expiring) await loadExpiring(maps, expiring, options);
@@ -58,12 +58,12 @@ export async function loadMap(
   const wanted = { ...map, name, entries };
   if (!isRight && !(await isExplained(maps, wanted, found))) notAllWritten(wanted, `${found} entries`);
   if (!isCompared(map)) return;
-  // By its size there is nothing in any other.
+  // Read back only the written partitions. The size check shows that the others are empty.
   const there = await contentOf(maps, name, partitions, options);
   if (String(there) !== String(content)) notAllWritten(wanted, `other content (${there}, archived ${content})`);
 }
 
-/** Byte by byte: what jobs live from. */
+/** Maps that jobs depend on are read back and compared by content. */
 function isCompared({ kind }: ArchivedMap): boolean {
   return kind !== "user" && kind !== "results";
 }
@@ -74,8 +74,8 @@ function notAllWritten({ name, entries }: ArchivedMap, found: string): never {
 }
 
 /**
- * Entries that a user's map throws away by itself: by age, or because there are too many. And results of jobs that were cancelled here,
- * as the user was told to before this restore could begin. A MapLoader may add entries of its own.
+ * Whether a different entry count has a legitimate cause. A user's map may expire or evict entries, and a MapLoader may
+ * add some. The results map may also hold jobs that the user had to cancel before this restore could begin.
  */
 async function isExplained(maps: ClusterMaps, { name, kind, entries }: ArchivedMap, found: number): Promise<boolean> {
   if (kind === "results") return found > entries;

@@ -9,9 +9,9 @@ import type { ArchivedStructure } from "./manifest.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
 
 /**
- * Creates one structure again and makes sure that it has what was archived. What an earlier restore has left of it goes first: each
- * item is there once, however often this is repeated.
- * @throws ArchiveRefusedError when the cluster has something else afterwards
+ * Recreates one data structure and verifies its content. Leftovers of an earlier restore are cleared first, so
+ * repeating the restore does not duplicate items.
+ * @throws ArchiveRefusedError if the structure in the cluster differs afterwards
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function loadStructure(
@@ -27,7 +27,7 @@ export async function loadStructure(
     const expected = { nonce: manifest.generation.nonce, map: archived.name, ...file };
     for await (using stored of readMapFile(join(directory, file.path), expected, digests)) {
       signal.throwIfAborted();
-      // What has no keys finds its items by their own bytes.
+      // Convert the values too, because structures without keys look up items by their serialized bytes.
       const items = renew ? Array.from(stored, ({ key, value }) => ({ key: renew(key), value: renew(value) })) : stored;
       written.add(items);
       await structures.append(archived, items);
@@ -64,7 +64,10 @@ function neededSetting({ kind, entries }: ArchivedStructure, settings: Settings)
 const replicationMillis = 30_000;
 const lookMillis = 250;
 
-/** The engine answers before all members have what was put into a replicated map. */
+/**
+ * Reads the structure back. A replicated map is polled until it is complete, because the engine responds to a put
+ * before all members have the entry.
+ */
 async function contentOnceThere(
   structures: ClusterMaps["structures"],
   structure: NamedStructure,

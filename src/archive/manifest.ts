@@ -5,13 +5,13 @@ import { indexDefinition, structureConfig } from "../hazelcast/structure-config.
 import { DamagedFileError, UnknownFormatError } from "./errors.ts";
 
 /**
- * What a generation holds, written last: a directory without it is no archive. People may read it; every byte of it is
- * checked by its last field.
+ * The manifest describes the content of a generation. It is written last, so a directory without it is not an archive.
+ * It is human-readable JSON, and its last field is a digest that covers all of its bytes.
  */
 const versions = [1, 2, 3, 4] as const;
-/** What a map is to the engine, and with it when a restore writes it (docs/lossless-restart.md). */
+/** The role of a map in the engine, which determines when a restore writes it (docs/lossless-restart.md). */
 const mapKinds = ["records", "executionRecords", "resources", "snapshot", "results", "sql", "user"] as const;
-/** Entries of a map that end by age or idleness, with their times: `expiry-format.ts`. */
+/** The kind for a map's entries that have a time to live or a maximum idle time. See src/archive/expiry-format.ts. */
 export const expiringKind = "expiring entries";
 const structureKinds = [
   "queue",
@@ -27,10 +27,10 @@ const count = z.int().min(0);
 const hexDigits = (digits: number) => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
 
 const mapFile = z.strictObject({
-  /** `<map>-<stream>.entries`, within the generation's directory: no path leads out of it. */
+  /** `<map>-<stream>.entries`, relative to the generation's directory. The pattern prevents path traversal. */
   path: z.string().regex(/^\d{4,9}-\d{1,9}\.entries$/),
   entries: count,
-  /** Of keys and values, before compression. */
+  /** The total size of the keys and values before compression. */
   bytes: count,
   storedBytes: count,
   digest: hexDigits(64),
@@ -43,7 +43,7 @@ const named = <K extends readonly [string, ...string[]]>(kinds: K) =>
       kind: z.enum(kinds),
       entries: count,
       bytes: count,
-      /** One a stream; none for an empty map. */
+      /** One file for each stream. An empty map has no files. */
       files: z.array(mapFile),
     })
     .refine(({ entries, files }) => entries === sum(files, "entries"), "entries are not those of its files")
@@ -60,24 +60,30 @@ function allDiffer(names: readonly string[]): boolean {
 }
 
 const job = z.strictObject({
-  /** As `0000-0000-0000-0001`. */
+  /** In the form `0000-0000-0000-0001`. */
   id: z.string().min(1),
   /** Absent for a job without a name. */
   name: z.string().optional(),
-  /** As the engine named it when it was noted: RUNNING, SUSPENDED, … For people: the operator's ledger says which ones go on. */
+  /**
+   * The engine's status when the job was recorded, such as RUNNING or SUSPENDED. It is informational: the operator's
+   * ledger determines which jobs are resumed.
+   */
   statusBefore: z.string().min(1),
-  /** It has split-brain protection. */
+  /** Whether the job has split-brain protection. */
   protected: z.boolean(),
-  /** Members that it needs; 0 without protection. */
+  /** The number of members that the job needs, or 0 without protection. */
   quorum: count,
-  /** Of a live archive: when the snapshot that it goes on from was finished, by the members' clock. Absent: it begins from nothing. */
+  /**
+   * For a live backup, the time by the members' clock at which the job's snapshot completed. If it is absent, the job
+   * starts without state.
+   */
   snapshotAt: z.iso.datetime().optional(),
 });
 
-/** Of values in Compact form, which carry no more than its id. */
+/** The schema of Compact values, which themselves contain only the schema ID. */
 const schema = z.strictObject({
   typeName: z.string(),
-  /** By the engine's number of their kind. */
+  /** `kind` is the engine's numeric code for the field kind. */
   fields: z.array(z.strictObject({ name: z.string(), kind: count })).readonly(),
 });
 
@@ -87,15 +93,15 @@ const content = z.strictObject({
   /** The lowest version that can hold the content, so that older operators can read as many archives as possible. */
   formatVersion: z.literal(versions),
   engine: z.strictObject({
-    /** In full, e.g. `5.7.0`. */
+    /** The full version, such as `5.7.0`. */
     version: z.string().min(1),
-    /** Job records are bound to it, e.g. `5.7`. */
+    /** The minor version, such as `5.7`. Job records can be read only by the same minor version. */
     line: z.string().min(1),
   }),
   cluster: z.strictObject({
-    /** The engine's own id of the cluster. */
+    /** The cluster ID that the engine assigned. */
     id: z.string().min(1),
-    /** `clusterName` of the engine. */
+    /** The engine's `clusterName`. */
     name: z.string().min(1),
     /** UID of the JetCluster. */
     uid: z.string().min(1),
@@ -109,13 +115,16 @@ const content = z.strictObject({
   schemas: z.array(schema).readonly(),
   maps: z.array(named(mapKinds)).refine((maps) => allDiffer(maps.map(({ name }) => name)), "a map is named twice"),
   notArchived: z.array(notArchived),
-  /** What version 1 cannot hold. Files of queues and the like have the items in their order, with empty keys. */
+  /** Added in version 2. Files of queues and similar structures hold the items in order, with empty keys. */
   structures: z
     .array(named(structureKinds))
     .min(1)
     .refine((all) => allDiffer(all.map(({ kind, name }) => `${kind} ${name}`)), "a structure is named twice")
     .optional(),
-  /** The cluster ran while it was copied: each entry is as it was at some moment between this one and `createdAt`. */
+  /**
+   * Present if the cluster was running during the copy. Each entry is as it was at some moment between `since` and
+   * `createdAt`.
+   */
   live: z.strictObject({ since: z.iso.datetime() }).optional(),
   /** The configurations and indexes that applications added while the cluster ran. */
   runTime: z
@@ -146,7 +155,7 @@ export type ArchivedFile = ArchivedMap["files"][number];
 export type MapKind = ArchivedMap["kind"];
 export type ArchivedStructure = NonNullable<Manifest["structures"]>[number];
 
-/** Everything that has files. */
+/** Returns all maps and data structures of a manifest. */
 export function archivedIn({
   maps,
   structures = [],
@@ -154,7 +163,7 @@ export function archivedIn({
   return [...maps, ...structures];
 }
 
-/** Bytes of all its files on the volume. */
+/** Returns the total size of the generation's data files on the volume. */
 export function storedBytesOf(content: Manifest): number {
   return archivedIn(content)
     .flatMap(({ files }) => files)
@@ -163,7 +172,10 @@ export function storedBytesOf(content: Manifest): number {
 
 type Versioned = Pick<Manifest, "structures" | "live" | "runTime">;
 
-/** With the version that holds them: version 1 holds maps of a cluster that stood still, and nothing else. */
+/**
+ * Returns the optional manifest fields together with the lowest format version that supports them. Version 1 holds only
+ * the maps of a quiesced cluster.
+ */
 export function versionFor(
   all: readonly ArchivedStructure[],
   live?: Manifest["live"],
@@ -183,15 +195,16 @@ function leastVersion({ structures, live, runTime }: { [K in keyof Versioned]: V
   return structures ? 2 : 1;
 }
 
-/** The file's text. Its last field is the sha-256 of what it would be without that field. */
+/** Returns the text of the manifest file. Its last field is the SHA-256 of the text without that field. */
 export function encodeManifest(content: Manifest): string {
   const body = manifest.parse(content);
   return withDigest(body);
 }
 
 /**
- * @param file names the file in errors.
- * @throws UnknownFormatError for another version, DamagedFileError for anything but what `encodeManifest` makes.
+ * @param file names the file in errors
+ * @throws UnknownFormatError for an unsupported version, DamagedFileError for any text that `encodeManifest` would not
+ * produce
  */
 export function decodeManifest(file: string, text: string): Manifest {
   const { digest: _, ...body } = jsonObject(file, text);
@@ -217,7 +230,7 @@ export function decodeManifest(file: string, text: string): Manifest {
   return parsed.data;
 }
 
-/** Names a manifest, and through the digests in it every byte of its generation. */
+/** Returns the digest that identifies a manifest and, through the file digests in it, the entire generation. */
 export function manifestDigest(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }

@@ -1,9 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 
-/** Resolves when the next bytes may be copied. @throws the signal's reason */
+/**
+ * Accounts for copied bytes, and resolves when more may be copied.
+ * @throws the signal's reason if it is aborted
+ */
 export type Pace = (copied: number, signal: AbortSignal) => Promise<void>;
 
-/** Holds all streams together to so many bytes a second. Time in which nothing was copied is not made up for. */
+/** Limits the combined rate of all streams. Idle time does not build up credit for a later burst. */
 export function paceOf(bytesPerSecond: number): Pace {
   let isFreeAt = 0;
   return async (copied, signal) => {

@@ -1,9 +1,9 @@
-/** Something to do that looks at the signal now and then, and ends when it is aborted. */
+/** A task that checks the signal regularly and ends when it is aborted. */
 export type Task = (signal: AbortSignal) => Promise<void>;
 
 /**
- * Runs the tasks, so many at once. When one fails the others are told to end, no further one begins, and the failure is
- * thrown once all have ended: nothing goes on behind the caller's back.
+ * Runs up to `streams` tasks concurrently. When one fails, the running tasks are aborted and no more are started. The
+ * error is thrown only after all tasks have ended, so none keeps running in the background.
  */
 export async function inParallel(tasks: readonly Task[], streams: number, signal: AbortSignal): Promise<void> {
   const failed = new AbortController();

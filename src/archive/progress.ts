@@ -1,13 +1,13 @@
-/** How far a copy is. */
+/** The progress of a copy. */
 export interface Progress {
-  /** What is done now, e.g. `copying`, `verifying`. */
+  /** The current step, such as `copying` or `verifying`. */
   readonly step: string;
   readonly entries: number;
   readonly entriesTotal: number;
-  /** Of keys and values, so far. */
+  /** The total size of the keys and values processed so far. */
   readonly bytes: number;
   readonly bytesPerSecond: number;
-  /** Estimated by entries; undefined before the first. */
+  /** An estimate based on the entry count. Undefined until the first entry has been processed. */
   readonly millisLeft: number | undefined;
 }
 
@@ -15,7 +15,10 @@ export type OnProgress = (progress: Progress) => void;
 
 const everyMillis = 1_000;
 
-/** Counts what a step has copied and tells of it, once a second at most and once at the end. */
+/**
+ * Counts the entries and bytes of one step. It reports progress at the start, at most once a second after that, and at
+ * the end.
+ */
 export class Meter {
   readonly #step: string;
   readonly #entriesTotal: number;

@@ -1,11 +1,14 @@
 import type { JobId } from "../engine/job-id.ts";
 
-/** Why a save or a restore did not begin, or stopped: something about the cluster that trying again at once cannot change. */
+/**
+ * A save or restore could not start or continue because of a cluster condition that an immediate retry would not
+ * change.
+ */
 export class ArchiveRefusedError extends Error {
-  /** One word, by which docs/troubleshooting.md explains it. */
+  /** The code under which docs/troubleshooting.md explains the problem. */
   readonly reason: RefusalReason;
   readonly remedy: string;
-  /** The job that it is about, where it is about one. */
+  /** The affected job, if the problem concerns a single job. */
   readonly job: JobId | undefined;
 
   constructor(reason: RefusalReason, observed: string, remedy: string, job?: JobId) {

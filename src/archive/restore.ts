@@ -19,19 +19,21 @@ import { refuseUnrestorable, tryToRestore, type Unrestorable } from "./unrestora
 
 const lostCatalog = `SQL catalog/${sqlCatalog}`;
 
-/** Undefined: as their records, which only the same line of the engine can read. */
+/**
+ * How jobs are restored. Undefined restores their records, which only the same minor version of the engine can read.
+ */
 export type RestoredAs = "AsSnapshots" | undefined;
 
 export interface RestoreRequest {
   readonly cluster: ClusterAccess;
-  /** Files that are read at once. */
+  /** The number of files that are read concurrently. */
   readonly streams: number;
   /**
-   * Protected jobs that need more members than so many shall need no more: their archived quorum is lowered. Only where a
-   * person has accepted it, in a cluster that is whole: it is what protects against two halves running the same job.
+   * Lowers the archived quorum of protected jobs to at most this many members. Set it only with the user's acceptance
+   * and for a cluster that is not split, because the quorum prevents both sides of a split from running the same job.
    */
   readonly mostQuorum?: number;
-  /** What becomes of the jobs. */
+  /** How the jobs are restored. */
   readonly jobs?: RestoredAs;
   readonly mapStores: MapStores;
   /** Maps to restore although they have a `map-store`. */
@@ -43,18 +45,21 @@ export interface RestoreRequest {
 }
 
 export interface Restored {
-  /** Jobs whose state waits for them, where they are restored as snapshots. */
+  /** When jobs are restored as snapshots, the number of jobs whose state was exported. */
   readonly exportedSnapshots?: number;
-  /** The same: names of the others, which begin anew. Absent: there are none. */
+  /**
+   * When jobs are restored as snapshots, the names of the jobs that must start without state. Absent if there are none.
+   */
   readonly withoutState?: readonly string[];
   /** What is in the archive but was not restored, as `kind/name`. */
   readonly skipped?: readonly string[];
 }
 
 /**
- * Writes an archive into a cluster that has no jobs, or only those of this archive, all still suspended: it may be repeated
- * after a failure at any point, also with other members. Starts no job: the caller resumes those that ran, after this has
- * resolved and not before. The order is the only safe one; docs/decisions/0065-restore-order.md says why.
+ * Restores an archive into a cluster that has no jobs, or only suspended jobs from this archive. It can be repeated
+ * after a failure at any point, even with different members. It starts no jobs: the caller resumes those that were
+ * running, and only after the promise has resolved. The order of the steps is the only safe one, as
+ * docs/decisions/0065-restore-order.md explains.
  * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function restoreCluster(request: RestoreRequest, generation: VerifiedGeneration): Promise<Restored> {
@@ -62,7 +67,7 @@ export async function restoreCluster(request: RestoreRequest, generation: Verifi
   return await restoreInto(cluster, request, generation);
 }
 
-/** The same, into a cluster that is open. */
+/** Like `restoreCluster`, with an existing connection. */
 export async function restoreInto(
   cluster: OpenCluster,
   request: Omit<RestoreRequest, "cluster">,
@@ -81,7 +86,7 @@ export async function restoreInto(
   const meter = new Meter("restoring", total, onProgress);
   const options = { generation, streams, mostQuorum, renew, signal, meter };
   await (exported ? refuseJobs(cluster) : refuseOtherJobs(cluster, options));
-  // Before any value that needs them, in whichever map.
+  // Register the schemas before writing any value that needs them.
   for (const schema of manifest.schemas) await cluster.maps.addSchema(schema);
   if (!exported) {
     await loadRecords(cluster, options);
@@ -96,7 +101,7 @@ export async function restoreInto(
   await loadEngineMaps(cluster, data, options);
   if (exported) {
     await loadSnapshots(cluster.maps, exported, options);
-    // One that was submitted meanwhile has begun without its state, or with half of it.
+    // A job that was submitted during the restore has started with missing or partial state.
     await refuseJobs(cluster);
   }
   options.meter.end();
@@ -108,7 +113,11 @@ export async function restoreInto(
   return { ...(exported && summaryOf(exported, manifest)), ...(skipped.length > 0 && { skipped }) };
 }
 
-/** @returns the version that the cluster runs. @throws ArchiveRefusedError */
+/**
+ * Checks that the cluster is ACTIVE, is not the archived cluster itself, and runs a compatible version.
+ * @returns the cluster's engine version
+ * @throws ArchiveRefusedError
+ */
 async function refuseOtherCluster({ maps }: OpenCluster, manifest: Manifest, jobs: RestoredAs): Promise<string> {
   const { clusterId, state, engineVersion } = await maps.look();
   if (state !== "ACTIVE") {
@@ -129,7 +138,11 @@ async function refuseOtherCluster({ maps }: OpenCluster, manifest: Manifest, job
   return engineVersion;
 }
 
-/** Entries that were in memory alone would be written into the store, over what it has by now. @throws ArchiveRefusedError */
+/**
+ * Rejects maps and structures that have been given a store since the save. Restoring them would overwrite the store's
+ * current content with entries that existed only in memory.
+ * @throws ArchiveRefusedError
+ */
 async function refuseNewStores(
   { maps: { structures } }: OpenCluster,
   manifest: Manifest,
@@ -151,8 +164,8 @@ async function refuseNewStores(
 }
 
 /**
- * Execution records first: a job whose record is there without one starts from nothing. Both before any snapshot: the
- * engine deletes the snapshots of jobs without a record.
+ * Writes the execution records first, because a job that has a record but no execution record starts without state.
+ * Both must precede the snapshots, because the engine deletes the snapshots of jobs without a record.
  */
 async function loadRecords(cluster: OpenCluster, options: LoadOptions): Promise<void> {
   for (const name of [executionRecordsMap, recordsMap]) {

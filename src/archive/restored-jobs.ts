@@ -1,3 +1,5 @@
+/** Checks the jobs of the target cluster during a restore, and waits for the master to load the restored jobs. */
+
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobId } from "../engine/job-id.ts";
@@ -16,8 +18,9 @@ const beginAgain =
   "set suspend to true and then to false to begin again from the archive: what the job did since is lost";
 
 /**
- * The cluster has no jobs and no records of any, or only those of this archive, just as they are in it: what an earlier
- * restore has left. @throws ArchiveRefusedError
+ * Checks that the cluster has no jobs or job records, except for unchanged ones that an earlier restore of this archive
+ * left behind.
+ * @throws ArchiveRefusedError
  */
 export async function refuseOtherJobs(cluster: OpenCluster, options: LoadOptions): Promise<void> {
   const { jobs } = options.generation.manifest;
@@ -38,7 +41,11 @@ export async function refuseOtherJobs(cluster: OpenCluster, options: LoadOptions
   }
 }
 
-/** Whatever their names: none can be one of the archive's, which are to be submitted afterwards. @throws ArchiveRefusedError */
+/**
+ * Checks that the cluster has no jobs at all, whatever their names. The archive's jobs must be submitted only after the
+ * restore.
+ * @throws ArchiveRefusedError
+ */
 export async function refuseJobs(cluster: OpenCluster): Promise<void> {
   for (const job of await liveJobs(cluster)) refuseJob(job, new Set());
 }
@@ -62,7 +69,10 @@ async function entriesOf(maps: ClusterMaps, name: string): Promise<RawEntry[]> {
   return entries;
 }
 
-/** All of a small map. @throws ArchiveError */
+/**
+ * Reads all archived entries of a small map into memory.
+ * @throws ArchiveError
+ */
 export async function archivedEntries(generation: VerifiedGeneration, name: string): Promise<RawEntry[]> {
   const { directory, manifest, digests } = generation;
   const entries: RawEntry[] = [];
@@ -79,8 +89,9 @@ const takeOverMillis = 60_000;
 const lookMillis = 250;
 
 /**
- * Waits until the master lists exactly these jobs, all of them suspended. It looks for records every few seconds by itself,
- * so it is told of each. @throws ArchiveRefusedError when it lists another, or they are not listed within a minute
+ * Waits until the master lists exactly these jobs, all of them suspended. The master scans for records only every few
+ * seconds, so it is notified of each job first.
+ * @throws ArchiveRefusedError if it lists another job, or does not list these within a minute
  */
 export async function takenOver(cluster: OpenCluster, ids: readonly JobId[]): Promise<void> {
   const until = performance.now() + takeOverMillis;
@@ -97,7 +108,10 @@ export async function takenOver(cluster: OpenCluster, ids: readonly JobId[]): Pr
   }
 }
 
-/** Undefined: a whole cluster without an answer, as right after a master's death. @throws as `look` for one that is not whole */
+/**
+ * Returns undefined if the cluster is complete but returns no job list, as happens right after the master has died.
+ * @throws the same errors as `ClusterMaps.look` if the cluster is incomplete
+ */
 async function listedUnlessLeaderless(cluster: OpenCluster): Promise<readonly Job[] | undefined> {
   try {
     return await liveJobs(cluster);
@@ -107,7 +121,10 @@ async function listedUnlessLeaderless(cluster: OpenCluster): Promise<readonly Jo
   }
 }
 
-/** Those of the jobs that are not listed as SUSPENDED. @throws ArchiveRefusedError when another job is listed */
+/**
+ * Returns the given jobs that are not listed as SUSPENDED.
+ * @throws ArchiveRefusedError if any other job is listed
+ */
 function notSuspended(listed: readonly Job[], ids: readonly JobId[]): JobId[] {
   const other = listed.find(({ id }) => !ids.includes(id));
   if (other) throw new ArchiveRefusedError("OtherJobs", `there is job ${other.name ?? other.id}`, emptyCluster);

@@ -13,16 +13,19 @@ import { damageOf, stateMap } from "./saved-jobs.ts";
 import { watched } from "./watched.ts";
 
 /**
- * Jobs that run while they are copied. What was copied of a job's last snapshot is whole if its record names the same one afterwards
- * (docs/decisions/0045-back-up-a-running-cluster.md).
+ * Copies jobs while they run. The copy of a job's last snapshot is complete if the job's execution record still names
+ * the same snapshot afterwards (docs/decisions/0045-back-up-a-running-cluster.md).
  */
 
-/** A job with all that it goes on from. */
+/** A copied job with everything that it needs to resume. */
 export interface CopiedJob {
   readonly archived: ArchivedJob;
-  /** Its execution record of just this snapshot, as that of a suspended job. */
+  /** The execution record that names exactly this snapshot, marked as suspended. */
   readonly record: RawEntry;
-  /** Undefined before the first snapshot, and for good without a guarantee: it begins from nothing. */
+  /**
+   * Undefined before the first snapshot, and always for a job without a processing guarantee. Such a job starts without
+   * state.
+   */
   readonly snapshot: ArchivedMap | undefined;
 }
 
@@ -31,24 +34,27 @@ export interface CopiedJobs {
   readonly leftOut: ReadonlyMap<JobId, LeftOut>;
 }
 
-/** In milliseconds. */
+/** All durations are in milliseconds. */
 export interface Times {
-  /** So long a job may take to its next snapshot, right after which there is most time to copy it. Then the last one is taken. */
+  /**
+   * How long to wait for a job's next snapshot, because the time available for copying is longest right after one.
+   * After this wait, the latest snapshot is copied.
+   */
   readonly patience: number;
-  /** Between two looks at the records while a new snapshot is awaited. */
+  /** The interval between polls of the execution records while waiting for a new snapshot. */
   readonly look: number;
-  /** The same while one is copied. */
+  /** The interval between polls of the execution record while a snapshot is being copied. */
   readonly check: number;
 }
 
-/** Snapshots are 10 s apart where a job does not say otherwise. */
+/** The wait covers the default snapshot interval of 10 seconds. */
 const usual: Times = { patience: 15_000, look: 200, check: 1_000 };
 const mostTries = 5;
 
 interface Awaited {
   readonly job: Job;
   readonly tries: number;
-  /** The snapshot that is not new any more. */
+  /** The snapshot that was current when the wait began. */
   readonly seen: string | undefined;
   readonly since: number;
 }
@@ -57,14 +63,15 @@ export interface JobsOptions {
   readonly copier: Copier;
   readonly signal: AbortSignal;
   readonly times?: Partial<Times>;
-  /** Whether one job that cannot be copied is a reason to copy nothing. */
+  /** `Whole` fails the backup if one job cannot be copied. `Any` omits that job. */
   readonly snapshots: "Whole" | "Any";
 }
 
 /**
- * Copies the last snapshot of each job, one job at a time, right after it was finished. One that was overtaken by the next is
- * copied again at once. Jobs that end meanwhile are in neither list.
- * @throws as `Copier.maps`, and ArchiveRefusedError for a job that cannot be copied after some tries
+ * Copies the last snapshot of each job, one job at a time, right after the snapshot completes. If a newer snapshot
+ * supersedes it during the copy, the newer one is copied immediately. Jobs that end in the meantime appear in neither
+ * result list.
+ * @throws the same errors as `Copier.maps`, and ArchiveRefusedError if a job cannot be copied after several attempts
  */
 export async function copyJobs(
   maps: ClusterMaps,
@@ -92,7 +99,7 @@ export async function copyJobs(
       if (!outcome) continue;
       if ("archived" in outcome) copied.push(outcome);
       else if (outcome.reason === "SnapshotIncomplete" && tries + 1 < mostTries) {
-        // Its next snapshot may be whole.
+        // The job's next snapshot may be complete.
         awaited.set(id, { job, tries: tries + 1, seen: undefined, since: performance.now() });
       } else {
         const refusal = new ArchiveRefusedError(outcome.reason, outcome.observed, outcome.remedy, id);
@@ -105,7 +112,7 @@ export async function copyJobs(
   return { copied, leftOut };
 }
 
-/** Why a job is not in the copy. Nothing of it is left. */
+/** The reason why a job could not be copied. Its files have been removed. */
 interface Problem {
   readonly reason: RefusalReason;
   readonly observed: string;
@@ -119,7 +126,7 @@ interface JobCopying {
   readonly signal: AbortSignal;
 }
 
-/** @returns undefined when the job has ended */
+/** @returns undefined if the job has ended */
 async function copyJob(
   maps: ClusterMaps,
   job: Job,
@@ -144,13 +151,13 @@ async function copyJob(
   }
 }
 
-/** While a job runs it has in memory what its snapshot lacks. */
+/** A running job still has in memory the state that its snapshot lacks. */
 function remedyFor({ status }: Job): string {
   if (status === "SUSPENDED") return "cancel the job, whose state is lost, and submit it again";
   return "let the job run on, which has all of its state in memory, and add members or divide it into smaller ones";
 }
 
-/** @returns undefined where there is no snapshot yet, and where it was overtaken before all of it was copied */
+/** @returns undefined if there is no snapshot yet, or if a newer one superseded it before the copy finished */
 async function copyState(
   maps: ClusterMaps,
   known: ExecutionRecord,
@@ -160,7 +167,7 @@ async function copyState(
   if (name === undefined) return undefined;
   const size = await maps.size(name);
   const late = new Error("overtaken");
-  // The rest would be of no use, and the new snapshot is copied best at once.
+  // Abort as soon as the snapshot is superseded. The rest of it is useless, and the new one is best copied immediately.
   const look = async () => {
     const now = await recordOf(maps, id);
     if (!now || snapshotOf(readExecutionRecord(now.value)) !== snapshotOf(known)) throw late;
@@ -203,7 +210,10 @@ function jobOf({ id, name, status }: Job, { quorumSize: quorum, snapshot }: Exec
   };
 }
 
-/** Over the connections that there are: it is asked for several times a second. @returns undefined when the job has ended */
+/**
+ * Reads a job's execution record over the existing connections, because it is polled several times a second.
+ * @returns undefined if the job has ended
+ */
 async function recordOf(maps: ClusterMaps, id: JobId): Promise<RawEntry | undefined> {
   const partition = partitionOf(longData(parseJobId(id)), maps.partitionCount);
   for await (using entries of maps.reader(executionRecordsMap).partition(partition)) {

@@ -20,16 +20,16 @@ import { type AddedIndexes, saveRunTimeConfig } from "./run-time-config.ts";
 import { type CountedMap, checkCounts } from "./saved-counts.ts";
 import { type CopiedMaps, checkJobs, damagedSnapshots, lightJobs, type NotedJob, savedJobs } from "./saved-jobs.ts";
 
-/** What is copied, and how, whether the cluster stands still or runs. */
+/** The options that are common to copying a quiesced cluster and a running one. */
 export interface CopyRequest {
   readonly cluster: ClusterAccess;
   /** UID of the JetCluster. */
   readonly uid: string;
   readonly formedSize: number;
   readonly choice: Choice;
-  /** Who writes the files. */
+  /** Compresses and writes the files. */
   readonly files: FileWork;
-  /** Partitions that are read at once. */
+  /** The number of partitions that are read concurrently. */
   readonly streams: number;
   readonly signal: AbortSignal;
   readonly onProgress: OnProgress;
@@ -38,20 +38,26 @@ export interface CopyRequest {
 export interface SaveRequest extends CopyRequest {
   /** The jobs as they were before they were suspended. */
   readonly noted: readonly NotedJob[];
-  /** Beside busy jobs: whether it matters that a client is still connected, which could write what is not saved. */
+  /**
+   * Applies when there are stuck jobs. `Gone` fails the save if a client is still connected, because its writes might
+   * not be saved.
+   */
   readonly clients: "Gone" | "Any";
-  /** Jobs that need not be suspended, see busy-jobs.ts. With any of them no cluster becomes PASSIVE: its state is NO_MIGRATION. */
+  /**
+   * The stuck jobs, which need not be suspended (src/archive/busy-jobs.ts). A cluster with such a job cannot become
+   * PASSIVE, so it is saved in NO_MIGRATION.
+   */
   readonly busy: readonly JobId[];
-  /** Whether one job's damaged snapshot is a reason to save nothing. */
+  /** `Whole` fails the save if one job's snapshot is damaged. `Any` saves the rest. */
   readonly snapshots: "Whole" | "Any";
-  /** Listed before the cluster became PASSIVE. */
+  /** The indexes, as listed before the cluster became PASSIVE. */
   readonly indexes?: AddedIndexes;
 }
 
 /**
- * Copies a cluster that stands still: its state is PASSIVE and every job is suspended. Writes the files of a generation,
- * all of them on the disk when this resolves, and gives the manifest that is true of them. It does not write the manifest:
- * without it the directory is no archive, whatever happens meanwhile.
+ * Copies a quiesced cluster, which is PASSIVE and has all jobs suspended. Writes the files of a generation, syncs them
+ * to disk and returns their manifest. It does not write the manifest, so the directory does not count as an archive
+ * yet, whatever happens in the meantime.
  * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function copyCluster(request: SaveRequest, generation: Generation): Promise<Manifest> {
@@ -59,7 +65,7 @@ export async function copyCluster(request: SaveRequest, generation: Generation):
   return await copyFrom(cluster, request, generation);
 }
 
-/** The same, from a cluster that is open. */
+/** Like `copyCluster`, with an existing connection. */
 export async function copyFrom(cluster: OpenCluster, request: SaveRequest, generation: Generation): Promise<Manifest> {
   const { maps } = cluster;
   const before = await standingStill(maps, request);
@@ -73,7 +79,7 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   const filled = await filledStructures(maps.structures, structures);
   const copied = await copyChosen(maps, { maps: sizes, structures: filled.chosen }, { request, generation });
   checkSame(before, await standingStill(maps, request));
-  // A busy job may write to maps and all other structures, and does so again when it goes on from its snapshot.
+  // A stuck job may write to maps and all other structures. It repeats those writes when it resumes from its snapshot.
   const written = isOpen ? ["user", "results"] : [];
   const still = <T extends ChosenMap>(each: readonly T[]) => each.filter(({ kind }) => !written.includes(kind));
   checkCounts(still(copied.counted), still(sizes), still(await sized(maps, chosen)));
@@ -102,7 +108,7 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   };
 }
 
-/** Of a manifest: what it is of, and when it was made. */
+/** Returns the manifest fields that identify the cluster and the generation, and the creation time. */
 export function headOf(sight: ClusterSight, request: CopyRequest, { number, nonce }: Generation) {
   return {
     engine: { version: sight.engineVersion, line: engineLine(sight.engineVersion) },
@@ -118,12 +124,15 @@ export function headOf(sight: ClusterSight, request: CopyRequest, { number, nonc
   } as const;
 }
 
-/** Whether a cluster is copied in this state: only a PASSIVE one refuses what clients write, but it waits for each job without end. */
+/**
+ * Whether a cluster can be saved in this state. Only PASSIVE rejects client writes, but the change to PASSIVE waits
+ * indefinitely for every job, so NO_MIGRATION is accepted if jobs are stuck.
+ */
 export function isStill(state: ClusterState, busy: readonly JobId[]): boolean {
   return state === "PASSIVE" || (state === "NO_MIGRATION" && busy.length > 0);
 }
 
-/** @throws ArchiveRefusedError when clients could still write, or entries move between members */
+/** @throws ArchiveRefusedError if the cluster's state still allows client writes or partition migration */
 async function standingStill(maps: ClusterMaps, { busy }: SaveRequest): Promise<ClusterSight> {
   const sight = await maps.look();
   if (!isStill(sight.state, busy)) {
@@ -137,7 +146,7 @@ async function standingStill(maps: ClusterMaps, { busy }: SaveRequest): Promise<
   return sight;
 }
 
-/** @throws ArchiveRefusedError when it was not one and the same cluster from beginning to end */
+/** @throws ArchiveRefusedError if the cluster's ID, members or state changed during the copy */
 export function checkSame(before: ClusterSight, after: ClusterSight): void {
   const isSame = before.clusterId === after.clusterId && String(before.members) === String(after.members);
   if (isSame && before.state === after.state) return;

@@ -5,14 +5,15 @@ import { ArchiveRefusedError } from "./refusal.ts";
 export interface CountedMap {
   readonly name: string;
   readonly kind: MapKind;
-  /** All that were seen, those included whose time was over. */
+  /** The number of entries that were read, including expired ones. */
   readonly entries: number;
 }
 
 /**
- * No client writes in a PASSIVE cluster, so every map has as many entries as were copied. Only entries of a user's map may have
- * come to the end of their life meanwhile.
- * @param before of the same maps, in the same order, as `after` and what was copied. @throws ArchiveRefusedError
+ * Checks that the size of each map matches the number of copied entries. Clients cannot write to a PASSIVE cluster, so
+ * the only permitted change is the expiry of entries in a user's map.
+ * @param before lists the same maps in the same order as `copied` and `after`
+ * @throws ArchiveRefusedError
  */
 export function checkCounts(
   copied: readonly CountedMap[],

@@ -1,3 +1,5 @@
+/** Reads the jobs of a quiesced cluster, and checks that their records and snapshots were copied completely. */
+
 import type { Answer } from "../engine/answer.ts";
 import type { ExecutionRecord, JobConfig } from "../engine/job-data.ts";
 import type { JobId } from "../engine/job-id.ts";
@@ -14,17 +16,17 @@ import {
 import type { ArchivedJob } from "./manifest.ts";
 import { ArchiveRefusedError } from "./refusal.ts";
 
-/** A job as it was when it was first seen. */
+/** A job and its status when the save first observed it. */
 export interface NotedJob {
   readonly id: JobId;
-  /** As the engine named it: RUNNING, SUSPENDED … */
+  /** The engine's job status, such as RUNNING or SUSPENDED. */
   readonly status: string;
 }
 
 export interface SavedJob {
   readonly archived: ArchivedJob;
   readonly record: ExecutionRecord;
-  /** It is not suspended, as was said before: see busy-jobs.ts. */
+  /** The job is not suspended and was declared as stuck. See src/archive/busy-jobs.ts. */
   readonly busy: boolean;
 }
 
@@ -32,7 +34,8 @@ const again = "if it fails again, cancel the job, whose state is lost, and submi
 const leaveAlone = "do not submit or resume jobs during a stop";
 
 /**
- * The jobs of the cluster, all of them noted before, and suspended. @param busy need not be suspended.
+ * Returns the cluster's jobs. Each of them must have been recorded earlier and must be suspended.
+ * @param busy the stuck jobs, which need not be suspended
  * @throws ArchiveRefusedError
  */
 export async function savedJobs(
@@ -69,7 +72,7 @@ async function detailsOf(
   return told(await jobs.details(asked, ids, signal), "details of the jobs");
 }
 
-/** What the engine keeps of these jobs now; none for a job that has ended. */
+/** Returns the current execution records of the jobs. Jobs that have ended are omitted. */
 export async function recordsOf(
   cluster: OpenCluster,
   ids: readonly JobId[],
@@ -84,8 +87,9 @@ export async function recordsOf(
 }
 
 /**
- * Only members can read a configuration that a serializer of the user's has written (`override-java-serialization`). The record tells
- * it, too: an unprotected job needs no quorum.
+ * Determines whether a job has split-brain protection. Only members can read a job configuration that a custom
+ * serializer wrote (`override-java-serialization`). In that case the execution record decides, because an unprotected
+ * job has no quorum.
  */
 function protectionOf(config: Answer<JobConfig>, record: ExecutionRecord | undefined, id: JobId): boolean {
   if (!config.known && config.why === "Malformed") return (record?.quorumSize ?? 0) > 0;
@@ -112,21 +116,24 @@ function savedJob({ id, name, status }: Job, { record, isProtected, statusBefore
   return { record, busy: status !== "SUSPENDED", archived };
 }
 
-/** Jobs that nothing can be kept of. */
+/** Lists the light jobs, which cannot be archived. */
 export async function lightJobs(cluster: OpenCluster): Promise<LeftOut[]> {
   const light = (await liveJobs(cluster)).filter((job) => job.light);
   const reason = "the engine keeps neither a record nor snapshots of it";
   return light.map(({ id, name }) => ({ name: name ?? id, kind: "light job", reason }));
 }
 
-/** What was copied, by the map's name. */
+/** Looks up what was copied, by map name. */
 export interface CopiedMaps {
   entries(map: string): number;
-  /** Keys of one of the engine's maps of records. */
+  /** Returns the keys of one of the engine's job record maps. */
   jobIds(map: string): ReadonlySet<JobId>;
 }
 
-/** Each job listed has both its records in the copy, and no other job has one. @throws ArchiveRefusedError */
+/**
+ * Checks that the copy has both records of every listed job, and no job record of any other job.
+ * @throws ArchiveRefusedError
+ */
 export function checkJobs(jobs: readonly SavedJob[], copied: CopiedMaps): void {
   const records = copied.jobIds(recordsMap);
   const executionRecords = copied.jobIds(executionRecordsMap);
@@ -151,8 +158,9 @@ export function checkJobs(jobs: readonly SavedJob[], copied: CopiedMaps): void {
 }
 
 /**
- * Jobs whose last snapshot is not there to the last chunk. The engine starts none of them.
- * @param needed where it must be, as long as it may be mended, or the job be cancelled. Else all others are worth more.
+ * Returns the jobs whose last snapshot lacks chunks. The engine does not start such jobs.
+ * @param needed `Whole` fails the save, and is used while the snapshot can still be repaired or the job canceled. `Any`
+ * gives priority to saving the other jobs.
  * @throws ArchiveRefusedError
  */
 export function damagedSnapshots(jobs: readonly SavedJob[], copied: CopiedMaps, needed: "Whole" | "Any"): LeftOut[] {
@@ -164,7 +172,7 @@ export function damagedSnapshots(jobs: readonly SavedJob[], copied: CopiedMaps, 
   });
 }
 
-/** The map that holds a job's last snapshot; undefined: there is none. */
+/** Returns the name of the map that holds a job's last snapshot, or undefined if there is no snapshot. */
 export function stateMap(id: JobId, { snapshot, exportedSnapshotName }: ExecutionRecord): string | undefined {
   if (!snapshot) return undefined;
   return exportedSnapshotName === undefined
@@ -172,7 +180,10 @@ export function stateMap(id: JobId, { snapshot, exportedSnapshotName }: Executio
     : exportedMapOf(exportedSnapshotName);
 }
 
-/** The map holds the snapshot's chunks and one entry that says it is whole. */
+/**
+ * Describes the damage to a copied snapshot, if any. A complete snapshot map has one entry for each chunk and one that
+ * marks it as complete.
+ */
 export function damageOf(
   name: string,
   id: JobId,
@@ -188,7 +199,7 @@ export function damageOf(
   return `snapshot ${snapshot.id} of job ${name} has ${needed} entries by its record, and ${found} in the copy`;
 }
 
-/** 5.x keeps the snapshot's name, 4.x the map's. */
+/** Hazelcast 5.x records the name of the snapshot, and 4.x records the name of its map. */
 function exportedMapOf(name: string): string {
   return isExportedSnapshot(name) ? name : exportedSnapshotMap(name);
 }

@@ -3,18 +3,19 @@ import { type CompactLayout, layoutOf, newSchemaIds } from "../engine/compact.ts
 import type { ClusterMaps, CompactSchema, RawEntries } from "../engine/maps.ts";
 
 /**
- * Values with the number -55 in them look as if a schema's id came next, another one in each: all of these would be more than the
- * memory of a save has room for. So many ids are remembered; an id beyond that which no schema has is asked for each time it comes.
+ * The maximum number of cached schema IDs. Any value that contains the number -55 appears to have a schema ID after it,
+ * and these false IDs can all differ, so caching all of them would exhaust the memory of a save. Beyond this limit, an
+ * ID without a schema is queried each time it occurs.
  */
 const mostLayouts = 50_000;
 
 /**
- * The schemas of all Compact values that an archive has. Only the members' memory has them: without them these values could not be read
- * after a restore, until some client happens to send their schemas again.
+ * Collects the schemas of all Compact values in an archive. Schemas exist only in the members' memory. Without them,
+ * the values would be unreadable after a restore until a client happened to send the schemas again.
  */
 export class SchemaCollection {
   readonly #maps: Pick<ClusterMaps, "schema">;
-  /** By id; undefined: no member knows it, so it was none. */
+  /** The layouts by schema ID. Undefined means that no member knows the ID, so it was a false match. */
   readonly #layouts = new Map<bigint, CompactLayout | undefined>();
   readonly #schemas = new Map<bigint, CompactSchema>();
 
@@ -22,26 +23,29 @@ export class SchemaCollection {
     this.#maps = maps;
   }
 
-  /** Fetches those that these entries are the first to need. @throws EngineError, MalformedError, NoAnswerError */
+  /**
+   * Fetches the schemas that these entries need and that are not known yet.
+   * @throws EngineError, MalformedError, NoAnswerError
+   */
   async add(entries: RawEntries): Promise<void> {
     const pieces = entries.frames ? [entries.frames] : Array.from(entries, ({ key, value }) => [key, value]).flat();
     for (const bytes of pieces) {
-      /** There was no room to remember them. */
+      /** False IDs that did not fit into the cache. */
       const nobodys = new Set<bigint>();
       const idsIn = () => [...newSchemaIds(bytes, this.#layouts)].filter((id) => !nobodys.has(id));
-      // What a schema says may lead to values within, of other schemas.
+      // Repeat, because a new schema may reveal nested values with other schemas.
       for (let ids = idsIn(); ids.length > 0; ids = idsIn()) {
         await mapInBatches(ids, async (id) => (await this.#fetch(id)) || nobodys.add(id));
       }
     }
   }
 
-  /** In an order that does not depend on who came first. */
+  /** Returns the schemas sorted by ID, so that the order does not depend on timing. */
   get all(): readonly CompactSchema[] {
     return [...this.#schemas].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, schema]) => schema);
   }
 
-  /** @returns whether it is remembered from now on */
+  /** @returns whether the result was cached */
   async #fetch(id: bigint): Promise<boolean> {
     const schema = await this.#maps.schema(id);
     if (!schema && this.#layouts.size >= mostLayouts) return false;

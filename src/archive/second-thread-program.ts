@@ -5,7 +5,7 @@ import { FileDigests } from "./file-digests.ts";
 import { inThisThread } from "./file-work.ts";
 import { type Answer, type Question, type Reply, sentError } from "./thread-messages.ts";
 
-/** What `second-thread.ts` starts: writes files and reads them back. */
+/** The entry point of the worker thread that src/archive/second-thread.ts starts. It writes files and verifies them. */
 const files = new Map<number, { readonly path: string; readonly file: OwnBlockFile }>();
 const digests = new FileDigests();
 

@@ -9,18 +9,21 @@ import type { Entry, MapFileHeader } from "./format.ts";
 import { type Answer, type Question, type Reply, receivedError } from "./thread-messages.ts";
 
 const blockBytes = 1024 * 1024;
-/** Beside the program itself, whether it is bundled or not. */
+/** The worker's entry point is next to this module, both in the sources and in the bundle. */
 const program = new URL(
   import.meta.url.endsWith(".ts") ? "second-thread-program.ts" : "archive-thread.mjs",
   import.meta.url,
 );
 
-/** This thread writes one of so many files: it has the members to read from, which takes it a third of the time that both need for all. */
+/**
+ * The main thread writes one in this many files. It also reads from the members, which takes a third of the total time
+ * of both threads.
+ */
 const filesToOneHere = 3;
 
 /**
- * Shares an archive's files between this thread, which reads from the members as well, and a second one: one processor would be the bound of all.
- * A third thread would have none to run on.
+ * Distributes an archive's files between the main thread, which also reads from the members, and a worker thread. A
+ * single CPU would otherwise be the bottleneck. A third thread would have no CPU to run on.
  */
 export function startSecondThread(): FileWork & AsyncDisposable {
   const thread = new Thread();
@@ -119,11 +122,16 @@ interface Shared {
   readonly path: string;
   readonly digests: FileDigests;
   readonly blocks: Blocks;
-  /** One entry that is larger than a block is on its way at a time: each takes its size twice. */
+  /**
+   * Allows only one entry that is larger than a block in flight at a time, because each needs twice its size in memory.
+   */
   readonly large: Slots;
 }
 
-/** A file that a thread writes. Its block goes there and comes back: memory that both have at once is copied to more slowly. */
+/**
+ * A file that the worker thread writes. Its block is transferred to the worker and back, because copying into shared
+ * memory is slower.
+ */
 class ThreadFile implements BlockFile {
   static #created = 0;
   block: Buffer;
@@ -176,7 +184,7 @@ class ThreadFile implements BlockFile {
   }
 
   async abort(): Promise<void> {
-    // The thread forgets a file that it has finished.
+    // The worker no longer tracks a file that it has finished.
     if (!this.#isOpen) return rm(this.#shared.path, { force: true });
     await this.#thread.ask({ does: "abort", file: this.#file });
     this.#release();
@@ -189,7 +197,7 @@ class ThreadFile implements BlockFile {
   }
 }
 
-/** Of files that are written one after the other: an archive may have thousands. */
+/** A pool of block buffers that successive files reuse, because an archive may have thousands of files. */
 class Blocks {
   readonly #free: Buffer[] = [];
 
@@ -198,7 +206,7 @@ class Blocks {
   }
 
   give(block: Buffer): void {
-    // Empty: it was on its way when its thread failed.
+    // An empty block is detached: it was in transit when the worker failed.
     if (block.length > 0) this.#free.push(block);
   }
 }

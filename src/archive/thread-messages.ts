@@ -5,10 +5,10 @@ import type { KnownFile } from "./file-digests.ts";
 import type { ExpectedFile } from "./file-work.ts";
 import type { FileTotals, MapFileHeader } from "./format.ts";
 
-/** What the second thread is asked. Files have numbers, by which it keeps them while they are written. */
+/** A request to the worker thread. Files that are being written are identified by number. */
 export type Question =
   | { readonly does: "create"; readonly file: number; readonly path: string; readonly header: MapFileHeader }
-  /** The first `bytes` of the block, whose memory comes back with the answer. */
+  /** Stores the first `bytes` bytes of the block. The response transfers the buffer back. */
   | {
       readonly does: "store";
       readonly file: number;
@@ -16,7 +16,7 @@ export type Question =
       readonly bytes: number;
       readonly entries: number;
     }
-  /** A block of one entry. */
+  /** Stores a block that consists of a single entry. */
   | { readonly does: "storeLarge"; readonly file: number; readonly block: ArrayBuffer }
   | { readonly does: "finish"; readonly file: number; readonly content: FileContent }
   | { readonly does: "abort"; readonly file: number }
@@ -28,21 +28,21 @@ export type Question =
     };
 
 export interface Answer {
-  /** Of `store`. */
+  /** Set in the response to `store`. */
   readonly block?: ArrayBuffer;
-  /** Of `finish`. */
+  /** Set in the response to `finish`. */
   readonly totals?: FileTotals;
   readonly known?: KnownFile | undefined;
 }
 
-/** To the question with this number; of a check first the counts of each block. */
+/** A message about the request with this number. A check sends the counts of each block before its final response. */
 export type Reply = { readonly number: number } & (
   | { readonly counts: BlockCounts }
   | { readonly value: Answer }
   | { readonly error: SentError }
 );
 
-/** An error is sent as its parts: of its class nothing would arrive. */
+/** An error in serialized form, because its class is lost when it is sent between threads. */
 export interface SentError {
   readonly name: string;
   readonly message: string;

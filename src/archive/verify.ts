@@ -15,27 +15,31 @@ export interface FileResult {
   readonly entries: number;
   readonly bytes: number;
   readonly storedBytes: number;
-  /** Why the file is not as the manifest says; absent when it is. */
+  /** How the file differs from the manifest. Absent if it matches. */
   readonly problem?: string;
 }
 
 export interface VerifyOptions {
   readonly signal?: AbortSignal;
-  /** Told of each block that was read. */
+  /** Called for each block that was read. */
   readonly onBlock?: (counts: BlockCounts) => void;
-  /** Default: this thread. */
+  /** Defaults to the current thread. */
   readonly files?: FileWork;
-  /** It was verified when it was saved: that each file still has the manifest's digest is enough, and quicker. */
+  /**
+   * Set if the generation was verified when it was saved. Comparing each file's digest with the manifest is then
+   * sufficient and faster.
+   */
   readonly wasVerified?: boolean;
 }
 
-/** One is read from the disk while another is checked. */
+/** One file is read from disk while another is checked. */
 const filesAtOnce = 2;
 
 /**
- * Reads everything back: counts, digests, names, that nothing is missing or too much, and unless `wasVerified` also that all can be unpacked.
- * @returns a result for each file, those with a problem as well
- * @throws ArchiveIoError when the directory cannot be read; the signal's reason when it is aborted
+ * Reads all files back and checks their counts, digests and names, and that no file is missing or unexpected. Unless
+ * `wasVerified` is set, it also decompresses every block.
+ * @returns a result for each file, including those with a problem
+ * @throws ArchiveIoError if the directory cannot be read, or the signal's reason if it is aborted
  */
 export async function verifyGeneration(
   { directory, digests }: Generation,
@@ -60,7 +64,10 @@ export async function verifyGeneration(
   return results;
 }
 
-/** Every file is as the manifest says. @throws ArchiveError for the first that is not */
+/**
+ * Checks that every file matches the manifest.
+ * @throws ArchiveError for the first file that does not
+ */
 export async function requireVerified(
   generation: Generation,
   manifest: Manifest,
@@ -86,7 +93,7 @@ async function problemOf(path: string, expected: ExpectedFile, options: FileOpti
   if (!options.wasVerified) return problemIn(files.check(path, expected, digests, told));
   const problem = await problemIn(compare(path, expected, digests, told));
   if (problem === undefined) return undefined;
-  // By its checksums: they say where in the file it is.
+  // Check again with the block checksums, which locate the damage in the file.
   const quietly = () => signal?.throwIfAborted();
   return (await problemIn(files.check(path, expected, new FileDigests(), quietly))) ?? problem;
 }

@@ -1,3 +1,5 @@
+/** Manages the top level of an archive volume: the file that names its owner, and the directory for backups. */
+
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import * as z from "zod";
@@ -5,12 +7,12 @@ import { syncDirectory, writeDurably } from "./durable-file.ts";
 import { ArchiveError, DamagedFileError, ioError, UnknownFormatError, WrongFileError } from "./errors.ts";
 
 /**
- * Whose archives a volume holds. A JetCluster that is deleted and made again under its name finds its archives again, so
- * its uid is not part of it.
+ * The JetCluster whose archives a volume holds. The UID is left out, so that a JetCluster that is deleted and recreated
+ * with the same name finds its archives again.
  */
 export interface VolumeOwner {
   readonly namespace: string;
-  /** Of the JetCluster. */
+  /** The name of the JetCluster. */
   readonly name: string;
 }
 
@@ -22,7 +24,10 @@ const identity = z.strictObject({
   owner: z.strictObject({ namespace: z.string(), name: z.string() }),
 });
 
-/** @throws UnknownFormatError, DamagedFileError, ArchiveIoError. @returns undefined for a volume that is not in use yet. */
+/**
+ * @returns undefined if the volume is not in use yet
+ * @throws UnknownFormatError, DamagedFileError, ArchiveIoError
+ */
 export async function volumeOwner(volume: string): Promise<VolumeOwner | undefined> {
   const file = join(volume, identityName);
   let text: string;
@@ -30,7 +35,7 @@ export async function volumeOwner(volume: string): Promise<VolumeOwner | undefin
     text = await readFile(file, "utf8");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw ioError(file, "cannot be read", error);
-    // Tells a directory that is missing from one that is empty.
+    // This throws for a missing directory, which must not be mistaken for an empty one.
     await directoriesOf(volume);
     return undefined;
   }
@@ -38,9 +43,9 @@ export async function volumeOwner(volume: string): Promise<VolumeOwner | undefin
 }
 
 /**
- * Writes to whom the volume belongs at its first use, and from then on refuses everybody else.
- * @throws WrongFileError when it is another cluster's
- * @throws ArchiveError when it has archives and does not say whose
+ * Records the owner when the volume is first used, and rejects any other owner afterwards.
+ * @throws WrongFileError if the volume belongs to another cluster
+ * @throws ArchiveError if it has archives but no owner file
  */
 export async function claimVolume(volume: string, owner: VolumeOwner): Promise<void> {
   const found = await volumeOwner(volume);
@@ -55,14 +60,17 @@ export async function claimVolume(volume: string, owner: VolumeOwner): Promise<v
 
 const backupsName = "backups";
 
-/** The directory of backups on this volume, where there is one. @throws ArchiveIoError */
+/**
+ * Returns the volume's backup directory in a list, which is empty if the directory does not exist.
+ * @throws ArchiveIoError
+ */
 export async function backupsOn(volume: string): Promise<string[]> {
   return (await directoriesOf(volume)).filter((name) => name === backupsName).map((name) => join(volume, name));
 }
 
 /**
- * Makes the directory of backups where there is none yet. Within it all is as on a volume.
- * @throws as `claimVolume`
+ * Creates the backup directory if it does not exist. It has the same layout as a volume.
+ * @throws the same errors as `claimVolume`
  */
 export async function openBackups(volume: string, owner: VolumeOwner): Promise<string> {
   await claimVolume(volume, owner);
@@ -71,13 +79,19 @@ export async function openBackups(volume: string, owner: VolumeOwner): Promise<s
   return directory;
 }
 
-/** A volume, or the directory of backups on one, which may be new. @throws as `claimVolume` */
+/**
+ * Claims a volume or its backup directory, which is created if needed.
+ * @throws the same errors as `claimVolume`
+ */
 export async function claimDirectory(directory: string, owner: VolumeOwner): Promise<void> {
   if (basename(directory) === backupsName) await openBackups(dirname(directory), owner);
   await claimVolume(directory, owner);
 }
 
-/** Only itself: where the one that it is to be in is missing, no volume is mounted there. @throws ArchiveIoError */
+/**
+ * Creates a directory but not its parents, because a missing parent means that no volume is mounted.
+ * @throws ArchiveIoError
+ */
 async function makeDirectory(directory: string): Promise<void> {
   try {
     await mkdir(directory, { mode: 0o750 });
@@ -87,7 +101,10 @@ async function makeDirectory(directory: string): Promise<void> {
   }
 }
 
-/** Changes nothing. @throws as `claimVolume`, and ArchiveError for a volume that was never used. */
+/**
+ * Checks the volume's owner without modifying the volume.
+ * @throws the same errors as `claimVolume`, and ArchiveError if the volume was never used
+ */
 export async function checkVolume(volume: string, owner: VolumeOwner): Promise<void> {
   const found = await volumeOwner(volume);
   if (!found) throw new ArchiveError(join(volume, identityName), "missing: nothing was ever archived here");
@@ -95,8 +112,9 @@ export async function checkVolume(volume: string, owner: VolumeOwner): Promise<v
 }
 
 /**
- * Writes a small file and takes it away again. A volume that was claimed once is only read until entries are copied, and by then
- * the cluster stands still: whether it still takes files must be known before. @throws ArchiveIoError
+ * Checks that the volume is writable by creating and removing a small file. Otherwise the first write to an already
+ * claimed volume would happen during the copy, when the cluster is already quiesced.
+ * @throws ArchiveIoError
  */
 export async function requireWritable(volume: string): Promise<void> {
   const probe = join(volume, "probe");
@@ -108,7 +126,10 @@ export async function requireWritable(volume: string): Promise<void> {
   }
 }
 
-/** @param file says whose the archives beside it are. @throws WrongFileError */
+/**
+ * @param file the owner file, which is named in the error
+ * @throws WrongFileError
+ */
 function refuseOther(file: string, { found, expected }: { found: VolumeOwner; expected: VolumeOwner }): void {
   if (found.namespace === expected.namespace && found.name === expected.name) return;
   throw new WrongFileError(file, "the JetCluster", {
@@ -139,7 +160,10 @@ export function decodeIdentity(file: string, text: string): VolumeOwner {
   });
 }
 
-/** Names of the directories in it; symbolic links are none. @throws ArchiveIoError */
+/**
+ * Returns the names of the subdirectories, excluding symbolic links.
+ * @throws ArchiveIoError
+ */
 export async function directoriesOf(path: string): Promise<string[]> {
   try {
     const entries = await readdir(path, { withFileTypes: true });

@@ -2,16 +2,17 @@ import { setTimeout as pause } from "node:timers/promises";
 import { inParallel } from "./parallel.ts";
 
 export interface Watch {
-  /** Throws what is against going on. */
+  /** Throws if the work should be aborted. */
   look(): Promise<void>;
-  /** Milliseconds between two looks. */
+  /** The interval between checks, in milliseconds. */
   readonly every: number;
   readonly signal: AbortSignal;
 }
 
 /**
- * Does work that takes long, and looks now and then whether it is still of use. Work that is done when a look says no is given nevertheless, for
- * its caller to judge: what it has made would stay otherwise. @throws what `look` throws, once the work has ended
+ * Runs long work and periodically checks whether it is still useful. If the work completes although a check has failed,
+ * its result is still returned for the caller to judge, because its output would otherwise be left behind.
+ * @throws the error of `look`, after the work has ended
  */
 export async function watched<T>(
   work: (signal: AbortSignal) => Promise<T>,

@@ -9,7 +9,7 @@ import { ArchiveRefusedError } from "./refusal.ts";
 
 /** A stop waits this long beyond the write delay for a queue that does not get shorter. */
 export const defaultPatienceMillis = 30_000;
-/** Jobs and clients would stand still for too long if the stop waited for a longer write delay. */
+/** Jobs and clients would be paused for too long if the stop waited for a longer write delay. */
 const longestAwaitedDelayMillis = 60_000;
 const pollMillis = 500;
 
@@ -51,7 +51,7 @@ export async function flushSlowMaps(maps: ClusterMaps, options: WriteBehindOptio
   return await flush(maps, slow, options);
 }
 
-/** Waits for the queues of a cluster that stands still. Returns the maps whose queues stopped getting shorter. */
+/** Waits for the queues of a quiesced cluster to drain. Returns the maps whose queues stopped getting shorter. */
 export async function drainQueues(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
   const all = await writeBehindMaps(maps);
   if (all.length === 0) return new Map();

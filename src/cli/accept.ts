@@ -48,7 +48,7 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
 
 function offerOf(cluster: JetCluster, action: Offer["action"]): Offer {
   const offers = offersOf(cluster);
-  // lose-data confirms a loss as well, as it always has.
+  // For compatibility, lose-data also acknowledges a loss.
   const same = action === "lose-data" ? "acknowledge-loss" : action;
   const offer = offers.find((each) => each.action === action) ?? offers.find((each) => each.action === same);
   if (offer) return offer;

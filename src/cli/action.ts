@@ -7,13 +7,16 @@ import { jsonText } from "./terminal.ts";
 export interface Outcome {
   readonly cluster: JetCluster;
   readonly changed: boolean;
-  /** What was written, or why nothing had to be. */
+  /** Describes what was written, or why no write was needed. */
   readonly says: string;
-  /** What the user should know of it, and how to follow it. */
+  /** Additional information for the user, such as how to follow the progress. */
   readonly notes: readonly string[];
 }
 
-/** Notes go where they disturb no program that reads the answer. */
+/**
+ * Prints the result of a command that edits a JetCluster. In text mode, notes go to standard error so that they do not
+ * disturb programs that parse the output.
+ */
 export async function report({ terminal, json }: Pick<Call, "terminal" | "json">, outcome: Outcome): Promise<number> {
   const { cluster, changed, says, notes } = outcome;
   const { namespace, name, generation } = cluster.metadata;

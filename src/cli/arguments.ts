@@ -12,10 +12,10 @@ const allNamespaces = { type: "boolean", short: "A", about: "all namespaces" } a
 const output = { type: "string", short: "o", value: "json", about: "JSON, for programs" } as const satisfies Option;
 const help = { type: "boolean", short: "h", about: "this text" } as const satisfies Option;
 
-/** What may stand before the command as well, where it takes it. */
+/** Options that may also precede the command name, provided that the command accepts them. */
 const everywhere = { ...target, "all-namespaces": allNamespaces, output, help };
 
-/** All that a command takes, in the order of its help. */
+/** Returns all options that a command accepts, in the order in which its help lists them. */
 export function optionsOf({ options, takes }: Command): Options {
   return {
     ...options,
@@ -27,13 +27,16 @@ export function optionsOf({ options, takes }: Command): Options {
 }
 
 export interface Parsed {
-  /** Undefined: only `--help` was asked for, or nothing. */
+  /** Undefined if no command was given, with or without `--help`. */
   readonly command: Command | undefined;
   readonly words: readonly string[];
   readonly given: Readonly<Record<string, string | true | undefined>>;
 }
 
-/** @throws UsageError naming what was given and what is accepted. */
+/**
+ * Parses the command line.
+ * @throws UsageError that names the invalid argument and the valid alternatives
+ */
 export function parseCall(argv: readonly string[], commands: readonly Command[]): Parsed {
   const positionals = tokensOf(argv, everywhere).filter((token) => token.kind === "positional");
   const [first] = positionals;
@@ -55,12 +58,12 @@ export function parseCall(argv: readonly string[], commands: readonly Command[])
   const twice = Object.keys(before).find((each) => given[each] !== undefined);
   if (twice !== undefined) throw new UsageError(`--${twice}: given twice; once is accepted`);
   const all = { ...before, ...given };
-  // A request for help is answered even if the rest is wrong.
+  // Show the help even if the positional arguments are invalid.
   if (all["help"] !== true) checkWords(command, words);
   return { command, words, given: all };
 }
 
-/** The commands whose names have two words and begin with this one, such as `backup list`. */
+/** Returns the two-word commands whose first word is `group`, such as `backup list`. */
 export function subcommandsOf(group: string, commands: readonly Command[]): Command[] {
   return commands.filter(({ name }) => name.startsWith(`${group} `));
 }
@@ -100,7 +103,7 @@ function givenValue({ type, value: wanted }: Option, { rawName, value, inlineVal
     if (value !== undefined) throw new UsageError(`${rawName}=${value}: ${rawName} without a value is accepted`);
     return true;
   }
-  // `-n=shop`, as kubectl takes it.
+  // kubectl also accepts the form `-n=shop`.
   const text = inlineValue && !rawName.startsWith("--") ? value?.replace(/^=/, "") : value;
   if (text === undefined || text === "")
     throw new UsageError(`${rawName}: a value is missing; ${rawName} ${wanted} is accepted`);
@@ -122,7 +125,11 @@ function checkWords({ name, words: wanted }: Command, words: readonly string[]):
   throw new UsageError(`${name}: argument "${extra}" is one too many; accepted is ${accepted}`);
 }
 
-/** Also as `kubectl get -o name` writes it: `jetcluster.jet-operator.io/orders`. @throws UsageError */
+/**
+ * Validates the name of a JetCluster. Also accepts the form that `kubectl get -o name` prints:
+ * `jetcluster.jet-operator.io/orders`.
+ * @throws UsageError
+ */
 export function clusterName(word: string): string {
   const name = word.replace(/^(jet|jetclusters?(\.jet-operator\.io)?)\//, "");
   if (name.length <= maxNameLength && new RegExp(namePattern).test(name)) return name;

@@ -7,14 +7,17 @@ import type { Session } from "./session.ts";
 
 const resource = resources.jetClusters;
 
-/** `namespace/name`, which Kubernetes keeps free of anything else. */
+/** Returns `namespace/name`. Kubernetes validates both parts, so the result is safe to print. */
 export const namespacedName = ({ metadata }: JetCluster) => `${metadata.namespace}/${metadata.name}`;
 
 export function conditionOf({ status }: JetCluster, type: string): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** @param word as the user gave it. @throws UsageError, Refused where there is none, the errors of the API server. */
+/**
+ * @param word the name as the user typed it
+ * @throws UsageError if the name is invalid, Refused if the JetCluster does not exist, or an error of the API server
+ */
 export async function readCluster({ client, namespace }: Session, word: string): Promise<JetCluster> {
   const name = clusterName(word);
   try {
@@ -32,7 +35,10 @@ async function namesIn(client: Session["client"], namespace: string): Promise<st
   return `: there ${names.length === 0 ? "is none" : `${items.length === 1 ? "is" : "are"} ${names.join(", ")}`}${items.length > names.length ? ", …" : ""}`;
 }
 
-/** The one that is named, else all of the namespace, or of every namespace. @throws as `readCluster` */
+/**
+ * Returns the named JetCluster. Without a name, returns all JetClusters of the namespace or of all namespaces.
+ * @throws the same errors as `readCluster`
+ */
 export async function clustersOf(
   session: Session,
   { words: [word], allNamespaces }: { readonly words: readonly string[]; readonly allNamespaces: boolean },
@@ -42,15 +48,18 @@ export async function clustersOf(
   return (await session.client.list<JetCluster>(resource, where)).items;
 }
 
-/** What to tell the user of a request that failed; undefined for a fault of this program. */
+/**
+ * Returns the message for a failed API request, or undefined if the error is not an API error and so indicates a bug in
+ * this program.
+ */
 export function failureText(error: unknown): string | undefined {
   if (!(error instanceof ApiError)) return undefined;
-  // An answer without a Status: the path itself is not known.
+  // A 404 response without a Status object means that the API server does not serve this path.
   if (error.status === 404 && error.reason === "") return missingText(error.request);
   return `the API server refused it: ${error.said === "" ? error.message : error.said}`;
 }
 
-/** @param request method and path of a kind of objects that the API server does not have */
+/** @param request the method and path of a request for a resource that the API server does not serve */
 function missingText(request: string): string {
   const [, version = "", kind = ""] = /\/apis\/([^/]+\/[^/]+)\/(?:namespaces\/[^/]+\/)?([a-z]+)/.exec(request) ?? [];
   return kind === "" || kind === resource.plural

@@ -4,7 +4,7 @@ import type { Terminal } from "./terminal.ts";
 export interface Option {
   readonly type: "string" | "boolean";
   readonly short?: string;
-  /** What `--help` calls its value. */
+  /** The placeholder that `--help` shows for the value. */
   readonly value?: string;
   readonly about: string;
 }
@@ -19,44 +19,47 @@ type Given<O extends Options> = {
       : string;
 };
 
-/** An argument that is no option. */
+/** A positional argument. */
 export interface Word {
   readonly name: string;
   readonly needed: boolean;
-  /** The last one may come several times. */
+  /** The argument may be repeated. Only valid for the last argument. */
   readonly many?: true;
 }
 
-/** What the user asked for, checked as far as that is possible without the API server. */
+/** One invocation of a command, validated as far as is possible without the API server. */
 export interface Call<O extends Options = Options> {
   readonly words: readonly string[];
   readonly given: Given<O>;
   readonly allNamespaces: boolean;
-  /** `-o json` */
+  /** True for `-o json`. */
   readonly json: boolean;
   readonly terminal: Terminal;
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** The way to the API server that the options name. @throws UsageError */
+  /**
+   * Opens a session with the API server that the options select.
+   * @throws UsageError
+   */
   connect(): Session;
 }
 
 export interface Command<O extends Options = Options> {
   readonly name: string;
-  /** One line. */
+  /** A one-line summary. */
   readonly about: string;
-  /** Further lines of its help. */
+  /** Additional lines of help text. */
   readonly details?: string;
   readonly words: readonly Word[];
   readonly options: O;
   readonly examples: readonly string[];
-  /** Options that not every command takes. */
+  /** Which of the shared options the command accepts. */
   readonly takes: { readonly allNamespaces?: true; readonly json?: true; readonly target?: false };
   /** @returns the exit code */
   run(call: Call<O>): Promise<number>;
 }
 
-/** For the list of all commands, which does not know each one's options. */
+/** Erases the command's option types, so that all commands fit into one list. */
 export function defineCommand<const O extends Options>(definition: Command<O>): Command {
   return definition as unknown as Command;
 }

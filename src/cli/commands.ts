@@ -14,7 +14,7 @@ import { status } from "./status.ts";
 import { stop } from "./stop.ts";
 import { why } from "./why.ts";
 
-/** In the order of the help. */
+/** All commands, in the order in which the help lists them. */
 export const commands = [
   status,
   why,

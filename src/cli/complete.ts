@@ -7,7 +7,10 @@ import { meaningOf } from "./offers.ts";
 import { podsOf } from "./pods.ts";
 import type { Session, Target } from "./session.ts";
 
-/** One line a choice, with what it means after a tab; what the shell is to do beside them, as Cobra numbers it. */
+/**
+ * The candidates for shell completion, each with an optional description, and whether the shell should complete file
+ * names.
+ */
 export interface Completion {
   readonly choices: readonly (string | readonly [word: string, about: string])[];
   readonly files?: true;
@@ -15,13 +18,13 @@ export interface Completion {
 
 export interface Places {
   contexts(target: Target): readonly string[];
-  /** @throws where the options name no API server. */
+  /** @throws if the options do not select an API server */
   connect(target: Target): Session;
 }
 
 /**
- * What may stand in the place of the last word, by those before it. The API server is asked for names only, and whatever fails gives no
- * choice: a message would end up in the user's command line.
+ * Returns the candidates for the last word, based on the words before it. The API server is only queried for names. A
+ * failure yields no candidates, because an error message would end up in the user's command line.
  */
 export async function completionFor(
   words: readonly string[],
@@ -33,7 +36,10 @@ export async function completionFor(
   return { ...found, choices: found.choices.filter((choice) => wordOf(choice).startsWith(typed)) };
 }
 
-/** As kubectl reads it: `:0` lets the shell complete files, `:4` does not. */
+/**
+ * Formats the candidates for kubectl: one per line, with the description after a tab. The last line is a Cobra
+ * directive: `:0` lets the shell complete file names, and `:4` does not.
+ */
 export function completionText({ choices, files }: Completion): string {
   const lines = choices.map((choice) => (typeof choice === "string" ? choice : choice.join("\t")));
   return [...lines, files ? ":0" : ":4"].map((line) => `${line}\n`).join("");
@@ -53,7 +59,7 @@ async function choicesFor(
     return { choices: subcommands.map(({ name, about }) => [name.split(" ")[1] ?? "", about]) };
   const options = known ? optionsOf(known) : {};
   const awaited = valueAwaited(before, options);
-  // Without what the last option still waits for, the rest can be read.
+  // Drop a trailing option that still lacks its value, so that the rest can be parsed.
   const { given, words } = read(awaited === undefined ? before : before.slice(0, -1), commands);
   const target = {
     namespace: given["namespace"],
@@ -76,7 +82,7 @@ function firstWords(commands: readonly Command[]): Completion["choices"] {
 }
 
 function read(before: readonly string[], commands: readonly Command[]) {
-  // A name that is still missing is no fault here.
+  // A missing positional argument is not an error during completion.
   const lenient = commands.map((command) => ({
     ...command,
     words: [{ name: "", needed: false, many: true as const }],
@@ -109,7 +115,7 @@ async function valuesOf(option: string, target: Target, places: Places): Promise
   }
 }
 
-/** A user who presses Tab does not wait longer. */
+/** A short timeout, because the user is waiting after pressing Tab. */
 const soon = { timeoutMillis: 2_000 };
 
 async function wordsFor(

@@ -15,7 +15,7 @@ zsh takes the script after: autoload -U +X bashcompinit && bashcompinit`,
   },
 });
 
-/** Words as they are typed go to the program, which answers as it answers kubectl. */
+/** The script passes the typed words to the plugin, which responds in the same format as it does for kubectl. */
 const script = `_kubectl_jet() {
   local line
   COMPREPLY=()

@@ -11,10 +11,11 @@ import type { Session } from "./session.ts";
 const triesAtMost = 5;
 
 /**
- * Changes a JetCluster as it is now: an edit by another user between our read and our write is kept, and the change is
- * computed again from it.
- * @param change of the newest version. Nothing: it is as it should be. It may throw Refused.
- * @returns the JetCluster, and whether it was changed.
+ * Patches the current version of a JetCluster. If the object changes between the read and the write, that change is
+ * kept and the patch is computed again.
+ * @param change computes the patch from the latest version. It returns no operations if no change is needed, and may
+ * throw Refused.
+ * @returns the JetCluster, and whether it was changed
  */
 export async function edit(
   session: Session,
@@ -44,7 +45,10 @@ export async function edit(
 
 const fieldManager = "kubectl-jet";
 
-/** A failed `test` of the patch is no refusal of the change. */
+/**
+ * Returns true if the object changed since it was read. A failed `test` operation does not mean that the API server
+ * rejected the change itself.
+ */
 function isOutdated(error: unknown): boolean {
   return error instanceof ConflictError || (error instanceof InvalidError && !isRefusal(error));
 }
@@ -56,7 +60,7 @@ export function annotate({ metadata }: JetCluster, name: string, value: string):
   return [...whole, { op: "add", path: annotationPath(name), value }];
 }
 
-/** What keeps the operator from doing what was just asked for. */
+/** Returns a note if the JetCluster is paused, because the operator will then not act on the edit. */
 export function pausedNotice(session: Session, { metadata }: JetCluster): string[] {
   const { [annotation.paused]: paused } = metadata.annotations ?? {};
   if (paused === undefined || paused === "false") return [];

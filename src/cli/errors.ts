@@ -1,4 +1,7 @@
-/** The arguments, or what they name on this machine, are not accepted: exit code 2, and nothing was asked of the API server. */
+/**
+ * The arguments, or the local files that they name, are invalid. Nothing was sent to the API server. The exit code is
+ * 2.
+ */
 export class UsageError extends Error {
   constructor(problem: string) {
     super(problem);
@@ -6,7 +9,7 @@ export class UsageError extends Error {
   }
 }
 
-/** It was asked for properly and cannot be done: exit code 1. */
+/** The request is valid but cannot be carried out. The exit code is 1. */
 export class Refused extends Error {
   constructor(problem: string) {
     super(problem);

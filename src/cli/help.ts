@@ -1,7 +1,7 @@
 import { optionsOf } from "./arguments.ts";
 import type { Command, Option, Word } from "./command.ts";
 
-/** The last lines of the plugin's own help, and of docs/kubectl-jet.md. */
+/** Shown at the end of the plugin's help and of docs/kubectl-jet.md. */
 export const exitCodes = [
   [0, "done; `why`, `plan`: nothing stands in the way"],
   [1, "not done: not found, refused, or the API server does not answer"],

@@ -42,7 +42,8 @@ FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
       licenseSecret: given["license-secret"],
     };
     const input = await readInput(file, terminal, maxMebibytes);
-    // The schemas and their validator would slow down the start of every other command.
+    // Load the converter lazily, because the schemas and their validator would slow down the start of every other
+    // command.
     const { convert } = await import("./import/convert.ts");
     const { manifest, notes } = convert(input, options);
     terminal.complain(notes.map(noteText).join(""));

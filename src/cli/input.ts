@@ -3,7 +3,7 @@ import { UsageError } from "./errors.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface Input {
-  /** What messages call it: the path, or "standard input". */
+  /** The name used in messages: the path, or "standard input". */
   readonly source: string;
   readonly text: string;
 }

@@ -36,7 +36,7 @@ export const jobs = defineCommand({
   },
 });
 
-/** Name, status, protection, reason. */
+/** Returns one row per job, with its name, status, protection and reason. */
 export function jobRows(clusters: readonly JetCluster[]): string[][] {
   return clusters.flatMap(({ status }) =>
     (status?.jobs ?? []).map(({ id, name, status: word, protected: isProtected, quorum, reason, snapshot }) => {

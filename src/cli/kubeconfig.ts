@@ -9,9 +9,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const podToken = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
- * The configuration that kubectl would use: the file that is named, else those of KUBECONFIG, else ~/.kube/config, else the pod's
- * service account. Where several files have the same name or a current context, the first one wins: client-node takes the last, and
- * would speak to another cluster than kubectl does.
+ * Loads the configuration that kubectl would use. In order of precedence, that is the named file, the files in
+ * KUBECONFIG, ~/.kube/config, or the pod's service account. If several files define the same name or a current context,
+ * the first one wins. client-node would use the last one, and so could connect to a different cluster than kubectl.
  * @throws UsageError
  */
 export function readKubeConfig(
@@ -36,7 +36,7 @@ export function readKubeConfig(
 function defaultConfig({ KUBECONFIG: given = "" }: Environment): KubeConfig {
   const named = given.split(delimiter).filter((file) => file !== "");
   const files = named.length > 0 ? named : [join(homedir(), ".kube", "config")];
-  // As kubectl: one that is not there is as good as an empty one.
+  // Like kubectl, treat a missing file as an empty one.
   const [first, ...others] = files.filter((file) => existsSync(file)).map((file) => fileConfig(file, "kubeconfig"));
   if (first) return others.reduce(merged, first);
   const config = new KubeConfig();

@@ -73,7 +73,7 @@ interface Line {
   readonly text: string;
 }
 
-/** A pod whose log cannot be had is named, and keeps no other's back. */
+/** Reads the logs of all pods concurrently. A log that cannot be read is reported and does not block the others. */
 async function readEach(terminal: Terminal, pods: readonly Pod[], read: (pod: Pod) => Promise<void>): Promise<number> {
   const results = await Promise.all(
     pods.map(async (pod) => {
@@ -109,7 +109,7 @@ async function followAll(session: Session, pods: readonly Pod[], query: LogQuery
   });
 }
 
-/** A followed log ends with its container, or with this program. */
+/** This signal never fires. A followed log ends when its container or this program exits. */
 const untilEnded = new AbortController().signal;
 
 async function* linesOf({ logs: all }: Session, pod: Pod, query: LogQuery): AsyncGenerator<Line> {

@@ -17,14 +17,14 @@ export interface Surroundings {
   readonly environment: Environment;
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** Replaces the real waiting between polls. */
+  /** Replaces the real delay between polls. */
   readonly pause?: Session["pause"];
 }
 
 /**
  * Runs one command of the plugin.
- * @param argv after the program's name
- * @returns the exit code, see `exitCodes`
+ * @param argv the arguments after the program name
+ * @returns the exit code; see `exitCodes`
  */
 export async function runPlugin(argv: readonly string[], surroundings: Surroundings): Promise<number> {
   const { terminal } = surroundings;
@@ -104,7 +104,7 @@ function connectionsOf({ environment, pause }: Surroundings) {
   };
 }
 
-/** Undefined for a fault of this program. */
+/** Returns the message for an expected error, or undefined if the error indicates a bug in this program. */
 function textOf(error: unknown): string | undefined {
   if (error instanceof Refused) return error.message;
   if (error instanceof TransportError) return `the API server does not answer: ${error.message}`;

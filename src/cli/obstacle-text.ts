@@ -8,8 +8,8 @@ import type { Session } from "./session.ts";
 import { agoText, painted, type Terminal } from "./terminal.ts";
 
 /**
- * Sentences have commands in them, too, and names of jobs, which may be anything.
- * @returns the text with its commands as this user must give them
+ * Returns a function that adds the user's connection flags to the kubectl commands in a message. Messages also contain
+ * job names, which can be any text and are left unchanged.
  */
 export function commandsIn({ kubectl }: Session, { status }: JetCluster): (text: string) => string {
   const names = (status?.jobs ?? []).flatMap(({ name = "" }) => (name.includes("kubectl ") ? [name] : []));
@@ -57,7 +57,7 @@ export function obstacleText(terminal: Terminal, cluster: JetCluster, obstacle: 
   const head = `${namespacedName(cluster)}: ${painted(terminal, "yellow", check)}${since === undefined ? "" : `, for ${agoText(since, now)}`}\n`;
   const texts = [["Seen", observed] as const, ["Needed", needed] as const, ["Helps", remedy] as const];
   const said = texts.flatMap(([label, text]) => (text === undefined ? [] : paragraph(terminal, label, text)));
-  // On one line however long it is: it is there to be copied.
+  // Never wrap a command, because the user will copy it.
   const line = (label: string, text: string) =>
     `  ${label.padEnd(labelWidth)}${painted(terminal, "bold", printableLine(text))}\n`;
   const run = command === undefined ? "" : line("Run", command);

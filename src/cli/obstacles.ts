@@ -2,23 +2,26 @@ import type { BlockedBy, Condition, JetCluster } from "../api/jet-cluster.ts";
 import { conditionOf } from "./clusters.ts";
 import { offerCommand, offersOf } from "./offers.ts";
 
-/** What keeps a JetCluster from being as its spec wants it, or its jobs from running. */
+/** A problem that keeps a JetCluster from matching its spec, or keeps its jobs from running. */
 export interface Obstacle {
-  /** In docs/troubleshooting.md, with what its message does not say. */
+  /** The name of the check. docs/troubleshooting.md explains it in more detail than the message does. */
   readonly check: string;
   readonly observed: string;
   readonly needed?: string;
   readonly remedy?: string;
   readonly command?: string;
-  /** Where there is a choice: the remedy says what each costs. */
+  /** Alternative commands, if the user has a choice. The remedy describes the cost of each. */
   readonly otherCommands?: readonly string[];
   readonly since?: string;
 }
 
-/** Trouble that no step of the operator waits for: jobs that need a person, lost state, failing backups and unreachable members. */
+/**
+ * Conditions for problems that no step of the operator waits on: jobs that need the user, lost state, failing backups
+ * and unreachable members.
+ */
 const lasting = ["StateLost", "JobsHealthy", "BackedUp", "ExternalAccessReady"];
 
-/** These conditions describe what the operator is doing. They never report trouble of their own. */
+/** These conditions describe what the operator is doing. They never report a problem of their own. */
 const progress = ["Ready", "Reconciling", "Stalled", "Suspended"];
 
 const operatorCommand = "kubectl get deployments -A -l app.kubernetes.io/part-of=jet-operator";
@@ -28,7 +31,7 @@ export function obstaclesOf(cluster: JetCluster): Obstacle[] {
   const others = lasting
     .flatMap((type) => conditionOf(cluster, type) ?? [])
     .filter((condition) => isBad(condition) && !told.some(({ check }) => isTold(condition, check)));
-  // Between two attempts of a stop or a restore, only Stalled remembers that the previous one failed.
+  // Between two attempts of a stop or a restore, only the Stalled condition records that the previous attempt failed.
   const stalled = conditionOf(cluster, "Stalled");
   const retried = stalled?.status === "True" && !told.some(({ check }) => check === stalled.reason) ? [stalled] : [];
   return [
@@ -38,7 +41,7 @@ export function obstaclesOf(cluster: JetCluster): Obstacle[] {
   ];
 }
 
-/** Every other condition that reports trouble, including those that a newer operator adds. */
+/** Returns all other conditions that report a problem, including those that a newer operator adds. */
 export function risksOf({ status }: JetCluster): Condition[] {
   const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
   return (status?.conditions ?? [])
@@ -46,7 +49,10 @@ export function risksOf({ status }: JetCluster): Condition[] {
     .filter((condition) => isBad(condition) || hasHighQuorum(condition));
 }
 
-/** Status speaks of no spec, or of an earlier one. An operator that runs takes an edit up within a second. */
+/**
+ * Returns an obstacle if the status is missing or describes an earlier spec. A running operator processes an edit
+ * within a second.
+ */
 function unseen({ metadata, status }: JetCluster): Obstacle[] {
   const observed = status?.observedGeneration ?? -1;
   if (observed >= (metadata.generation ?? 0)) return [];
@@ -77,12 +83,15 @@ function isBad({ type, status }: Condition): boolean {
   return type === "StateLost" ? status !== "False" : status === "False";
 }
 
-/** The same loss is told by a condition of its name and by its check. */
+/** Returns true if the check reports the same problem as the condition, such as a loss that appears in both. */
 function isTold({ type, reason }: Condition, check: string): boolean {
   return check === type || check === reason;
 }
 
-/** The message has all that helps; an acceptance that it offers is its command. */
+/**
+ * Converts a condition to an obstacle. The message already contains the remedy. The commands are those of the
+ * acceptances that the condition offers.
+ */
 function obstacleOf(cluster: JetCluster, condition: Condition): Obstacle {
   const { reason: check, message: observed, lastTransitionTime: since } = condition;
   const [command, ...otherCommands] = offersOf(cluster, condition.type).map((offer) => offerCommand(cluster, offer));

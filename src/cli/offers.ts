@@ -2,7 +2,7 @@ import type { JetCluster } from "../api/jet-cluster.ts";
 import { annotation } from "../api/names.ts";
 import type { AcceptedAction } from "../core/evidence/accept.ts";
 
-/** What each acceptance means, for the user who is about to give it. */
+/** The description of each action, shown to the user who is about to accept it. */
 export const meaningOf: Record<AcceptedAction, string> = {
   "lose-data": "go on with what was asked for, although jobs or maps lose state by it",
   "submit-again": "change the engine's minor version, and submit the jobs again yourself, each from its state",
@@ -18,9 +18,9 @@ export interface Offer {
 }
 
 /**
- * Returns what the operator asks the user to accept. Any other annotation would accept the next loss before the user has
- * seen it. An offer for an earlier version of the spec no longer counts.
- * @param explainedBy Limits the result to the offers of one failed check or condition.
+ * Returns the acceptances that the operator currently requests. Setting the annotation to any other value would accept
+ * the next loss before the user has seen it. Requests for an earlier generation of the spec are ignored.
+ * @param explainedBy limits the result to the acceptances of one failed check or condition
  */
 export function offersOf({ metadata, status }: JetCluster, explainedBy?: string): Offer[] {
   const offers = new Map<AcceptedAction, Offer>();

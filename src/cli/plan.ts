@@ -57,7 +57,10 @@ Objects of other kinds in the file are passed over. Ends with 3 when something s
   },
 });
 
-/** As kubectl has it: the manifest's own, which an option may only repeat. @throws UsageError */
+/**
+ * Resolves the namespace as kubectl does: the manifest's namespace takes precedence, and --namespace must match it.
+ * @throws UsageError
+ */
 function namespaceOf({ metadata }: Manifest, file: string, session: Session, given: object) {
   const { namespace = session.namespace } = metadata;
   const { namespace: asked }: { readonly namespace?: string } = given;
@@ -72,9 +75,9 @@ interface Told {
 }
 
 interface Obstacles {
-  /** Of the cluster as it is. */
+  /** Obstacles of the cluster in its current state. */
   readonly present: readonly Obstacle[];
-  /** Of the change: what a person is to do meanwhile, and what ends it. */
+  /** Obstacles of the planned change: what the user must do while it runs, and what stops it. */
   readonly ahead: readonly Obstacle[];
 }
 
@@ -91,8 +94,9 @@ function obstacles(session: Session, { live, cluster, found }: Told): Obstacles 
 }
 
 /**
- * The edit is not applied yet: there is nothing to patch, and an acceptance given before it would be that of whatever edit comes first. The
- * plugin gives one only once the operator asks for it.
+ * Adapts an obstacle's commands to an edit that is not applied yet. There is nothing to patch yet, and an acceptance
+ * annotation set in advance would apply to whichever edit comes first. The plugin's accept command is shown instead,
+ * because it only accepts what the operator has requested.
  */
 function onceApplied(session: Session, { metadata }: JetCluster, obstacle: Obstacle): Obstacle {
   const { command, otherCommands: _, remedy, ...said } = obstacle;
@@ -107,7 +111,7 @@ function onceApplied(session: Session, { metadata }: JetCluster, obstacle: Obsta
   };
 }
 
-/** For programs. */
+/** Builds the output for `-o json`. */
 function factsOf({ live, cluster, found, present, ahead }: Told & Obstacles) {
   const { namespace, name } = cluster.metadata;
   const steps = found.steps.map(({ window, ...step }) => ({

@@ -9,7 +9,10 @@ export interface Pod extends KubeObject {
   };
 }
 
-/** Members first, then those that save or restore, each by name. */
+/**
+ * Lists the cluster's pods: first the members, then the pods that save or restore an archive, each group sorted by
+ * ordinal.
+ */
 export async function podsOf({ client }: Session, namespace: string, cluster: string): Promise<Pod[]> {
   const selectors = [`${label.cluster}=${cluster}`, `${label.archiveOf}=${cluster}`];
   const lists = await Promise.all(
@@ -22,7 +25,7 @@ const ordinalOf = ({ metadata }: Pod) => Number(/-(\d+)$/.exec(metadata.name)?.[
 
 const ownContainers = [engineContainerName, "archive", "operator"];
 
-/** Others may have been added to the pod, also before ours. */
+/** Finds the main container by name, because other containers may have been added to the pod, even before it. */
 export function mainContainer({ spec: { containers } }: Pod): string | undefined {
   return (containers.find(({ name }) => ownContainers.includes(name)) ?? containers[0])?.name;
 }

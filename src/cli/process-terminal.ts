@@ -2,7 +2,10 @@ import { once } from "node:events";
 import process from "node:process";
 import type { Terminal } from "./terminal.ts";
 
-/** Standard output and error. Ends the process quietly when the reader closes the pipe, as `head` does. */
+/**
+ * Returns a terminal for the process's standard streams. The process exits silently when the reader closes the pipe, as
+ * `head` does.
+ */
 export function processTerminal(): Terminal {
   const { stdout, stderr } = process;
   stdout.on("error", (error: NodeJS.ErrnoException) => {

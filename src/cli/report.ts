@@ -66,7 +66,10 @@ your jobs and the engine print: look through them before you send the file.`,
   },
 });
 
-/** For its owner alone. Nothing is left of one that could not be written whole. @throws Refused */
+/**
+ * Creates a file that only its owner can read. A partially written file is removed.
+ * @throws Refused
+ */
 function writeNew(file: string, content: Buffer): void {
   let isOurs = false;
   try {

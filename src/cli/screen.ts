@@ -18,7 +18,10 @@ import {
 
 const jobsShown = 10;
 
-/** What column STATUS of `kubectl get` has, green when the cluster is as it should be and red when only a person can help. */
+/**
+ * Returns the value of the STATUS column of `kubectl get`. It is green if the cluster is healthy, and red if the user
+ * must act.
+ */
 export function wordOf(terminal: Terminal, cluster: JetCluster): Cell {
   const ready = conditionOf(cluster, "Ready");
   const word = ready?.reason ?? "Unknown";
@@ -29,7 +32,10 @@ export function wordOf(terminal: Terminal, cluster: JetCluster): Cell {
 
 type Plugin = (rest: string) => string;
 
-/** Everything that one screen has room for; what is longer names the command that has the rest. */
+/**
+ * Formats the status of one cluster to fit on one screen. Where details are left out, it names the command that shows
+ * them.
+ */
 export function screenOf(terminal: Terminal, cluster: JetCluster, now: number, plugin: Plugin): string {
   const { namespace, name } = cluster.metadata;
   const obstacles = obstaclesOf(cluster);

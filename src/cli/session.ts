@@ -4,22 +4,28 @@ import { operatorVersion } from "../config/version.ts";
 import { createKubeClient, type KubeClient } from "../kube/client.ts";
 import { createPodLogs, type PodLogs } from "../kube/pod-logs.ts";
 
-/** The options that say where. */
+/** The options that select the API server and the namespace. */
 export interface Target {
   readonly namespace?: string | undefined;
   readonly context?: string | undefined;
   readonly kubeconfig?: string | undefined;
 }
 
-/** The API server that a call speaks to. */
+/** The connection to the API server for one invocation. */
 export interface Session {
   readonly client: KubeClient;
   readonly logs: PodLogs;
-  /** Of `-n`, else of the context, else `default`. */
+  /** The namespace from `-n`, otherwise from the context, otherwise `default`. */
   readonly namespace: string;
-  /** A command of status as this user must give it: kubectl's own default may be another cluster. */
+  /**
+   * Adds the user's --kubeconfig and --context flags to a kubectl command, because kubectl's default may be a different
+   * cluster.
+   */
   kubectl(command: string): string;
-  /** The same for a command of this plugin, whose options stand behind its name. @param rest such as `stop orders` */
+  /**
+   * Builds a command of this plugin with the same flags, which must follow the plugin's name.
+   * @param rest the command and its arguments, such as `stop orders`
+   */
   plugin(rest: string): string;
   /** Waits between two polls. */
   pause(millis: number): Promise<void>;
@@ -47,7 +53,7 @@ function flagsOf({ context, kubeconfig }: Target): string {
   return given.map(([flag, value]) => (value === undefined ? "" : ` ${flag}=${quoted(value)}`)).join("");
 }
 
-/** For a POSIX shell. */
+/** Quotes a word for a POSIX shell. */
 function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

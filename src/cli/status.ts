@@ -31,7 +31,7 @@ export const status = defineCommand({
   },
 });
 
-/** For programs: the status as `kubectl get -o json` has it, without the rest of the object. */
+/** Builds the output for `-o json`: the status as `kubectl get -o json` shows it, without the rest of the object. */
 function factsOf(cluster: JetCluster) {
   const { namespace, name, generation } = cluster.metadata;
   const { replicas, suspend } = cluster.spec;

@@ -2,14 +2,17 @@ import { styleText } from "node:util";
 import { printableJson } from "../terminal/printable.ts";
 import { type Cell, table, textOf } from "../terminal/table.ts";
 
-/** Where the plugin writes. */
+/** The plugin's input and output streams. */
 export interface Terminal {
-  /** Undefined: a file or another program, which gets neither colours nor tables. */
+  /**
+   * The width of the terminal. Undefined if the output is a file or a pipe, which gets neither colors nor aligned
+   * tables.
+   */
   readonly columns: number | undefined;
   readonly colours: boolean;
-  /** What was asked for. Answers when there is room for more. */
+  /** Writes the command's result to standard output. Resolves when the stream can accept more. */
   print(text: string): Promise<void> | void;
-  /** What is wrong, and what belongs to no output. */
+  /** Writes errors and notes to standard error. */
   complain(text: string): void;
   /** The bytes of standard input. */
   input(): AsyncIterable<Uint8Array>;
@@ -27,7 +30,9 @@ export function painted(terminal: Terminal, colour: Colour, text: string): strin
 
 export const paintedCell = (cell: Cell) => (typeof cell === "string" ? cell : cell.paint(cell.text));
 
-/** A table for people; for programs a line a row, its cells apart by tabs. The first row names the columns. */
+/**
+ * Formats rows as an aligned table on a terminal, and otherwise as tab-separated lines. The first row is the header.
+ */
 export function rowsText(terminal: Terminal, [head = [], ...rows]: readonly (readonly Cell[])[]): string {
   if (terminal.columns === undefined) {
     return [head, ...rows].map((row) => `${row.map(textOf).join("\t")}\n`).join("");
@@ -35,7 +40,7 @@ export function rowsText(terminal: Terminal, [head = [], ...rows]: readonly (rea
   return table([head.map((cell) => coloured(terminal, "bold", textOf(cell))), ...rows], terminal.columns);
 }
 
-/** What is known of one thing, a line each. */
+/** Formats name-value pairs, one per line. */
 export function factsText(terminal: Terminal, facts: readonly (readonly [name: string, value: string])[]): string {
   if (terminal.columns === undefined) return facts.map(([name, value]) => `${name}\t${value}\n`).join("");
   return table(facts, terminal.columns);
@@ -50,11 +55,11 @@ const units = [
   ["s", 1_000],
 ] as const;
 
-/** `3 min`: its largest unit, of which there are two at least. */
+/** Formats a duration, such as `3 min`, in the largest unit that fits at least twice. */
 export function durationText(millis: number): string {
   const [unit, size] = units.find(([, each]) => millis >= 2 * each) ?? ["s", 1_000];
   return `${Math.max(0, Math.floor(millis / size))} ${unit}`;
 }
 
-/** Of a time in status, which may be ahead of this machine's clock. */
+/** Formats the age of a timestamp from the status. The timestamp may be ahead of the local clock. */
 export const agoText = (time: string, now: number) => durationText(now - Date.parse(time));

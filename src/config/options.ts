@@ -1,13 +1,16 @@
 import * as z from "zod";
 
-/** One setting: `--name`, or the environment variable that `environmentName` makes of it; the flag wins. */
+/**
+ * An operator setting. It is read from the flag `--name` or from the environment variable that `environmentName`
+ * derives from that name. The flag takes precedence.
+ */
 export interface Option<T> {
   readonly about: string;
-  /** What is accepted, in words, for errors and `--help`. */
+  /** A description of the valid values, for error messages and `--help`. */
   readonly accepts: string;
-  /** Taken when neither flag nor variable is given; undefined = required. */
+  /** The default value, used when neither the flag nor the variable is set. If undefined, the option is required. */
   readonly fallback: string | undefined;
-  /** Text to value. */
+  /** Parses and validates the text of the option. */
   readonly schema: z.ZodType<T, string>;
 }
 
@@ -20,7 +23,7 @@ const option = <T>(
 
 const dnsLabel = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 const dnsSubdomain = /^(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
-/** A repository: host with optional port, path in lower case, neither tag nor digest. */
+/** An image repository: a host with an optional port and a lowercase path, without a tag or digest. */
 const repository = /^[a-zA-Z0-9.-]+(:\d{1,5})?(\/[a-z0-9]+([._-]+[a-z0-9]+)*)+$/;
 const labelKey = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const labelValue = /^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/;
@@ -34,7 +37,7 @@ const namespaces = z
   .pipe(z.array(z.string().regex(dnsLabel)).transform((list) => [...new Set(list)].sort()));
 
 const unit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
-/** Milliseconds. */
+/** Parses a duration such as `15s` into milliseconds. */
 const duration = z
   .string()
   .regex(/^\d{1,6}(ms|s|m)$/)
@@ -42,12 +45,12 @@ const duration = z
   .pipe(z.number().positive());
 
 export interface ListenAddress {
-  /** Undefined = every interface. */
+  /** If undefined, the server listens on all interfaces. */
   readonly host: string | undefined;
   readonly port: number;
 }
 
-/** `:8080`, `127.0.0.1:8080`, `[::1]:8080`. */
+/** Parses an address such as `:8080`, `127.0.0.1:8080` or `[::1]:8080`. */
 const listenAddress = z
   .string()
   .regex(/^(\[[0-9a-f:]+\]|[A-Za-z0-9.-]*):\d{1,5}$/)
@@ -96,7 +99,7 @@ const peer = z
   .strictObject({ podSelector: labelSelector.exactOptional(), namespaceSelector: labelSelector.exactOptional() })
   .refine((value) => value.podSelector !== undefined || value.namespaceSelector !== undefined);
 
-/** Pods as a NetworkPolicy names them: `podSelector`, `namespaceSelector` or both. */
+/** A NetworkPolicy peer that selects pods with `podSelector`, `namespaceSelector` or both. */
 export type Peer = z.output<typeof peer>;
 
 const peers = z
@@ -123,11 +126,11 @@ const image = (engine: string, fallback: string) =>
     z.string().regex(repository),
   );
 
-/** As the kubelet takes it, with tag or digest. */
+/** An image reference as the kubelet accepts it, with an optional tag or digest. */
 const reference =
   /^([a-zA-Z0-9.-]+(:\d{1,5})?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[\w][\w.-]{0,127})?(@sha256:[0-9a-f]{64})?$/;
 
-/** Everything that can be set, by flag name. */
+/** All operator settings, by flag name. */
 export const options = {
   "watch-namespaces": option(
     "namespaces whose JetClusters are managed; empty = all",
@@ -219,5 +222,5 @@ export const options = {
 export type OptionName = keyof typeof options;
 export type Values = { readonly [Name in OptionName]: z.output<(typeof options)[Name]["schema"]> };
 
-/** `watch-namespaces` → `JET_OPERATOR_WATCH_NAMESPACES`. */
+/** Returns the environment variable for a flag, such as `JET_OPERATOR_WATCH_NAMESPACES` for `watch-namespaces`. */
 export const environmentName = (flag: string) => `JET_OPERATOR_${flag.replaceAll("-", "_").toUpperCase()}`;

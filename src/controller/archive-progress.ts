@@ -5,28 +5,37 @@ import { type AddressPolicy, podAddressPolicy } from "../engine/addresses.ts";
 import { exchange, type HttpLimits } from "../engine/http-exchange.ts";
 
 /**
- * How far the Job that saves or restores is, asked of its pod. An answer stands for ten seconds: what moves with it in
- * status is not written more often. Nothing is asked, and no connection is left, where no Job saves or restores.
+ * Polls the pod of the save or restore Job for its progress. A response is cached for ten seconds, which also limits
+ * how often progress is written to status. Without such a Job, no request is sent and no connection stays open.
  */
 export interface ProgressSource {
-  /** Never throws. @returns undefined where there is no Job to ask, and while one that has just begun does not answer yet */
+  /**
+   * Returns the current progress. Never throws.
+   * @returns undefined if there is no Job to poll, or if a Job that has just started does not respond yet.
+   */
   observe(key: string, work: ArchiveWork | undefined, signal: AbortSignal): Promise<ProgressFacts | undefined>;
   forget(key: string): void;
 }
 
 export interface ProgressOptions {
-  /** Milliseconds of a clock that only goes forward. */
+  /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
-  /** Default: pod addresses, loopback refused. */
+  /** The addresses that may be polled. The default allows pod addresses and rejects loopback. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<HttpLimits>;
   readonly port?: number;
 }
 
 const standsMillis = 10_000;
-/** That nothing has begun yet moves nothing in status. */
+/**
+ * The cache lifetime while the Job reports no progress yet. It can be short, because such a response does not change
+ * status.
+ */
 const idleMillis = 1_000;
-/** One that does not answer may not be up yet, or already gone before its pod's status says so. */
+/**
+ * How long a pod may be unresponsive before that is reported. It may not be up yet, or may have exited before its
+ * status shows it.
+ */
 const patienceMillis = 30_000;
 
 const defaultLimits: HttpLimits = {
@@ -40,7 +49,7 @@ interface Look {
   readonly uid: string;
   readonly phase: ArchiveWork["phase"];
   readonly at: number;
-  /** What counts: for a short silence what it said before. */
+  /** The progress to report. During a short outage, this is the previous response. */
   readonly facts: ProgressFacts | undefined;
   readonly silentSince: number | undefined;
 }
@@ -58,7 +67,7 @@ export function createProgressSource(options: ProgressOptions): ProgressSource {
       const at = options.now();
       const last = looks.get(key);
       const before = last?.uid === work.uid ? last : undefined;
-      // One that is ready by now answers, whatever it did before.
+      // A phase change bypasses the cache, because a pod that has become ready responds even if it did not before.
       if (before?.phase === work.phase && at - before.at < standsFor(before)) return before.facts;
       const look = lookOf(work, at, await ask(host, signal), before);
       looks.set(key, look);
@@ -78,7 +87,7 @@ function standsFor({ facts, silentSince }: Look): number {
   return silentSince === undefined && facts?.known && !facts.progress ? idleMillis : standsMillis;
 }
 
-/** One that is over tells all in its last words. */
+/** Returns the address to poll. A finished Job is not polled, because its termination message has the full result. */
 function hostOf({ address, phase, deleting }: ArchiveWork): string | undefined {
   return deleting || phase === "Succeeded" || phase === "Failed" ? undefined : address;
 }

@@ -5,28 +5,35 @@ import { underRefusals } from "../core/plan/refused.ts";
 import type { Step } from "../core/plan/step.ts";
 import { sameJson } from "./same-json.ts";
 
-/** Written to the API server at once, and the next pass follows as soon as it is seen. Members may take their time. */
+/**
+ * Effects that only write to the API server, so the next reconcile follows as soon as the cache sees the write. Effects
+ * that involve members can take much longer.
+ */
 const briefEffects: readonly string[] = ["AddFinalizer", "CreateStatefulSet", "WriteLedger"];
-/** However many of them follow each other, status is behind no longer than this. */
+/** The longest time that status may lag, however many quick effects follow each other. */
 const behindAtMostMillis = 10_000;
 
-/** When a pass writes the status that it has found. */
+/** When a reconcile writes the status that it has computed. */
 export type StatusTiming =
   | { readonly write: "Now" }
-  /** Unless one of them is written: then the next pass follows at once. */
+  /**
+   * Write after the children are reconciled. If a child was written, skip the status, because the next reconcile
+   * follows immediately.
+   */
   | { readonly write: "AfterChildren" }
-  /** Not this pass. Another one has to follow within that time. */
+  /** Do not write in this reconcile. Another reconcile must follow within `withinMillis`. */
   | { readonly write: "Later"; readonly withinMillis: number };
 
 export interface BriefStatus {
   timingOf(key: string, observation: Observation, step: Step, status: JetClusterStatus): StatusTiming;
-  /** Status is not behind any more, or the cluster is gone. */
+  /** Resets the delay. Call it when status has been written or the cluster is deleted. */
   forget(key: string): void;
 }
 
 /**
- * A cluster that comes up would have its status written at each of a dozen steps. What is said first of a new one is written at once, as
- * a webhook may hold up the writes that follow, and so is all that befalls one that was Ready.
+ * Delays status writes, because a starting cluster would otherwise write its status at each of a dozen steps. The first
+ * status of a new cluster is written immediately, since a webhook may hold up the writes that follow. Anything that
+ * happens to a Ready cluster is also reported immediately.
  */
 export function createBriefStatus(): BriefStatus {
   const since = new Map<string, number>();
@@ -54,14 +61,14 @@ function earliest(observation: Observation, step: Step, status: JetClusterStatus
   if (shown.status === "True") return isHarmlessEdit(observation, step, status) ? "AfterChildren" : "Now";
   if (step.kind === "effect") return briefEffects.includes(step.effect.kind) ? "Later" : "Now";
   if (shown.reason !== "Forming" || observation.refused.length > 0) return "Now";
-  // Who waits for Ready connects next: the Service lets clients in by then.
+  // A client that waits for Ready connects next, so the Service must admit clients before Ready is published.
   if (readyIn(status)?.status === "True") return "AfterChildren";
   const ledger = ledgerOf(observation);
   const isNew = ledger !== undefined && ledger.formedSize === undefined;
   return isNew && step.kind === "wait" && !hasTrouble(observation) ? "Later" : "Now";
 }
 
-/** Children are all that follow it, and status would say that they have. */
+/** Returns whether a spec edit affects only the children. The new status would claim that they are already updated. */
 function isHarmlessEdit({ cluster }: Observation, step: Step, status: JetClusterStatus): boolean {
   const isEdited = cluster.status?.observedGeneration !== status.observedGeneration;
   return isEdited && step.kind === "done" && readyIn(status)?.status === "True";

@@ -19,7 +19,10 @@ import type { StoreChange } from "../kube/store.ts";
 import type { SharedInformers } from "../runtime/shared-informers.ts";
 import type { Urgency } from "./news.ts";
 
-/** Everything that a pass reads of Kubernetes: one watch a kind, of our own children only. */
+/**
+ * The informer caches that a reconcile reads. There is one per kind, and the child caches hold only objects that this
+ * operator manages.
+ */
 export interface Caches {
   readonly jetClusters: Informer<JetCluster>;
   readonly statefulSets: Informer<V1StatefulSet>;
@@ -30,17 +33,20 @@ export interface Caches {
   readonly podDisruptionBudgets: Informer<V1PodDisruptionBudget>;
   readonly networkPolicies: Informer<V1NetworkPolicy>;
   readonly persistentVolumeClaims: Informer<V1PersistentVolumeClaim>;
-  /** Those that save and restore. */
+  /** The Jobs that save and restore archives. */
   readonly jobs: Informer<V1Job>;
-  /** Those that back up running clusters. */
+  /** The CronJobs that back up running clusters. */
   readonly cronJobs: Informer<V1CronJob>;
 }
 
 export interface CacheOptions {
   readonly informers: Pick<SharedInformers, "watch">;
-  /** Called with the key of the JetCluster that a change may matter to; `initial` for what the first list brings. */
+  /**
+   * Called with the key of each JetCluster that a change may affect. `initial` is true for objects from the initial
+   * list.
+   */
   readonly onChange: (key: string, change: { readonly initial: boolean; readonly urgency: Urgency }) => void;
-  /** Default: each change is worth a pass at once. */
+  /** Classifies a change. By default, every change triggers an immediate reconcile. */
   readonly urgencyOf?: (change: StoreChange<KubeObject>) => Urgency;
 }
 
@@ -71,18 +77,24 @@ export function createCaches(options: CacheOptions): Caches {
     networkPolicies: children(resources.networkPolicies),
     persistentVolumeClaims: children(resources.persistentVolumeClaims),
     jobs: children(resources.jobs),
-    // Who gave an earlier release its rights by hand need not add any.
+    // Optional: hand-written RBAC for an earlier release may not allow listing CronJobs.
     cronJobs: children(resources.cronJobs, undefined, true),
   };
 }
 
-/** Most of a pod, and there are more of them than of all else. What it was made from its template's hash says. */
+/**
+ * Drops `pod.spec` except `nodeName` to save memory, since pods are the most numerous objects. The template-hash
+ * annotation identifies the template.
+ */
 const dropSpec: Drop = (pod) => {
   const whole = pod as { spec?: { nodeName?: string | undefined } };
   whole.spec = { nodeName: whole.spec?.nodeName };
 };
 
-/** The label names the cluster, of the object as it was and as it is: one that lost its label still has an owner. */
+/**
+ * Returns the keys of the clusters named by the object's labels before and after the change, so that removing the label
+ * still notifies the owner.
+ */
 function ownersOf(change: StoreChange<KubeObject>): Set<string> {
   const keys = [change.previous, change.object].flatMap((object) => {
     const name = object?.metadata.labels?.[label.cluster] ?? object?.metadata.labels?.[label.archiveOf];
@@ -92,8 +104,8 @@ function ownersOf(change: StoreChange<KubeObject>): Set<string> {
 }
 
 /**
- * Kinds of which nothing is known in a namespace, because they may not be read there: an empty cache is no evidence that there is
- * nothing. Of CronJobs nothing is decided.
+ * Returns the kinds that the operator is not permitted to read in a namespace. Their empty caches do not prove that no
+ * objects exist. CronJobs are exempt, because no decision depends on them.
  */
 export function unreadIn(caches: Caches, namespace: string): string[] {
   return (Object.keys(caches) as (keyof Caches)[])
@@ -105,7 +117,10 @@ export function allCaches(caches: Caches): Informer<unknown>[] {
   return Object.values(caches) as Informer<unknown>[];
 }
 
-/** The cache that answers for an object as the API server returned it. @throws RangeError for a kind that is not cached. */
+/**
+ * Returns the cache for the kind of an object that the API server returned.
+ * @throws RangeError if the kind is not cached.
+ */
 export function cacheOf(caches: Caches, { kind }: KubeObject): Informer<unknown> {
   const cache = caches[namesByKind.get(kind) as keyof Caches];
   if (!cache) throw new RangeError(`kind "${kind}" is not cached`);

@@ -21,25 +21,25 @@ import { placePods } from "./placement.ts";
 import type { Writes } from "./refusals.ts";
 import { comparedPartOf, desiredStatefulSet, driftOf } from "./stateful-set-drift.ts";
 
-/** What one pass did to the children that can be put right at any time. */
+/** What one reconcile did to the children that can be updated at any time. */
 interface Ensured {
   readonly written: readonly KubeObject[];
   readonly deleted: readonly KubeObject[];
-  /** Names of ours that others' objects carry, as `Kind/name`. Nothing was written over them. */
+  /** Child names that are in use by foreign objects, as `Kind/name`. Those objects were not overwritten. */
   readonly taken: readonly string[];
-  /** Manual changes of the StatefulSet that were reverted. */
+  /** The parts of the StatefulSet whose manual changes were reverted. */
   readonly reverted: readonly string[];
 }
 
 export interface Children {
   /**
-   * Makes, corrects and removes the children whose change disturbs no member. At rest it writes nothing. One that the API
-   * server refuses keeps none of the others from it.
+   * Creates, updates and deletes the children that can change without disrupting a member. It writes nothing in steady
+   * state. If the API server rejects one child, the others are still reconciled.
    */
   ensure(context: DesiredContext, observation: Observation, writes: Writes, signal: AbortSignal): Promise<Ensured>;
-  /** Writes the configuration files of a new template; the template itself is the driver's to write. */
+  /** Writes the configuration files of a new pod template. The WriteTemplate effect writes the template itself. */
   writeTemplateChildren(context: DesiredContext, signal: AbortSignal): Promise<void>;
-  /** The whole StatefulSet for its creation. */
+  /** Builds the complete StatefulSet for a create request. */
   newStatefulSet(context: DesiredContext, replicas: number, ledger: string): V1StatefulSet;
 }
 
@@ -84,13 +84,14 @@ async function ensureWanted(
 ): Promise<Outcome[]> {
   const { caches, context } = work;
   const { namespace, name } = context.cluster.metadata;
-  // While a template is pending its files are left as they are. Without any no member could start again.
+  // The configuration files are left unchanged while a new template is pending. If they are missing they are written
+  // anyway, because no member could restart without them.
   const hasFiles = caches.configMaps.get(namespace, childNames(name).config) !== undefined;
   const live = hasFiles ? observation.statefulSet : undefined;
   const memory = fit.of(context, live === undefined || live.templateHash === observation.templateHash);
   if (memory.holds) return [];
   const results: Outcome[] = [];
-  // One after the other: their order is part of what they are (core/desired/children.ts).
+  // Apply the children sequentially, because their order matters (see src/core/desired/children.ts).
   for (const child of undisruptiveChildren(context, live, observation.templateHash)) {
     const object = nameOf(child.resource, child.object.metadata?.name ?? "");
     results.push((await writes.attempt({ object }, () => ensureOne(work, child))) ?? {});
@@ -102,17 +103,20 @@ async function ensureWanted(
 
 const nameOf = (resource: Child["resource"] | "statefulSets", name: string) => `${resources[resource].kind}/${name}`;
 
-/** What need not be rendered or compared again: that takes longer than all the rest of a pass. */
+/** Remembers StatefulSet comparisons, because rendering and comparing takes longer than the rest of a reconcile. */
 export interface Judged {
-  /** StatefulSets as the cache has them in which nothing was to be put right, by what they were compared with. */
+  /** Maps each cached StatefulSet that needed no repair to the hash key of the spec that it was compared with. */
   readonly untouched: WeakMap<object, string>;
-  /** For specs as the cache has them: a digest of all that was compared when nothing differed. It outlasts changes of status and ledger. */
+  /**
+   * Maps each cached spec to a digest of the compared inputs when they had no drift. The digest stays valid across
+   * status and ledger changes.
+   */
   readonly fit: WeakMap<object, string>;
-  /** What the API server, or an admission webhook, made of the last correction although it was not asked for, by uid. */
+  /** The result of the last repair, by StatefulSet UID, if the API server or an admission webhook rewrote it. */
   readonly futile: Map<string, string>;
 }
 
-/** Far more than there are StatefulSets that something rewrites. */
+/** Far more than the number of StatefulSets that a webhook is likely to rewrite. */
 const futileAtMost = 10_000;
 
 export function nothingJudged(): Judged {
@@ -120,8 +124,9 @@ export function nothingJudged(): Judged {
 }
 
 /**
- * The planner's own writes of it have other preconditions; see stateful-set-drift.ts. Do not retry a patch that an
- * admission webhook rewrites (another registry in the image): it would differ for ever.
+ * Reverts drift in the StatefulSet (see src/controller/stateful-set-drift.ts). The planner's own writes use different
+ * preconditions. A patch that an admission webhook rewrites, for example to change the image registry, is not retried,
+ * because the result would always differ.
  */
 export async function revertManualChanges(
   client: KubeClient,
@@ -156,7 +161,7 @@ export async function revertManualChanges(
 }
 
 interface Outcome {
-  /** It needed no write. */
+  /** The live child, if it needed no write. */
   readonly fit?: KubeObject;
   readonly written?: KubeObject;
   readonly deleted?: KubeObject;
@@ -168,7 +173,7 @@ interface Work {
   readonly applier: Applier;
   readonly caches: Caches;
   readonly context: DesiredContext;
-  /** Names of ours that others' objects had a moment ago, as `Kind/name`. */
+  /** Child names that were recently found in use by foreign objects, as `Kind/name`. */
   readonly namesTaken: readonly string[];
   readonly signal: AbortSignal;
 }
@@ -189,7 +194,10 @@ async function ensureOne(work: Work, child: Child): Promise<Outcome> {
   return changed ? { written: changed } : { fit: live };
 }
 
-/** One that is there and in no cache lacks our label, whoever it belongs to. */
+/**
+ * Creates the child, or returns the live object if the name exists. An existing object that is not in the cache lacks
+ * the operator's label, whoever owns it.
+ */
 async function makeOrFind(
   { client, applier, signal }: Work,
   ref: ObjectRef,
@@ -215,8 +223,9 @@ async function ensureAbsent(work: Work, resource: Child["resource"], name: strin
 }
 
 /**
- * What effects create was found taken by that, and is not tried again while it counts as taken. A stranger's object
- * without our label is in no cache, so that only a live look tells when the name is free.
+ * Rechecks name conflicts for the objects that effects create. Such an effect is not retried while the conflict is
+ * recorded. A foreign object without the operator's label is not cached, so only a direct read shows when the name is
+ * free.
  */
 async function stillTaken(work: Work, known: readonly string[]): Promise<string[]> {
   const { namespace, name } = work.context.cluster.metadata;
@@ -238,7 +247,10 @@ function isOurs(object: KubeObject, { context }: Work): boolean {
   return belongsTo(context.cluster.metadata, object);
 }
 
-/** Where the child is there: with its uid, so that the API server refuses the write (409) when another one has the name by then. */
+/**
+ * Adapts the desired child to the existing object and adds its UID, so that the API server rejects the write (409) if
+ * another object has taken the name by then.
+ */
 function asItIs({ resource, object }: Child, live: object): object {
   const there: V1Service = live;
   const { metadata, ...rest } = resource === "services" ? withFamiliesOf(there.spec, object as V1Service) : object;

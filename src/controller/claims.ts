@@ -15,9 +15,10 @@ import { type KubeObject, resources } from "../kube/objects.ts";
 import type { Writes } from "./refusals.ts";
 
 /**
- * Keeps what every claim says of its cluster: the stamp, by which a cluster is known again when its StatefulSet is gone,
- * the owner, by which it goes with the JetCluster where the policy says so, and the size, which only grows. At rest it
- * writes nothing.
+ * Reconciles three things on each PVC of a cluster, and writes nothing in steady state:
+ * - the claim record annotation, which identifies the cluster after its StatefulSet is deleted;
+ * - the owner reference, which deletes the PVC with the JetCluster if the retention policy requires it;
+ * - the size, which can only grow.
  */
 export async function ensureClaims(
   client: KubeClient,
@@ -29,7 +30,7 @@ export async function ensureClaims(
   const ledger = ledgerOf(observation);
   const made = await makeArchiveClaim(client, context, observation, ledger, writes, signal);
   const written: KubeObject[] = made ? [made] : [];
-  // The StatefulSet of a predecessor may have been taken over, with its ledger.
+  // Use this JetCluster's UID, because the StatefulSet and its ledger may have been adopted from a predecessor.
   const { uid } = context.cluster.metadata;
   for (const claim of ownClaims(observation)) {
     const stamp = ledger ? stampOf({ ...ledger, uid }, clusterNameOf(context)) : claim.stamp;
@@ -49,8 +50,8 @@ export async function ensureClaims(
 }
 
 /**
- * The volume of archives. Never while one may be expected on it: a claim that a user deleted then is a loss to be told
- * of, not one to be covered by an empty one.
+ * Creates the archive PVC, but never while an archive is expected to be on it. If the user deleted the PVC at such a
+ * time, the loss must be reported instead of being hidden by an empty volume.
  */
 async function makeArchiveClaim(
   client: KubeClient,
@@ -61,7 +62,7 @@ async function makeArchiveClaim(
   signal: AbortSignal,
 ): Promise<KubeObject | undefined> {
   const claim = archiveClaim(context);
-  // Before there is a ledger only a backup needs it, that a new cluster begins with.
+  // Before a ledger exists, the PVC is needed only if the new cluster restores from a backup.
   const isWanted = ledger ? isNothingExpected(ledger) : !observation.statefulSet && context.cluster.spec.restoreFrom;
   if (!claim || observation.archive?.claim || !isWanted) return undefined;
   const { name = "", namespace = "" } = claim.metadata ?? {};
@@ -74,7 +75,10 @@ async function makeArchiveClaim(
   );
 }
 
-/** Written together with the stamp, so that an archive from this operator version is never mistaken for a legacy one. */
+/**
+ * Written together with the claim record, so that an archive from this operator version is never mistaken for a legacy
+ * one.
+ */
 const sharedIdentity = { [annotation.sharedIdentity]: "true" };
 
 function isNothingExpected({ stopped, operation }: Ledger): boolean {
@@ -84,8 +88,8 @@ function isNothingExpected({ stopped, operation }: Ledger): boolean {
 type AnyClaim = Pick<ClaimFacts, "name" | "uid" | "requested" | "stamp" | "tied">;
 
 /**
- * The stamp first, with owner and size as they are: where an admission plugin refuses the owner, or a storage class cannot grow its
- * volumes, only the write after it is refused.
+ * Chooses the next change to a PVC. The claim record is written first, with the owner and size unchanged. It is then
+ * stored even if an admission plugin rejects the owner reference or the storage class cannot expand volumes.
  */
 function nextWrite(
   claim: AnyClaim,
@@ -102,14 +106,17 @@ function nextWrite(
 }
 
 /**
- * Of the epoch alone nothing follows: a claim is not written at each step. What was read has its fields in another order than
- * what is created again.
+ * Compares claim records. The epoch is ignored, so that a PVC is not written at every step. The comparison is
+ * structural, because a parsed record has a different key order than a newly built one.
  */
 function isOutdated(written: Stamp | undefined, stamp: Stamp): boolean {
   return !isDeepStrictEqual({ ...written, epoch: 0 }, { ...stamp, epoch: 0 });
 }
 
-/** By number: the API server writes `1.5Gi` back as `1536Mi`, and a claim can only grow. */
+/**
+ * Returns whether the desired size is larger. Sizes are compared numerically, because the API server normalizes `1.5Gi`
+ * to `1536Mi` and a PVC can only grow.
+ */
 function grows(claim: AnyClaim, context: DesiredContext): boolean {
   const wanted = numberOf(wantedSizeOf(context) ?? "");
   const now = numberOf(claim.requested ?? "");

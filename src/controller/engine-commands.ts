@@ -10,18 +10,24 @@ import type { EngineJobs } from "../engine/jobs.ts";
 import type { EngineRest } from "../engine/rest.ts";
 import { askedOf } from "./jobs.ts";
 
-/** What the driver asks of the engine. Answers prove nothing: the effect shows, or not, in the next observation. */
+/**
+ * The commands that the reconciler sends to the engine. A response does not prove that a command took effect; only the
+ * next observation does.
+ */
 export interface EngineCommands {
   changeState(observation: Observation, to: AskedState, signal: AbortSignal): Promise<void>;
-  /** @param which.through a member of the side of a split that is meant, by uuid. */
+  /** @param which.through the UUID of a member on the intended side of a split. */
   suspendJob(observation: Observation, which: { job: string; through?: string }, signal: AbortSignal): Promise<void>;
   resumeJob(observation: Observation, job: string, signal: AbortSignal): Promise<void>;
   setProtection(observation: Observation, job: string, to: "On" | "Off", signal: AbortSignal): Promise<void>;
-  /** A question, not a command: the pods whose members do not say this of the cluster's state now, or do not answer. Not those that are no members. */
+  /**
+   * A read-only query. Returns the pods whose members currently report a different cluster state or do not respond.
+   * Pods that are not members are excluded.
+   */
   contradicting(observation: Observation, state: ClusterState, signal: AbortSignal): Promise<string[]>;
 }
 
-/** No member said whether it accepted the command. The pass ends as a failed one and comes again after a back-off. */
+/** No member reported whether it accepted the command. The reconcile fails and is retried with backoff. */
 class EngineSilent extends Error {
   constructor(command: string, reason: string) {
     super(`${command}: ${reason}`);
@@ -29,9 +35,9 @@ class EngineSilent extends Error {
   }
 }
 
-/** The engine said no. Status has its words; it is asked again after a back-off. */
+/** The engine rejected the command. Status shows the engine's message, and the command is retried with backoff. */
 export class CommandRefused extends Error {
-  /** What the engine said, after what it was asked for. */
+  /** The command, followed by the engine's message. */
   readonly said: string;
 
   constructor(command: string, reason: string) {
@@ -42,15 +48,16 @@ export class CommandRefused extends Error {
 }
 
 /**
- * PASSIVE waits for the jobs' last snapshots without a timeout, and a call that was given up still takes effect later
- * (seen on real engines). So the call is not waited for longer than this; the state is watched instead.
+ * The timeout for a cluster state change. A change to PASSIVE waits for the jobs' final snapshots without a timeout,
+ * and an abandoned call still takes effect later (observed on real engines). The operator therefore stops waiting after
+ * this time and polls the state instead.
  */
 const stateCallMillis = 10_000;
 
 export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): EngineCommands {
   return {
     async changeState(observation, to, signal) {
-      // One that is not there yet: after a split each side has a state of its own.
+      // Prefer a member that is not in the target state yet, because each side of a split has its own cluster state.
       const candidates = joined(observation);
       const member = candidates.find((m) => m.clusterState !== to) ?? candidates[0];
       const own = member?.view.find((seen) => seen.uuid === member.uuid);
@@ -58,7 +65,7 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
       const address = { host: ipOf(own.address), port: port.member };
       const change = { clusterName: runningName(observation), to, deadlineMillis: stateCallMillis };
       const answer = await rest.changeState(address, change, signal);
-      // No answer says nothing, and neither does a yes: the state is watched.
+      // Neither a timeout nor a success proves anything. The next observation shows the actual state.
       if (!answer.known && isRefused(answer.reason)) throw new CommandRefused(`cluster state ${to}`, answer.reason);
     },
     async suspendJob(observation, { job, through }, signal) {

@@ -14,7 +14,10 @@ import { type KubeObject, type Resource, resources } from "../kube/objects.ts";
 import type { EngineCommands } from "./engine-commands.ts";
 import { lookUp, restoreManagedByLabel } from "./managed-by-label.ts";
 
-/** The cluster is no longer what the decision was made from: look again, nothing was done. */
+/**
+ * The cluster has changed since the observation that the effect was planned from. The effect was not executed, and the
+ * cluster must be observed again.
+ */
 export class EvidenceChanged extends Error {
   constructor(what: string) {
     super(`${what} changed since the decision`);
@@ -25,26 +28,27 @@ export class EvidenceChanged extends Error {
 export interface Execution {
   readonly client: KubeClient;
   readonly engine: EngineCommands;
-  /** A fresh look at the caches, right before the write. */
+  /** Rereads the caches immediately before the write. */
   readonly observeAgain: () => Observation;
-  /** The whole StatefulSet for its creation, with replicas and ledger. */
+  /** Builds the complete StatefulSet for a create request, including replicas and ledger. */
   readonly newStatefulSet: (replicas: number, ledger: string) => V1StatefulSet;
   readonly newArchiveJob: (task: ArchiveTask) => V1Job;
-  /** Writes the configuration files that belong to the new template. */
+  /** Writes the configuration files that belong to the new pod template. */
   readonly writeTemplateChildren: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
-/** What an effect left behind for the expectations: an object as written, or one that is to go. */
+/** The object that an effect wrote or deleted, to be recorded in the expectations. */
 export interface Executed {
   readonly written?: KubeObject;
   readonly deleted?: KubeObject;
 }
 
 /**
- * Carries out one effect, once its evidence still holds. Every write has preconditions on content, so that a stale
- * cache, a second operator or a person's edit in between makes it fail instead of doing harm.
- * @throws EvidenceChanged, what the engine refused or did not say (engine-commands.ts), or the errors of `kube/errors.ts` (a failed `test` of a patch: InvalidError).
+ * Executes one effect if its preconditions still hold. Every write also has preconditions on content, so that a stale
+ * cache, a second operator or a concurrent user edit makes it fail instead of doing harm.
+ * @throws `EvidenceChanged`, the errors of src/controller/engine-commands.ts if the engine rejects a command or does
+ * not respond, or the errors of src/kube/errors.ts. A failed `test` in a patch is an InvalidError.
  */
 export async function execute(effect: Effect, because: Evidence, execution: Execution): Promise<Executed> {
   const now = execution.observeAgain();
@@ -65,7 +69,7 @@ export async function execute(effect: Effect, because: Evidence, execution: Exec
         { op: "replace", path: "/spec/replicas", value: effect.to },
       ]);
     case "WriteLedger":
-      // What a ledger says of a size is true of these replicas and no others.
+      // Test the replicas too, because the sizes in the ledger are valid only for this replica count.
       return patch(execution, statefulSet(now), [
         ...preconditions(now, now.statefulSet?.replicas),
         replaceLedger(now, effect.ledger),
@@ -78,7 +82,7 @@ export async function execute(effect: Effect, because: Evidence, execution: Exec
       const ref = { ...statefulSet(now), resource: resources.jobs };
       const call = { signal: execution.signal };
       const job = execution.newArchiveJob(effect.task);
-      // A download may need its ServiceAccount as the bucket's credential.
+      // A download may need its ServiceAccount as the credential for the bucket.
       const downloads = effect.task.does === "fetch" || effect.task.requested?.source === "bucket";
       const body = downloads ? job : await withoutMissingServiceAccount(job, execution);
       return { written: await execution.client.create<KubeObject>(ref, body, { fieldManager }, call) };
@@ -124,8 +128,9 @@ async function command(effect: Command, now: Observation, { engine, signal }: Ex
 }
 
 /**
- * What members said in this pass may be seconds old by now, and a state has no preconditions: an ACTIVE that a user
- * had on its way would make of a stop that keeps all state one that keeps what was on the volumes before.
+ * Rechecks the cluster state with the members. Their responses from this reconcile may be seconds old, and a state
+ * change has no preconditions. If a user's change to ACTIVE was in flight, a stop that should keep all state would keep
+ * only what was already on the volumes.
  */
 async function requireState(
   state: ClusterState | undefined,
@@ -136,7 +141,10 @@ async function requireState(
   if (others.length > 0) throw new EvidenceChanged(`the cluster state: ${others.join(", ")}`);
 }
 
-/** One that has lost its label still runs, with all state. It gets the label back and is seen again. */
+/**
+ * Checks with the API server that the StatefulSet is gone. One that has lost its label is not cached, but still runs
+ * with all its state. Its label is restored so that it is observed again.
+ */
 async function requireNoStatefulSet(now: Observation, { client, signal }: Execution): Promise<void> {
   const ref = statefulSet(now);
   const live = await lookUp(client, ref, signal);
@@ -157,7 +165,10 @@ function takesMembers(effect: Effect): boolean {
   return effect.kind === "DeletePod" || (effect.kind === "Scale" && effect.to < effect.from);
 }
 
-/** Another member that has gone since would be one too many: pods tell of it at once, members' answers may be a minute old. */
+/**
+ * Fails if a pod has stopped being ready since planning, because removing another member would then lose one too many.
+ * Pods show this immediately, while member responses may be a minute old.
+ */
 function requireAllThere(because: Evidence, now: Evidence): void {
   if (because.pods.some((uid) => !now.pods.includes(uid))) throw new EvidenceChanged("the pods that are ready");
 }
@@ -179,8 +190,9 @@ async function patch(
 }
 
 /**
- * Files first: a crash in between leaves the old template, and the effect is planned again. Not where the template would be refused: a
- * member that restarts would read files that its neighbours do not have.
+ * Writes the configuration files and then the pod template. A crash in between leaves the old template, so the effect
+ * is planned again. A dry run comes first: if the template were rejected after the files were written, a restarting
+ * member would read a different configuration than the other members.
  */
 async function writeTemplate(ledger: Ledger, now: Observation, execution: Execution): Promise<Executed> {
   const { client, signal } = execution;
@@ -201,12 +213,12 @@ async function writeTemplate(ledger: Ledger, now: Observation, execution: Execut
   return patch(execution, statefulSet(now), operations);
 }
 
-/** A webhook that does something beside its answer is not asked in a dry run: the API server refuses that as a whole. */
+/** Returns whether the API server rejected the dry run itself, which it does when a webhook has side effects. */
 function cannotBeTried(error: unknown): boolean {
   return error instanceof ApiError && error.status === 400 && /dry ?run/i.test(error.said);
 }
 
-/** Gracefully, and only this very object. Gone already is as good. */
+/** Gracefully deletes the object with this UID. An object that is already gone counts as deleted. */
 async function remove(
   { client, signal }: Execution,
   now: Observation,
@@ -237,13 +249,14 @@ function finalizers({ cluster }: Observation, change: (there: string[]) => strin
 }
 
 /**
- * Tests on uid, old ledger and old replicas, not on resourceVersion: the StatefulSet's own status updates move that.
+ * Returns JSON patch tests on the UID, the old ledger and the old replicas. The resourceVersion is not tested, because
+ * the StatefulSet's own status updates change it.
  */
 function preconditions(now: Observation, replicas: number | undefined): JsonPatchOperation[] {
   const found = now.statefulSet;
   return [
     { op: "test", path: "/metadata/uid", value: found?.uid ?? "" },
-    // Null: that there is none. A second operator may be writing it again at this very moment.
+    // Null tests that there is no ledger. A second operator may be recreating it at this moment.
     { op: "test", path: annotationPath(annotation.ledger), value: found?.ledgerText ?? null },
     ...(replicas === undefined ? [] : [{ op: "test" as const, path: "/spec/replicas", value: replicas }]),
   ];
@@ -257,7 +270,10 @@ function ledgerText({ cluster }: Observation, ledger: Ledger): string {
   return writeLedger(ledger, hasLaterFields(cluster.spec) ? guardedVersion : ledgerVersion);
 }
 
-/** A typing mistake in `podTemplate` must not be dropped without a word. Other specs may have had one for long, in `affinity`. */
+/**
+ * Requests strict field validation when `podTemplate` is set, so that a typo in it is not silently dropped. Other specs
+ * are not validated strictly, because they may have long had a typo in `affinity`.
+ */
 function templateWrite({ cluster }: Observation) {
   return { fieldManager, ...(cluster.spec.podTemplate && { fieldValidation: "Strict" as const }) };
 }

@@ -4,16 +4,22 @@ import type { KubeObject } from "../kube/objects.ts";
 import { type Caches, cacheOf } from "./caches.ts";
 import { hashKey } from "./observer.ts";
 
-/** Children that were found as they are to be. To build and compare them again is most of a pass that has nothing to write. */
+/**
+ * Remembers children that were found in sync. Rebuilding and comparing them would be most of the cost of a reconcile
+ * that writes nothing.
+ */
 export interface FitChildren {
-  /** @param more whatever else decides which children there are to be */
+  /** @param extraInputs any other input that determines the desired children. */
   of(context: DesiredContext, more: unknown): FitMemory;
 }
 
 interface FitMemory {
-  /** They were found so for an equal context, and the caches still have these very objects. */
+  /** True if the children were in sync for an equal context and the caches still hold the same object instances. */
   readonly holds: boolean;
-  /** @param children all that are to be there, as the caches have them */
+  /**
+   * Records that the children are in sync.
+   * @param children all desired children, as the instances held by the caches.
+   */
   keep(children: readonly KubeObject[]): void;
 }
 

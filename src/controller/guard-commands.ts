@@ -2,9 +2,10 @@ import { NotLeaderError } from "../kube/errors.ts";
 import type { EngineCommands } from "./engine-commands.ts";
 
 /**
- * The same commands, sent only while `mayCommand` says yes. Unlike a write to the API server a command to the engine has
- * no preconditions: the ACTIVE of a process that was asleep and no longer leads could undo the PASSIVE of its successor.
- * @throws NotLeaderError instead of sending.
+ * Wraps the engine commands so that they are sent only while `mayCommand` returns true. Unlike an API server write, an
+ * engine command has no preconditions. A process that was paused and lost the lease could otherwise set ACTIVE and undo
+ * its successor's PASSIVE.
+ * @throws NotLeaderError instead of sending the command.
  */
 export function guardCommands(engine: EngineCommands, mayCommand: () => boolean): EngineCommands {
   const leading = (command: string): void => {

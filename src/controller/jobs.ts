@@ -1,3 +1,8 @@
+/**
+ * Lists and caches the Jet jobs of each cluster. A new master can return an incomplete list without an error, so a list
+ * is trusted only after a second one confirms it.
+ */
+
 import { maxReplicas } from "../api/limits.ts";
 import { port } from "../api/names.ts";
 import type { Completeness, JobFacts, JobsFacts, KnownMember, SnapshotFacts } from "../core/evidence/observation.ts";
@@ -10,68 +15,82 @@ import { type MovingJobs, withMoving } from "./moving-jobs.ts";
 import { sameJobs } from "./same-jobs.ts";
 import type { SnapshotQuestion, SnapshotSource } from "./snapshots.ts";
 
-/** At rest a list is this old at most before the next is asked for; while something moves each pass asks. */
+/**
+ * The maximum age of a cached job list in steady state. While an operation is in progress, every reconcile fetches the
+ * list.
+ */
 const restMillis = 30_000;
-/** Looks at rest are ten seconds apart: by the next one a list of this age would be too old. */
+/**
+ * The age at which a health poll refreshes the list. Polls are ten seconds apart, so a list of this age would expire
+ * before the next one.
+ */
 const dueMillis = 22_000;
 
 /**
- * A new master finds the jobs by a scan of their records, every 5 s, and until then it may list none or some of them. Twice
- * that after it was first heard, a job more than before is a new one.
+ * A new master discovers jobs by scanning their records every 5 s, and until then may list none or only some of them.
+ * Two scan periods after the master first responded, an additional job in the list is a newly submitted one.
  */
 const scannedMillis = 10_000;
 
 /**
- * Right after a master's death an engine lists no jobs for some 100 ms, without an error (seen on real engines). Two such lists would bear
- * each other out.
+ * Right after a master dies, the engine lists no jobs for roughly 100 ms without an error (observed on real engines).
+ * Two such lists would confirm each other, so confirmation waits this long.
  */
 const emptyMillis = 1_000;
 
 export interface JobSource {
   /**
-   * What the engine says of its jobs. A list counts once a second one bears it out that came from the same cluster and
-   * master, at least a second after that master was first heard.
+   * Returns the jobs that the engine reports. A list is trusted once a second list from the same cluster and master
+   * confirms it, at least one second after that master first responded.
    */
   observe(key: string, question: JobQuestion, signal: AbortSignal): Promise<JobsFacts>;
-  /** Between passes: asks again when that is due. @returns false where jobs or members are not as they were; the next pass asks then */
+  /**
+   * Refreshes the list between reconciles when it is due.
+   * @returns false if the jobs or members have changed. The next reconcile then fetches the list.
+   */
   saySame(key: string, signal: AbortSignal): Promise<boolean>;
-  /** Closes the connection that is kept at rest. */
+  /** Closes the connection that is kept open in steady state. */
   hangUp(key: string): void;
   forget(key: string): void;
 }
 
 export interface JobQuestion {
-  /** Members that have joined. */
+  /** The members that have joined. */
   readonly members: readonly KnownMember[];
   readonly clusterName: string;
-  /** Fewer than members where zones give some of them more partitions: see `sharesOf`. */
+  /** Lower than the member count when zones give some members more partitions than others. See `sharesOf`. */
   readonly shares?: number;
-  /** Nothing is under way: an answer of some seconds ago will do. */
+  /** True if no operation is in progress, so a response from some seconds ago is good enough. */
   readonly quiet: boolean;
 }
 
-/** The time of a list that a later one has contradicted. */
+/** The timestamp given to a cached list that a later list has contradicted. */
 const outdated = Number.NEGATIVE_INFINITY;
 
 interface Memory {
   readonly at: number;
-  /** UUIDs of the members that there were then: with others the jobs may be others. */
+  /** The UUIDs of the members at that time. If the members change, the jobs may have changed too. */
   readonly members: string;
   readonly asked: Asked;
   readonly shares: number;
   readonly list: Heard;
-  /** When this cluster's master was first heard, without a failed question or a lost job since. */
+  /** When this cluster's master first responded. A failed request or a missing job resets it. */
   readonly masterSince: number;
   readonly facts: JobsFacts;
 }
 
-/** What the next list is compared with. A cluster may have a thousand ended jobs, and an operator a thousand clusters. */
+/**
+ * The part of a list that the next list is compared with. It is kept small, because a cluster may have a thousand
+ * finished jobs and an operator a thousand clusters.
+ */
 type Heard = Pick<JobList, "clusterId" | "master"> & { readonly jobs: ReadonlyMap<JobId, "Active" | "Ended"> };
 
-/** By job: its snapshot when it was last seen neither suspended nor on its way there. */
+/** Each job's snapshot at the last time that the job was seen neither suspended nor suspending. */
 type LastActive = Map<string, NonNullable<JobFacts["lastActive"]>>;
 
-/** @param atRest without it jobs are asked for in passes alone */
+/**
+ * @param steadyStateJobs lists jobs over a persistent connection. Without it, jobs are listed only during reconciles.
+ */
 export function createJobSource(
   jobs: EngineJobs,
   snapshots: SnapshotSource,
@@ -81,7 +100,7 @@ export function createJobSource(
   const memories = new Map<string, Memory>();
   const active = new Map<string, LastActive>();
   const moving = new Map<string, MovingJobs>();
-  /** Clusters whose last list was not had. */
+  /** The clusters whose last list request failed. */
   const failing = new Set<string>();
   const hangUp = (key: string) => {
     const address = memories.get(key)?.asked.address;
@@ -151,14 +170,21 @@ export function createJobSource(
   };
 }
 
-/** Not where there may be trouble: to ask on a kept connection first would only make the answer later. */
+/**
+ * Returns whether to try the persistent connection first. If the cluster may be unhealthy, trying it would only delay
+ * the response.
+ */
 function mayKeep(question: JobQuestion, before: Memory | undefined): boolean {
   const { quiet, members } = question;
   const isWhole = members.every(({ view }) => view.length === members.length);
   return quiet && isWhole && (!before || (before.members === membersOf(question) && before.at !== outdated));
 }
 
-/** @returns undefined where there is no answer, or one of other members: these may have joined another cluster since it let us in */
+/**
+ * Lists the jobs over the persistent connection.
+ * @returns undefined if there is no response or it names different members. The member may have joined another cluster
+ * since the connection was authenticated.
+ */
 async function keptList(
   jobs: JobsAtRest,
   asked: Asked,
@@ -171,7 +197,7 @@ async function keptList(
   return undefined;
 }
 
-/** @returns undefined where there is no answer, or one of other members or other jobs */
+/** @returns undefined if there is no response, or if it names different members or jobs. */
 async function askAgain(
   sources: Sources & { readonly jobs: JobsAtRest },
   before: Memory,
@@ -189,7 +215,10 @@ function membersOf({ members }: JobQuestion): string {
     .join(" ");
 }
 
-/** Sides of a split are asked under keys of their own; a cluster has less than half as many smaller sides as members. */
+/**
+ * Returns the cache keys for the sides of a split, each of which is queried separately. A cluster has fewer than half
+ * as many minority sides as members.
+ */
 export function sideKeys(key: string): string[] {
   return Array.from({ length: maxReplicas }, (_, index) => `${key}/side-${index}`);
 }
@@ -200,7 +229,10 @@ function rememberedOf<T>(all: Map<string, Map<string, T>>, key: string): Map<str
   return found;
 }
 
-/** Of jobs that are taking their last snapshot: whether it gets on. What is not had is asked for again. */
+/**
+ * Reads how many entries each job that is taking its final snapshot has stored, which shows whether it is making
+ * progress. A failed request is repeated with the next list.
+ */
 async function storedOf(
   jobs: EngineJobs,
   asked: Asked,
@@ -212,7 +244,10 @@ async function storedOf(
   return answer?.known ? answer.value : new Map();
 }
 
-/** Kept over lists that are not known: what a job did before a loss is what tells who suspended it. */
+/**
+ * Adds each job's last active snapshot. This survives failed list requests, because what a job did before a member loss
+ * shows who suspended it.
+ */
 function withLastActive(facts: JobsFacts, lastActive: LastActive): JobsFacts {
   if (!facts.known) return facts;
   const jobs = facts.jobs.map((job) => ({ ...job, lastActive: lastActive.get(job.id) }));
@@ -225,7 +260,10 @@ function withLastActive(facts: JobsFacts, lastActive: LastActive): JobsFacts {
   return { ...facts, jobs };
 }
 
-/** Any member may be asked; the master answers without asking another. */
+/**
+ * Selects the member to query. Any member works, but the master is preferred because it responds without forwarding the
+ * request.
+ */
 export function askedOf({ members, clusterName }: Pick<JobQuestion, "members" | "clusterName">): Asked | undefined {
   const first = members[0];
   const master = first && members.find((member) => member.uuid === first.view[0]?.uuid);
@@ -234,12 +272,12 @@ export function askedOf({ members, clusterName }: Pick<JobQuestion, "members" | 
   return own && { address: { host: ipOf(own.address), port: port.member }, clusterName };
 }
 
-/** As a member sees it: one that does not answer for a moment is still one of them. */
+/** Counts the members in a member's own view, so that one that is briefly unresponsive is still included. */
 function sharesIn({ members, shares = Number.POSITIVE_INFINITY }: JobQuestion): number {
   return Math.min(members[0]?.view.length ?? 0, shares);
 }
 
-/** Light jobs (queries) do not matter here. */
+/** Summarizes a job list. Light jobs (queries) are ignored. */
 function heardOf({ clusterId, master, jobs }: JobList): Heard {
   const kept = jobs.filter((job) => !job.light);
   return { clusterId, master, jobs: new Map(kept.map((job) => [job.id, hasEnded(job) ? "Ended" : "Active"])) };
@@ -252,8 +290,8 @@ function unconfirmed({ clusterId, jobs }: JobList): JobsFacts {
 }
 
 /**
- * Of the same master, and with every job that had not ended. One that is gone may be on the other side of a split, which members have not
- * told of yet: their answers may be a second old.
+ * Returns whether the list comes from the same master and still has every unfinished job. A missing job may be on the
+ * other side of a split that the members have not reported yet, since their responses may be a second old.
  */
 function goesOn(before: Heard, now: Heard): boolean {
   const gone = [...before.jobs].some(([id, was]) => was === "Active" && !now.jobs.has(id));
@@ -261,8 +299,9 @@ function goesOn(before: Heard, now: Heard): boolean {
 }
 
 /**
- * Has every job of the list before that had not ended, and only these while the master may not know all yet. Where jobs come
- * and go all the time no two lists are ever equal.
+ * Returns whether the list confirms the previous one. It must contain every previously unfinished job. Additional jobs
+ * are allowed once the master has finished scanning, because two lists are never equal when jobs start and finish
+ * constantly.
  */
 function confirms(before: Heard | undefined, now: Heard, scanned: boolean): boolean {
   if (!before || !goesOn(before, now)) return false;
@@ -273,7 +312,10 @@ function hasEnded({ status }: Job): boolean {
   return status === "COMPLETED" || status === "FAILED";
 }
 
-/** Comparisons go on between passes: what they found out is younger than the list. */
+/**
+ * Adds the latest snapshot check results. The checks run between reconciles, so their results are newer than the cached
+ * list.
+ */
 function withLatest(facts: JobsFacts, key: string, snapshots: SnapshotSource): JobsFacts {
   if (!facts.known) return facts;
   return {
@@ -331,8 +373,9 @@ function configOf(details: JobDetails | undefined) {
 }
 
 /**
- * Only members can read a configuration that a serializer of the user's has written (`override-java-serialization`). The record tells a
- * part of it: no unprotected job needs a quorum, and no job has a snapshot that does not keep its state.
+ * Infers job settings from the execution record. Only members can read a job configuration written by a user's
+ * serializer (`override-java-serialization`). The record reveals part of it: only protected jobs need a quorum, and
+ * only jobs that keep their state have a snapshot.
  */
 function toldByRecord({ config, record }: JobDetails): Pick<JobFacts, "protected" | "keepsState"> {
   const isUnreadable = !config.known && config.why === "Malformed";
@@ -344,7 +387,7 @@ function toldByRecord({ config, record }: JobDetails): Pick<JobFacts, "protected
 function factsOf(job: Job, details: JobDetails | undefined, completeness: Completeness | undefined): JobFacts {
   const config = configOf(details);
   const record = details?.record.known ? details.record.value : undefined;
-  // The list is a moment older than the record.
+  // The list is slightly older than the record.
   const suspension = job.suspension ?? record?.suspension;
   return {
     id: job.id,

@@ -3,7 +3,10 @@ import type { KubeClient, ObjectRef } from "../kube/client.ts";
 import { NotFoundError } from "../kube/errors.ts";
 import type { KubeObject } from "../kube/objects.ts";
 
-/** Caches have only what carries the operator's label. @returns what the API server has, label or not. */
+/**
+ * Reads an object directly from the API server. The caches hold only objects with the operator's label.
+ * @returns the object, with or without the label, or undefined if it does not exist.
+ */
 export async function lookUp(client: KubeClient, ref: ObjectRef, signal: AbortSignal): Promise<KubeObject | undefined> {
   try {
     return await client.get<KubeObject>(ref, { signal });
@@ -14,8 +17,9 @@ export async function lookUp(client: KubeClient, ref: ObjectRef, signal: AbortSi
 }
 
 /**
- * It is ours and in no cache: it has lost its label, by which all that it holds would be forgotten. With its label it is
- * only that the cache lags. Jobs the operator may not change.
+ * Restores the managed-by label of an owned object that is missing from the cache. Without the label, the operator
+ * would lose track of everything that the object holds. If the label is present, the cache is only lagging. This does
+ * not apply to Jobs, which the operator is not permitted to modify.
  */
 export async function restoreManagedByLabel(
   client: KubeClient,

@@ -2,66 +2,78 @@ import type { MemberFacts, PodFacts } from "../core/evidence/observation.ts";
 import { ipOf } from "../core/evidence/views.ts";
 import type { KeptRest, MemberAddress, MemberHealth, MemberQuestions, MemberView } from "../engine/rest.ts";
 
-/** How old an answer may be and still count. Below it a second pass in a row asks no member again. */
+/** How long a response is reused, so that back-to-back reconciles do not query a member twice. */
 const freshMillis = 1_000;
-/** The pass that tells of a silence may have to wait for its turn, and need not wait for the same silence then. */
+/**
+ * When a health poll times out, the reconcile it triggers reuses that result for this long instead of timing out again.
+ * The reconcile may have to wait in the queue first.
+ */
 const untoldMillis = 10_000;
-/** A member that keeps answering the same health is asked for its whole view only this often. */
+/** How often the full membership view is read from a member whose health response does not change. */
 const fullLookMillis = 60_000;
 
 /**
- * For a member that did not answer the last time. Each pass waits for it, and a lost node has members of many clusters: the others
- * would be looked at once in minutes. Long enough for a second try of the kernel's, after one second.
+ * The connect timeout for a member that did not respond last time. Every reconcile waits for it, and a lost node hosts
+ * members of many clusters, so a long timeout would delay the other clusters by minutes. It allows for the kernel's
+ * second connection attempt after one second.
  */
 const silentConnectMillis = 1_200;
 
 /**
- * As long as Kubernetes' readiness probe waits. Until the answer of one member is there, or its time over, status says of all what they
- * said before: of one that is frozen that it is there and safe.
+ * The response timeout, equal to that of the Kubernetes readiness probe. Status keeps its previous content until every
+ * member has responded or timed out, so a frozen member is reported as present and safe for this long.
  */
 const answerMillis = 5_000;
 const atRest = { totalMillis: answerMillis };
 
 export interface MemberSource {
-  /** What each of these pods' members says now. Members are asked in parallel; each has its own deadline. */
+  /** Returns the current state of each pod's member. Members are queried in parallel, each with its own deadline. */
   observe(key: string, pods: readonly PodFacts[], asking: Asking, signal: AbortSignal): Promise<MemberFacts[]>;
-  /** Asks those that were at rest when they were observed for their health alone. @returns false where anything is not as it was */
+  /**
+   * Polls only the health of the members that were in steady state when last observed.
+   * @returns false if anything has changed.
+   */
   saySame(key: string, signal: AbortSignal): Promise<boolean>;
-  /** A cluster is gone: nothing of it is kept. */
+  /** Discards all cached responses of a cluster. */
   forget(key: string): void;
 }
 
 interface Asking {
   readonly port: number;
-  /** The engine has a ready endpoint that tells whether a member has joined (5.2 and newer). */
+  /** Whether the engine has a ready endpoint that reports if a member has joined (5.2 and newer). */
   readonly readyEndpoint: boolean;
   /**
-   * Ask everybody everything. A member that was replaced between two looks answers the same health as the one before it:
-   * where it counts how long a view has stood, that must not pass for the same view.
+   * Forces a full query of every member. A member that was replaced between two polls reports the same health as its
+   * predecessor. When it matters how long a view has been stable, that must not be mistaken for the same view.
    */
   readonly thorough: boolean;
-  /** No connection stays open: a save counts them, and would take ours for a client's. */
+  /** Leaves no connection open, because a save counts connections and would mistake the operator's for a client's. */
   readonly brief?: boolean;
 }
 
 interface Look {
   readonly address: MemberAddress;
   readonly at: number;
-  /** When the member was last asked everything. */
+  /** The time of the last full query. */
   readonly fullAt: number;
-  /** Of the container: one that restarts in its pod is another member, and may answer the same health. */
+  /**
+   * The container's start time. A restarted container in the same pod is a new member, but may report the same health.
+   */
   readonly startedAt: number | undefined;
-  /** A settled answer may stand in for a later one; a member on its way is asked everything each time. */
+  /**
+   * Whether the member is in steady state, so that this response can be reused. A member in transition gets a full
+   * query every time.
+   */
   readonly quiet: boolean;
   readonly health: MemberHealth | undefined;
   readonly facts: MemberFacts;
-  /** A silence that was met between passes. */
+  /** True if a health poll between reconciles got no response and no reconcile has reported that yet. */
   readonly isUntold?: boolean;
 }
 
 /**
- * Asks members over REST and remembers their last answers. At rest one small question a member (its health) tells that
- * nothing has changed; anything else, or a minute gone by, and it is asked everything again.
+ * Queries members over REST and caches their last responses. In steady state, one small health request per member shows
+ * that nothing has changed. A full query follows if the health changes or a minute has passed.
  */
 export function createMemberSource(brief: MemberQuestions, now: () => number, kept?: KeptRest): MemberSource {
   const looks = new Map<string, Map<string, Look>>();
@@ -80,10 +92,11 @@ export function createMemberSource(brief: MemberQuestions, now: () => number, ke
         return last?.startedAt === pod.startedAt ? last : undefined;
       };
       let after = new Map(await ask(lastOf));
-      // A remembered view may be older than a change that others tell of already: then everybody is asked everything.
+      // A cached view may predate a change that other members already report. In that case, run a full query of every
+      // member.
       if (!agree(after) && [...after.values()].some((found) => found.fullAt < found.at)) {
         const first = after;
-        // Status would wait twice for one that was silent a moment ago.
+        // Reuse a timeout that has just occurred, so that status does not wait for the same member twice.
         const stillSilent = ({ uid }: PodFacts) => {
           const found = first.get(uid);
           return found?.facts.known === false ? { ...found, at: now() } : undefined;
@@ -112,7 +125,7 @@ export function createMemberSource(brief: MemberQuestions, now: () => number, ke
   };
 }
 
-/** Do all members that answered see the same members? */
+/** Returns whether all members that responded see the same members. */
 function agree(looks: ReadonlyMap<string, Look>): boolean {
   const views = [...looks.values()].flatMap(({ facts }) =>
     facts.known ? [facts.view.map((member) => member.uuid).join(" ")] : [],
@@ -153,7 +166,7 @@ async function look(
   ]);
   if (!view.known) return silence(view.reason);
   if (ready && !ready.known) return silence(ready.reason);
-  // Before it joins a member calls itself safe: what it said of that may be older than its join.
+  // A member reports itself as safe before it joins. The first health response may predate the join, so read it again.
   const joins = ready?.value === true && !(last?.facts.known && last.facts.joinedByOwnWord);
   const newest = joins ? await rest.health(address, signal) : health;
   if (!newest.known) return silence(newest.reason);
@@ -171,7 +184,7 @@ function silent(at: number, { pod, podUid }: Asked, reason: string): Omit<Look, 
 function factsOf(pod: PodFacts, health: MemberHealth, view: MemberView, ready: boolean | undefined): MemberFacts {
   const self = view.members.find((member) => member.local);
   if (!self) return unknown(pod, "Malformed: no local member in its own view");
-  // What it is asked and told later goes there, and must not reach another cluster's members.
+  // Later requests and commands go to this address, and they must not reach another cluster's members.
   if (ipOf(self.address) !== pod.address) {
     return unknown(pod, `Refused: it says that it is at ${ipOf(self.address)}, and its pod is at ${pod.address}`);
   }

@@ -1,24 +1,25 @@
 import type { JobFacts, JobsFacts, Millis } from "../core/evidence/observation.ts";
 import type { JobId } from "../engine/job-id.ts";
 
-/** A job on its way to rest or to work, and how far its snapshot was when that was last looked at. */
+/** A job that is starting or stopping, and the progress of its snapshot at the last poll. */
 interface Moving {
   readonly since: Millis;
   readonly progressAt: Millis;
   readonly stored: number | undefined;
 }
 
-/** By job, of one cluster. */
+/** The transitions of one cluster, by job ID. */
 export type MovingJobs = Map<string, Moving>;
 
-/** Jobs that neither work nor rest, or have ended. */
+/** Returns whether a job is neither running, suspended nor finished. */
 function isMoving({ status }: Pick<JobFacts, "status">): boolean {
   return !["RUNNING", "SUSPENDED", "COMPLETED", "FAILED"].includes(status);
 }
 
 /**
- * Says of each such job since when that is so, and when it last got on: a large snapshot may take many minutes, a blocked one never ends.
- * @param stored entries of the snapshot that the job is taking, where the engine said
+ * Adds to each transitioning job how long the transition has lasted and when it last made progress. A large snapshot
+ * may take many minutes, while a blocked one never finishes.
+ * @param stored the number of entries in each job's current snapshot, if the engine reported it.
  */
 export function withMoving(
   facts: JobsFacts,
@@ -31,7 +32,7 @@ export function withMoving(
     facts.jobs.filter(isMoving).map(({ id, status }): [string, Moving] => {
       const [known, entries] = [before.get(id), stored.get(id)];
       if (!known) return [id, { since: now, progressAt: now, stored: entries }];
-      // Where no member said how far its snapshot is, it counts as one that gets on.
+      // If no member reported the snapshot's progress, assume that it is progressing.
       const getsOn = status === "COMPLETING" && (entries === undefined || entries !== known.stored);
       return [id, getsOn ? { ...known, progressAt: now, stored: entries } : known];
     }),

@@ -1,6 +1,6 @@
 /**
- * Names of our children that other objects carry, as the last pass found them. In memory only: found again
- * after a restart. The next observation has them, and the planner stops on them.
+ * The child names that the last reconcile found in use by foreign objects. They are part of the next observation, where
+ * they block the planner. They are held in memory only and are rediscovered after a restart.
  */
 export interface NameConflicts {
   of(key: string): readonly string[];

@@ -1,3 +1,7 @@
+/**
+ * Event predicates, which decide whether a change in an informer cache triggers a reconcile, and with what priority.
+ */
+
 import type { V1Pod, V1PodDisruptionBudget } from "@kubernetes/client-node";
 import type { JetCluster } from "../api/jet-cluster.ts";
 import { type KubeObject, resources } from "../kube/objects.ts";
@@ -6,17 +10,25 @@ import { type AddOptions, backgroundPriority, livePriority } from "../kube/workq
 import type { OwnStatus } from "./own-status.ts";
 import { sameJson } from "./same-json.ts";
 
-/** `Soon`: more of the kind follows, and one pass will do for all of it. `Next`: when what was begun has had its turn. */
+/**
+ * How urgently a change needs a reconcile. `Soon` waits briefly, because similar changes will follow and one reconcile
+ * can handle them all. `Next` is queued behind work that is already in progress.
+ */
 export type Urgency = "Now" | "Next" | "Soon" | "Never";
 
-/** Of hundreds of new clusters each step would else wait for that of all others, and so would every edit. */
+/**
+ * New clusters are queued below live events, so that creating hundreds at once does not delay edits or clusters already
+ * in progress.
+ */
 export const queuedAs: Readonly<Record<Exclude<Urgency, "Never">, AddOptions>> = {
   Now: { priority: livePriority },
   Next: { priority: (livePriority + backgroundPriority) / 2 },
   Soon: { priority: livePriority, afterMillis: 1_000 },
 };
 
-/** Whether a change in a cache is worth a pass. Whatever is not known to be unimportant is. */
+/**
+ * Decides whether and when a cache change triggers a reconcile. Every change does unless it is known to be irrelevant.
+ */
 export function urgencyOf(change: StoreChange<KubeObject>, ownStatus: Pick<OwnStatus, "isEcho">): Urgency {
   const { previous, object } = change;
   if (!object) return "Now";
@@ -27,7 +39,7 @@ export function urgencyOf(change: StoreChange<KubeObject>, ownStatus: Pick<OwnSt
   switch (object.kind) {
     case resources.jetClusters.kind:
       return ownStatus.isEcho(object as JetCluster) ? "Never" : "Now";
-    // Pods are counted by themselves.
+    // The operator counts the pods itself and does not need the StatefulSet's status.
     case resources.statefulSets.kind:
       return "Never";
     case resources.podDisruptionBudgets.kind:
@@ -37,7 +49,10 @@ export function urgencyOf(change: StoreChange<KubeObject>, ownStatus: Pick<OwnSt
   }
 }
 
-/** It is made, given a node and set up, all within a moment, and none of its containers has run. */
+/**
+ * Returns whether a pod is pending and none of its containers has run. Creation, scheduling and setup cause several
+ * updates in quick succession.
+ */
 function isStarting(pod: object): boolean {
   const { metadata, status }: V1Pod = pod;
   const hasRun = status?.containerStatuses?.some(({ state, lastState }) => !state?.waiting || lastState?.terminated);
@@ -46,7 +61,10 @@ function isStarting(pod: object): boolean {
 
 const takenUp = (budget: object) => (budget as V1PodDisruptionBudget).status?.observedGeneration;
 
-/** A change of the spec raises the generation. */
+/**
+ * Returns whether only the status changed. Comparing the metadata is enough, because a spec change increments the
+ * generation.
+ */
 function differsInStatusAlone({ metadata: before }: KubeObject, { metadata: after }: KubeObject): boolean {
   return after.generation !== undefined && sameJson({ ...before, resourceVersion: after.resourceVersion }, after);
 }

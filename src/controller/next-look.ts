@@ -8,7 +8,7 @@ import { type PassResult, restMillis } from "./quiet-looks.ts";
 import { quietTime } from "./quiet-time.ts";
 import type { Refusals } from "./refusals.ts";
 
-/** While something moves. */
+/** The requeue delay while an operation is in progress. */
 export const movingMillis = 1_500;
 
 interface Parts {
@@ -20,13 +20,13 @@ interface Passed {
   readonly key: string;
   readonly observation: Observation;
   readonly step: Step;
-  /** What the observation gives. */
+  /** The status computed from the observation. */
   readonly status: JetClusterStatus;
-  /** What the API server has by now. */
+  /** The status that the API server currently has. */
   readonly shown: JetClusterStatus | undefined;
 }
 
-/** After a pass that has changed nothing but status. */
+/** Computes when to requeue after a reconcile that changed nothing except status. */
 export function nextLook(parts: Parts, pass: Passed): PassResult & { readonly requeueAfterMillis: number } {
   const { key, observation, shown, step, status } = pass;
   if (underRefusals(observation, step).step.kind === "wait") {
@@ -47,20 +47,25 @@ export function nextLook(parts: Parts, pass: Passed): PassResult & { readonly re
   };
 }
 
-/** There is no member to ask, and Kubernetes tells when there is one: only events can have news. */
+/**
+ * Returns whether a new cluster has no member to poll yet. A pod update triggers a reconcile when there is one, so
+ * until then only Kubernetes events can provide new information.
+ */
 function waitsForFirstPod(observation: Observation): boolean {
   const { pods, refused } = observation;
   const isForming = ledgerOf(observation)?.operation?.kind === "Form";
   return isForming && refused.length === 0 && pods.every(({ address }) => address === undefined);
 }
 
-/** A change that waits for a maintenance window begins when that opens. */
+/** Returns the time until the maintenance window opens, which is when a postponed change begins. */
 function untilWindow({ observation, step }: Passed): number {
   const opensAt = step.kind === "done" ? step.postponed?.window.opensAt : undefined;
   return opensAt === undefined ? Number.POSITIVE_INFINITY : opensAt - observation.now;
 }
 
-/** Status would call the jobs unknown until the next pass. */
+/**
+ * Returns whether the job list still needs confirmation. Status reports the jobs as unknown until the next reconcile.
+ */
 function isUnconfirmed({ observation: { jobs } }: Passed): boolean {
   return jobs?.known === false && jobs.unconfirmed !== undefined;
 }

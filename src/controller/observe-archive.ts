@@ -6,7 +6,10 @@ import { archiveClaimFacts, archiveWorkFacts, backupFacts } from "../core/eviden
 import { belongsTo } from "../core/evidence/belongs-to.ts";
 import type { Caches } from "./caches.ts";
 
-/** The volume of archives and who works on it. Undefined where there is neither and the mode asks for none. */
+/**
+ * Reads the archive PVC and the Jobs that use it from the caches. Returns undefined if neither the PVC nor the archive
+ * Job exists and the cluster's mode does not use an archive.
+ */
 export function archiveFacts(caches: Caches, cluster: JetCluster, withoutImage = false): ArchiveFacts | undefined {
   const { metadata } = cluster;
   const names = childNames(metadata.name);

@@ -1,3 +1,7 @@
+/**
+ * Builds the observation, which is the planner's only input, from the informer caches and the responses of the members.
+ */
+
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetCluster } from "../api/jet-cluster.ts";
 import { maxReplicas } from "../api/limits.ts";
@@ -29,17 +33,20 @@ import type { SizeQuestion, StateSizeSource } from "./state-size.ts";
 import type { WarningEventSource } from "./warning-events.ts";
 
 export interface Observer {
-  /** The JetCluster as the cache has it. */
+  /** Returns the cached JetCluster. */
   cluster(key: string): JetCluster | undefined;
-  /** One look at everything: caches, and the members themselves. @throws Error where some kind may not be read */
+  /**
+   * Reads the caches and queries the members.
+   * @throws Error if the operator is not permitted to read a required kind.
+   */
   observe(cluster: JetCluster, signal: AbortSignal): Promise<Observation>;
-  /** The caches as they are now, with the members' answers of an observation made a moment ago. */
+  /** Rereads the caches and combines them with the member responses of a recent observation. */
   again(observation: Observation): Observation;
-  /** Between passes over a cluster at rest: do its members say the same of themselves and of its jobs? */
+  /** Polls a steady-state cluster between reconciles. Returns whether its members and jobs are unchanged. */
   saySame(key: string, signal: AbortSignal): Promise<boolean>;
-  /** Milliseconds until a pass would read why something is pending. */
+  /** Returns the milliseconds until a reconcile would read the events that explain why an object is pending. */
   untilEvents(key: string): number;
-  /** Something was done to the cluster: what its members said before is old. */
+  /** Discards the cached member responses after an effect has acted on the cluster. */
   outdated(key: string): void;
   forget(key: string): void;
 }
@@ -48,24 +55,24 @@ export interface ObserverParts {
   readonly caches: Caches;
   readonly members: MemberSource;
   readonly jobs: JobSource;
-  /** Is the namespace being deleted? Asked only while a JetCluster in it is. */
+  /** Returns whether the namespace is being deleted. It is called only while a JetCluster in it is being deleted. */
   readonly namespaceTerminating: (namespace: string, signal: AbortSignal) => Promise<boolean>;
   readonly nameConflicts: NameConflicts;
   readonly refusals: Refusals;
   readonly troubles: WarningEventSource;
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
-  /** The operator does not know which image can save and restore. */
+  /** True if the operator has no image configured for saving and restoring archives. */
   readonly withoutArchiveImage?: boolean;
-  /** Hashes of what this operator would make of the spec, see core/desired/hash.ts. */
+  /** Computes the hashes of what this operator would render from the spec. See src/core/desired/hash.ts. */
   readonly hashes: (
     cluster: JetCluster,
     engine: Engine,
-    /** What its members have read, by file name. */
+    /** The configuration that the members have read, by file name. */
     files: Readonly<Record<string, string>> | undefined,
   ) => Hashes;
   readonly now: () => number;
-  /** Milliseconds since some moment, which no setting of the clock changes. */
+  /** Returns monotonic time in milliseconds, which changes to the system clock do not affect. */
   readonly elapsed: () => number;
 }
 
@@ -73,9 +80,12 @@ export function createObserver(parts: ObserverParts): Observer {
   const hashes = rememberHashes(parts.hashes);
   const facts = rememberFacts();
   const deletions = rememberDeletions(parts.elapsed);
-  /** Of each cluster's last pass. */
+  /** The state size request from each cluster's last reconcile. */
   const sizeQuestions = new Map<string, SizeQuestion>();
-  /** Clusters whose last pass asked for jobs. The address of a member that has stopped may be another pod's by now. */
+  /**
+   * The clusters whose last reconcile listed jobs. Others are not polled for jobs, because the address of a stopped
+   * member may belong to another pod by now.
+   */
   const withJobs = new Set<string>();
   const look = (cluster: JetCluster): Seen => {
     const found = statefulSetOf(parts.caches, cluster, facts);
@@ -134,7 +144,8 @@ export function createObserver(parts: ObserverParts): Observer {
       const jobs = await jobsOf(parts, key, seen, members, signal);
       if (jobs) withJobs.add(key);
       else withJobs.delete(key);
-      // All members may have been replaced since they were asked: who they are decides whether their state is lost.
+      // The cluster ID changed, so all members may have been replaced since they were queried. Query them again,
+      // because their identity determines whether state was lost.
       if (jobs?.known && ledger?.clusterId !== undefined && jobs.clusterId !== ledger.clusterId) {
         parts.members.forget(key);
         members = await parts.members.observe(key, seen.pods, asking, signal);
@@ -144,7 +155,7 @@ export function createObserver(parts: ObserverParts): Observer {
         cluster.metadata.deletionTimestamp !== undefined &&
         (await parts.namespaceTerminating(cluster.metadata.namespace, signal));
       const archiveProgress = await asked;
-      // A member may have ended while it was being asked, and be back before the next look.
+      // Reread the caches, because a member may have exited during the queries and be back before the next reconcile.
       const seenAfter = look(cluster);
       const pending = pendingObjects(seenAfter);
       const events = await parts.troubles.observe(key, pending, signal);
@@ -152,7 +163,7 @@ export function createObserver(parts: ObserverParts): Observer {
       const sizeQuestion = { cluster, ...running, members: wholeAtRest(seen, members) };
       sizeQuestions.set(key, sizeQuestion);
       const stateSize = parts.stateSize.observe(key, sizeQuestion);
-      // Asking takes time: caches and clock are read again, so that all facts are of one moment.
+      // Requests take time, so the caches and the clock are read again to make all facts describe the same moment.
       const answers = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize };
       return { ...(isAnyPending(pending) ? look(cluster) : seenAfter), ...answers };
     },
@@ -167,7 +178,7 @@ export function createObserver(parts: ObserverParts): Observer {
     async saySame(key, signal) {
       const question = sizeQuestions.get(key);
       if (!question || !(await parts.members.saySame(key, signal))) return false;
-      // It asks when that is due, and tells of news itself.
+      // The state size source refreshes when due and triggers a reconcile itself if the size changes.
       parts.stateSize.observe(key, question);
       return withJobs.has(key) ? parts.jobs.saySame(key, signal) : true;
     },
@@ -197,8 +208,8 @@ type Seen = Omit<
 >;
 
 /**
- * Jobs are asked for once members have joined: before, the one asked may be a cluster of itself. More than half of them in
- * one view are enough: where one is missing, what becomes of the jobs is just what people want to know.
+ * Lists the jobs once the members have joined. Before that, the queried member may be a cluster of its own. A majority
+ * in one view is enough, because users most need the job status when a member is missing.
  */
 async function jobsOf(
   { jobs }: ObserverParts,
@@ -218,7 +229,9 @@ async function jobsOf(
   return jobs.observe(key, { members: joined, clusterName: runningName(seen), shares: sharesOf(seen), quiet }, signal);
 }
 
-/** All members of one view, while nothing is under way; none where the cluster is not so. */
+/**
+ * Returns all members if they share one complete view and no operation is in progress. Otherwise returns an empty list.
+ */
 function wholeAtRest(seen: Seen, members: Observation["members"]): readonly KnownMember[] {
   const ledger = ledgerOf(seen);
   const known = members.filter((member): member is KnownMember => member.known);
@@ -227,14 +240,17 @@ function wholeAtRest(seen: Seen, members: Observation["members"]): readonly Know
   return ledger && isAtRest(ledger) && whole ? known : [];
 }
 
-/** A resume is never decided from an old list: its user may have taken the job back meanwhile. */
+/**
+ * Returns whether a job may be resumed automatically. That is never decided from a cached list, because the user may
+ * have taken control of the job in the meantime.
+ */
 function mayResume({ spec }: JetCluster, { jobs }: Ledger): boolean {
   return spec.jobs.resume === "Automatic" && (jobs?.waiting.some((job) => job.snapshots.length > 0) ?? false);
 }
 
 /**
- * While a cluster grows, members that may never come do not count; nor does a pod that has long had no address: no member runs there
- * who could be on another side.
+ * Returns the number of members to expect. During a scale-up, new members that may never start are not counted. Nor is
+ * a pod that has long had no address, because it runs no member that could be on another side of a split.
  */
 export function sizeBefore(seen: Seen): number {
   const { changing, formedSize = Number.POSITIVE_INFINITY } = ledgerOf(seen) ?? {};
@@ -243,7 +259,10 @@ export function sizeBefore(seen: Seen): number {
   return size - seen.pods.filter((pod) => pod.ordinal < size && phaseOf(pod, seen.now) === "CannotStart").length;
 }
 
-/** Only where something is to be done with the answer: each question is a connection to a cluster in trouble. */
+/**
+ * Lists the jobs on the minority sides of a split, but only if the policy acts on them, because each request opens a
+ * connection to an unhealthy cluster.
+ */
 async function sidesOf(
   { jobs }: ObserverParts,
   key: string,
@@ -267,9 +286,9 @@ async function sidesOf(
 }
 
 /**
- * The last pass found nothing to do in this very spec, and nothing that it refused. Else something is about to begin, by an
- * annotation alone where a person accepts it, and which jobs it may touch must not be decided from an old list: one that its
- * user has suspended meanwhile would be let go on afterwards.
+ * Returns whether the last reconcile of this generation had nothing to do and was not stalled. Otherwise an operation
+ * is about to begin, possibly through an acceptance annotation alone. The jobs that it may touch must not come from a
+ * cached list, or a job that the user has since suspended would be resumed afterward.
  */
 export function isUpToDate({ metadata, status }: JetCluster): boolean {
   const isFalse = (type: string) => status?.conditions?.find((c) => c.type === type)?.status === "False";
@@ -278,15 +297,19 @@ export function isUpToDate({ metadata, status }: JetCluster): boolean {
 
 const keyOf = ({ metadata }: JetCluster) => `${metadata.namespace}/${metadata.name}`;
 
-/** Only a StatefulSet that this JetCluster controls: one of the same name may belong to its predecessor or to a stranger. */
+/**
+ * Returns the StatefulSet only if this JetCluster controls it. One with the same name may belong to a predecessor or to
+ * another owner.
+ */
 function statefulSetOf(caches: Caches, { metadata }: JetCluster, facts: typeof statefulSetFacts) {
   const object = caches.statefulSets.get(metadata.namespace, childNames(metadata.name).statefulSet);
   return object && belongsTo(metadata, object) ? { facts: facts(object) } : undefined;
 }
 
 /**
- * Only pods whose controller is the StatefulSet count, or will be in a moment: a name alone proves nothing. `earlier`: of the one before.
- * Kubernetes says nowhere that a pod is not made because another one still has its name.
+ * Returns as `own` the pods that the StatefulSet controls or is about to adopt, since a matching name proves nothing.
+ * `earlier` holds the pods of a previous StatefulSet. Kubernetes does not report that such a pod blocks the creation of
+ * a new one with the same name.
  */
 function podsOf(caches: Caches, { metadata }: JetCluster) {
   const { namespace, name } = metadata;
@@ -298,7 +321,7 @@ function podsOf(caches: Caches, { metadata }: JetCluster) {
   return { own: [...caches.pods.ownedBy(owner), ...adopted], earlier };
 }
 
-/** A StatefulSet that is made again takes over the pods that were left when the one before was deleted alone. */
+/** A recreated StatefulSet adopts the pods that were orphaned when its predecessor was deleted. */
 function isToBeAdopted(pod: KubeObject): boolean {
   const { deletionTimestamp, labels } = pod.metadata;
   return controllerOf(pod) === undefined && deletionTimestamp === undefined && labels?.[label.cluster] !== undefined;
@@ -316,7 +339,10 @@ function claimsOf(caches: Caches, cluster: JetCluster) {
 const ordinals: readonly number[] = Array.from({ length: maxReplicas }, (_, ordinal) => ordinal);
 const ordinalsIn = ({ highestOrdinal = maxReplicas }: Lister<unknown>) => ordinals.slice(0, highestOrdinal + 1);
 
-/** The engine that the spec asks for; an absent version is resolved once and kept in the ledger, and where that is gone in status. */
+/**
+ * Returns the engine that the spec requests. An omitted version is resolved once and then read from the ledger, or from
+ * status if the ledger is gone.
+ */
 function wantedEngine({ spec, status }: JetCluster, statefulSet: StatefulSetFacts | undefined): Engine {
   const kept = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger.version : undefined;
   return engineOf(spec.version ?? kept ?? status?.version ?? newestVersion, editionOf(spec));
@@ -324,7 +350,10 @@ function wantedEngine({ spec, status }: JetCluster, statefulSet: StatefulSetFact
 
 const editionOf = (spec: JetCluster["spec"]) => (spec.licenseKeySecretRef ? "Enterprise" : "OpenSource");
 
-/** A ledger is read and checked only once for each object: the cache never changes one in place. */
+/**
+ * Parses and validates the ledger only once per StatefulSet object. This is safe because the cache never mutates an
+ * object.
+ */
 function rememberFacts(): typeof statefulSetFacts {
   const known = new WeakMap<object, StatefulSetFacts>();
   return (object) => {
@@ -335,9 +364,10 @@ function rememberFacts(): typeof statefulSetFacts {
 }
 
 /**
- * By our own clock, and never from before this process began: the cluster was not stopped before. A clock that is set forward, or a
- * machine that stood still, must not end a deletion's time with nothing saved.
- * @param elapsed milliseconds that go on evenly, whatever becomes of the clock
+ * Tracks when this process first saw each deletion. Earlier time does not count, because the cluster was not being
+ * stopped then. A clock that jumps forward or a machine that was suspended must not expire the deletion timeout before
+ * anything is saved.
+ * @param elapsed returns monotonic time in milliseconds.
  */
 function rememberDeletions(elapsed: () => number) {
   const known = new Map<string, { readonly uid: string; readonly at: number }>();
@@ -356,7 +386,10 @@ function rememberDeletions(elapsed: () => number) {
 
 type Hashes = Pick<Observation, "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith" | "config">;
 
-/** Rendering a cluster takes a millisecond and is asked for several times a pass: it is done again only when it can differ. */
+/**
+ * Caches the hashes until their inputs change. Rendering a cluster takes a millisecond, and the hashes are needed
+ * several times per reconcile.
+ */
 function rememberHashes(render: ObserverParts["hashes"]) {
   const byCluster = new Map<string, { readonly of: string; readonly hashes: Hashes }>();
   return {
@@ -372,7 +405,7 @@ function rememberHashes(render: ObserverParts["hashes"]) {
   };
 }
 
-/** Changes with everything that the hashes are made from. */
+/** Returns a key that changes whenever an input of the hashes changes. */
 export function hashKey({ metadata }: JetCluster, engine: Engine): string {
   return [metadata.uid, metadata.generation, metadata.annotations?.[annotation.restartAt], engine.version].join(" ");
 }

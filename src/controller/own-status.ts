@@ -2,13 +2,22 @@ import type { JetCluster, JetClusterStatus } from "../api/jet-cluster.ts";
 import { keyOf } from "../kube/objects.ts";
 import { sameJson } from "./same-json.ts";
 
-/** What this operator has written into status, and seen there. */
+/** Remembers the status that this operator last wrote or saw for each cluster. */
 export interface OwnStatus {
-  /** With the status that it had last, where somebody has wiped it: what it said of jobs is how it is noticed that one is gone. */
+  /**
+   * Returns the cluster with its last known status if another client has cleared it. The jobs in the previous status
+   * are needed to detect a lost job.
+   */
   restored(found: JetCluster): JetCluster;
-  /** To be told before the request leaves: the watch may be quicker than its answer. Undefined: whatever comes is news. */
+  /**
+   * Registers a status write. Call it before sending the request, because the watch event may arrive before the
+   * response. With undefined, the next status change triggers a reconcile whatever its content.
+   */
   expect(key: string, status: JetClusterStatus | undefined): void;
-  /** Is this, which differs from the object before in its status alone, our own write coming back? True once for each. */
+  /**
+   * Returns whether a status-only update is the result of the operator's own write. It returns true only once per
+   * write.
+   */
   isEcho(cluster: JetCluster): boolean;
   forget(key: string): void;
 }

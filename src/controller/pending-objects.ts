@@ -3,26 +3,29 @@ import { maxReplicas } from "../api/limits.ts";
 import { isKilled } from "../core/evidence/container-end.ts";
 import type { Millis, Observation } from "../core/evidence/observation.ts";
 
-/** Objects of a cluster that are missing or not ready, by name: Kubernetes says why in events alone. */
+/** The names of a cluster's objects that are missing or not ready. Kubernetes reports the reason only in events. */
 export interface PendingObjects {
   readonly namespace: string;
-  /** The StatefulSet whose controller makes the pods. */
+  /** The StatefulSet whose controller creates the pods. */
   readonly statefulSet: string;
-  /** Pods that should be there and are not. */
+  /** Pods that should exist but do not. */
   readonly pods: readonly string[];
-  /** Pods that have a node and no container yet: they may wait for a volume that cannot be mounted. */
+  /** Pods that are scheduled but have no container yet. They may be waiting for a volume that cannot be mounted. */
   readonly unstarted: readonly UnstartedPod[];
-  /** Pods whose member something outside has ended, and which is not ready again. */
+  /** Pods whose member was killed externally and that are not ready again yet. */
   readonly ended: readonly UnstartedPod[];
-  /** The Job that saves or restores, while it has no pod. */
+  /** The save or restore Job, while it has no pod. */
   readonly job?: UnstartedPod;
-  /** Claims without a volume. */
+  /** PVCs that are not bound. */
   readonly claims: readonly string[];
-  /** The one of them that no pod uses yet. A member's claim is made with its pod. */
+  /** The unbound PVC that no pod uses yet. A member's PVC is never unused, because it is created with its pod. */
   readonly unusedClaim?: string;
-  /** The one of which status says that it gets no volume. */
+  /** The unbound PVC for which status reports that no volume can be provisioned. */
   readonly refusedClaim?: string;
-  /** For how long status has named something that is waited for: an operator that has just started need not be patient once more. */
+  /**
+   * How long status has already reported a blocker, so that a restarted operator does not wait out the grace period
+   * again.
+   */
   readonly saidFor: Millis;
 }
 
@@ -31,7 +34,9 @@ export interface UnstartedPod {
   readonly uid: string;
 }
 
-/** How long the volume of a new archive claim is asked after: the provisioner has refused by then, or waits for a pod. */
+/**
+ * How long events are read for a new archive PVC. By then the provisioner has either failed or is waiting for a pod.
+ */
 const youngMillis = 60_000;
 
 type Seen = Pick<Observation, "now" | "cluster" | "statefulSet" | "pods" | "claims" | "archive">;
@@ -39,7 +44,7 @@ type Seen = Pick<Observation, "now" | "cluster" | "statefulSet" | "pods" | "clai
 export function pendingObjects({ now, cluster, statefulSet, pods, claims, archive }: Seen): PendingObjects {
   const { name, namespace } = cluster.metadata;
   const replicas = statefulSet?.deleting ? 0 : (statefulSet?.replicas ?? 0);
-  // A user may have scaled the StatefulSet by hand beyond all bounds.
+  // A user may have scaled the StatefulSet manually beyond the maximum.
   const expected = Array.from({ length: Math.min(replicas, maxReplicas) }, (_, ordinal) => ordinal);
   const there = new Set(pods.map((pod) => pod.ordinal));
   const saved = archive?.claim;
@@ -66,12 +71,15 @@ export function pendingObjects({ now, cluster, statefulSet, pods, claims, archiv
   };
 }
 
-/** Whether there is any: events are read then. */
+/** Returns whether any object is pending, in which case events are read. */
 export function isAnyPending({ pods, unstarted, ended, claims, job }: PendingObjects): boolean {
   return job !== undefined || [pods, unstarted, ended, claims].some((each) => each.length > 0);
 }
 
-/** Status says that nothing makes its volume. Where the claim names no class, that is seen without events. */
+/**
+ * Returns whether status reports that the archive volume cannot be provisioned. A PVC without a storage class is
+ * excluded, because that is visible without events.
+ */
 function isRefused(
   { status }: JetCluster,
   { withoutClass }: NonNullable<NonNullable<Seen["archive"]>["claim"]>,
@@ -79,12 +87,15 @@ function isRefused(
   return !withoutClass && status?.conditions?.some(({ reason }) => reason === "ArchiveVolumeUnavailable") === true;
 }
 
-/** Nothing that Kubernetes has written into the pod itself says what it waits for. */
+/** Returns whether a pod has not started and its own status does not explain why. */
 function isUnstarted({ address, trouble, terminating }: Seen["pods"][number]): boolean {
   return address === undefined && trouble === undefined && !terminating;
 }
 
-/** That a probe has failed is in events alone. */
+/**
+ * Returns whether a pod's member was killed and has not recovered. Only events show whether a failed probe was the
+ * cause.
+ */
 function isEndedFromOutside({ ended, ready, terminating }: Seen["pods"][number]): boolean {
   return ended !== undefined && !ended.recovered && !ready && !terminating && isKilled(ended);
 }

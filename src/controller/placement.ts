@@ -20,7 +20,11 @@ const paths: Record<Placement, string> = {
   "public-address": annotationPath(annotation.publicAddress),
 };
 
-/** Tells pods their zone and public address, once each: the pod then says what its member was started with. @returns them as written. */
+/**
+ * Writes the zone label and the public address annotation of each pod. Each is written only once, so that the pod
+ * records what its member was started with.
+ * @returns the updated pods.
+ */
 export async function placePods(work: Work, writes: Writes): Promise<KubeObject[]> {
   const { cluster, pods } = work.observation;
   const wanted = placementWanted(cluster.spec);
@@ -46,7 +50,7 @@ async function tell(work: Work, pod: PodFacts, what: Placement): Promise<KubeObj
     ] as const;
     return await client.jsonPatch<KubeObject>(ref, operations, { fieldManager }, { signal });
   } catch (error) {
-    // The pod is gone, or goes with its node.
+    // The pod is gone, or its node is gone and the pod will follow.
     if (error instanceof NotFoundError) return undefined;
     throw error;
   }

@@ -3,22 +3,31 @@ import { type Clock, sleep } from "../kube/clock.ts";
 import type { Reconcile, ReconcileResult } from "../kube/controller.ts";
 import type { Observer } from "./observer.ts";
 
-/** How often members are asked at rest. */
+/** How often members are polled in steady state. */
 export const restMillis = 10_000;
-/** Clusters that are asked at a time. Answers that come together are read together; each may need a connection of its own. */
+/**
+ * How many clusters are polled concurrently. Responses that arrive together are processed together, but each poll may
+ * need its own connection.
+ */
 const lanes = 32;
 
 export interface PassResult extends ReconcileResult {
-  /** Nothing is to be done or waited for: this long only members can have news that nobody tells the operator. */
+  /**
+   * Set when the cluster is idle. For this long, health polls replace reconciles, because only the members can change
+   * without notifying the operator.
+   */
   readonly quietMillis?: number | undefined;
 }
 
 export interface QuietLooks {
-  /** A whole pass, never at the same time as a look at its cluster. */
+  /** Runs a full reconcile, never concurrently with a health poll of the same cluster. */
   readonly reconcile: Reconcile;
-  /** Asks each cluster at rest once. */
+  /** Polls every idle cluster once. */
   lookAtAll(signal: AbortSignal): Promise<void>;
-  /** Does so every `restMillis`, until the signal aborts: to wake the process costs more than to ask a cluster. */
+  /**
+   * Polls all idle clusters every `idlePollMillis` until the signal aborts. The polls are batched because waking the
+   * process costs more than polling a cluster.
+   */
   run(signal: AbortSignal): Promise<void>;
 }
 
@@ -26,18 +35,18 @@ export interface QuietLooksParts {
   readonly pass: (key: string, signal: AbortSignal) => Promise<PassResult>;
   readonly observer: Pick<Observer, "saySame">;
   readonly clock: Clock;
-  /** The cluster needs a pass, and is not looked at until then. */
+  /** Called when a cluster needs a reconcile. It is not polled again until that has run. */
   readonly onNews: (key: string) => void;
   readonly onError: (key: string, error: unknown) => void;
 }
 
 /**
- * Between two passes over a cluster at rest its members are asked whether they say the same as before, and no more. A pass compares
- * everything that there is with everything that is wanted, which costs ten times as much. Looks take none of the controller's workers,
- * so a member that is silent keeps no edit waiting.
+ * Polls the members of idle clusters between reconciles, only to check that nothing has changed. A reconcile compares
+ * all actual and desired state, which costs ten times as much. Polls do not use the controller's workers, so an
+ * unresponsive member does not delay edits.
  */
 export function createQuietLooks({ pass, observer, clock, onNews, onError }: QuietLooksParts): QuietLooks {
-  /** When the next pass is due, of clusters at rest. */
+  /** When the next resync of each idle cluster is due. */
   const dueAt = new Map<string, number>();
   const looks = new Map<string, Promise<void>>();
   const look = async (key: string, signal: AbortSignal) => {
@@ -67,7 +76,7 @@ export function createQuietLooks({ pass, observer, clock, onNews, onError }: Qui
       await looks.get(key);
       const { quietMillis, ...result } = await pass(key, signal);
       if (quietMillis === undefined) return result;
-      // A pass that comes in between need not ask for what the one that was due would: it puts that off by nothing.
+      // An event-triggered reconcile may skip the job list, so it must not postpone the scheduled resync.
       const now = clock.monotonic();
       const requeueAfterMillis = due !== undefined && due > now ? Math.min(due - now, quietMillis) : quietMillis;
       dueAt.set(key, now + requeueAfterMillis);
@@ -75,7 +84,7 @@ export function createQuietLooks({ pass, observer, clock, onNews, onError }: Qui
     },
     lookAtAll,
     async run(signal) {
-      // Each lane listens to it.
+      // Every concurrent poll adds a listener to the signal.
       setMaxListeners(0, signal);
       while (!signal.aborted) {
         const next = clock.monotonic() + restMillis;

@@ -6,7 +6,7 @@ import type { PassResult } from "./quiet-looks.ts";
 export interface ReconcileLog {
   skipped(cause: "ClusterDeleted" | "CacheStale"): void;
   planned(step: Step): void;
-  /** The effect was carried out. This is logged immediately, at the info level. */
+  /** Reports that the effect was executed. This is logged immediately, at the info level. */
   acted(effect: string, description: string): void;
 }
 
@@ -35,7 +35,7 @@ export function withReconcileLog(
     };
     try {
       const result = await reconcile(key, signal, log);
-      // An idle cluster is only polled until its quiet time is over.
+      // An idle cluster is only polled until its next resync.
       const requeueAfterMillis = result.quietMillis ?? result.requeueAfterMillis;
       logger?.debug("reconcile finished", { ...summary, requeueAfterMillis });
       return result;

@@ -40,7 +40,7 @@ import { type ReconcileLog, withReconcileLog } from "./reconcile-log.ts";
 import type { Refusals } from "./refusals.ts";
 import { sameJson } from "./same-json.ts";
 
-/** The cache has not seen our own last write yet. */
+/** The requeue delay while the cache has not yet seen the operator's last write. */
 const staleMillis = 200;
 
 export interface ReconcilerParts {
@@ -54,23 +54,27 @@ export interface ReconcilerParts {
   readonly ownStatus: OwnStatus;
   readonly events: EventRecorder;
   readonly desired: OperatorsPart;
-  /** Another planner than the product's: the simulation shows that its invariants catch faulty ones. */
+  /** Replaces the planner. The simulation uses this to show that its invariants catch faulty planners. */
   readonly plan?: (observation: Observation) => Step;
   /** Without a logger, nothing is logged. */
   readonly logger?: Logger;
-  /** For metrics; without an observation the cluster is gone. */
+  /** Reports each observation for metrics. `seen` is undefined if the cluster has been deleted. */
   readonly onObserved: (key: string, seen: { observation: Observation; status: JetClusterStatus } | undefined) => void;
 }
 
 /**
- * One pass: observe, plan, write status if it differs, put the undisruptive children right, carry out at most one
- * effect. Everything is derived again each time; the only memory is the ledger.
- * What the API server refuses fails no pass: the next one's status says it.
- * @throws the errors of `kube/errors.ts`: the key then comes again after a back-off.
+ * Creates the reconcile function. One reconcile observes the cluster, plans a step, writes status if it changed,
+ * updates the non-disruptive children and executes at most one effect. Everything is derived anew each time, and the
+ * ledger is the only persistent state.
+ * A write that the API server rejects does not fail the reconcile. The next reconcile reports it in status.
+ * @throws the errors of src/kube/errors.ts. The key is then requeued with backoff.
  */
 export function createReconciler(parts: ReconcilerParts) {
   const plan = parts.plan ?? planOf;
-  /** What is refused is found out by trying: before this operator has, status says what the one before it found. */
+  /**
+   * The clusters for which this process has attempted its writes. Rejections are discovered only by trying, so until
+   * then status keeps what the previous process found.
+   */
   const tried = new Set<string>();
   const briefly = createBriefStatus();
   return withReconcileLog(parts.logger, async (key, signal, log) => {
@@ -87,7 +91,7 @@ export function createReconciler(parts: ReconcilerParts) {
       return {};
     }
     if (!parts.expectations.satisfied(key)) {
-      // This pass may wait for just that.
+      // This reconcile may be waiting for the operator's own status write, so that event must not be filtered out.
       parts.ownStatus.expect(key, undefined);
       log.skipped("CacheStale");
       return { requeueAfterMillis: staleMillis };
@@ -121,7 +125,7 @@ interface Decided {
   onTold(): void;
 }
 
-/** Status, children and effect. */
+/** Publishes status, reconciles the children and executes the effect. */
 async function follow(
   parts: ReconcilerParts,
   pass: Pass,
@@ -134,7 +138,7 @@ async function follow(
   };
   let shown = timing.write === "Now" ? await tell() : pass.shown;
   const children = await ensureChildren(parts, pass, step).catch(async (error: unknown) => {
-    // No pass follows at once.
+    // No reconcile follows immediately after an error, so publish the delayed status now.
     if (timing.write !== "Now" && timing !== untried) await tell();
     throw error;
   });
@@ -142,7 +146,7 @@ async function follow(
   const changed = children === "changed" || (children === "fit" && (await actOn(parts, pass, step)));
   const next = changed ? { requeueAfterMillis: movingMillis } : nextLook(parts, { ...pass, shown, step, status });
   if (timing.write !== "Later") return next;
-  // Status is behind until then.
+  // Status is out of date until the next reconcile.
   return { requeueAfterMillis: Math.min(next.requeueAfterMillis, timing.withinMillis), priority: livePriority };
 }
 
@@ -157,7 +161,7 @@ function saysRefused({ metadata, status }: JetCluster): boolean {
 
 interface Pass {
   readonly key: string;
-  /** The status that the API server has. */
+  /** The status that the API server currently has. */
   readonly shown: JetClusterStatus | undefined;
   readonly observation: Observation;
   readonly signal: AbortSignal;
@@ -165,8 +169,9 @@ interface Pass {
 }
 
 /**
- * The end of a deletion. Nothing comes before it that could fail for ever: a namespace that goes refuses every child that
- * it has already taken away, and the JetCluster, and the namespace with it, would stay.
+ * Returns whether the step completes a deletion. Nothing that could fail permanently may run before it. A terminating
+ * namespace rejects the recreation of every child that it has deleted, which would block the deletion of both the
+ * JetCluster and the namespace.
  */
 function isLettingGo({ observation }: Pass, step: Step): boolean {
   if (observation.cluster.metadata.deletionTimestamp === undefined) return false;
@@ -198,13 +203,17 @@ function contextOf(parts: ReconcilerParts, { observation }: Pass, step: Step): D
 }
 
 /**
- * `changed`: the effect waits for the next, fresh look, because something was written, found taken or free, or newly refused.
- * `lacking`: it waits for a child that the API server refuses.
+ * The result of reconciling the children.
+ * `changed`: the effect waits for a fresh observation, because a child was written, a name conflict appeared or
+ * cleared, or the rejected writes changed.
+ * `lacking`: the effect waits for a child that the API server rejects.
+ * `fit`: the effect can run.
  */
 type ChildrenAre = "changed" | "lacking" | "fit";
 
 async function ensureChildren(parts: ReconcilerParts, pass: Pass, step: Step): Promise<ChildrenAre> {
-  // A cluster that goes keeps the children it needs for its stop; without one the garbage collector is already at work.
+  // A cluster that is being deleted keeps the children that it needs to stop. Without the finalizer there is no stop,
+  // and the garbage collector is already deleting them.
   const { deletionTimestamp, finalizers } = pass.observation.cluster.metadata;
   if (deletionTimestamp !== undefined && !finalizers?.includes(finalizer)) return "fit";
   const writes = parts.refusals.begin(pass.key, "children", seenIn(pass));
@@ -233,7 +242,10 @@ async function ensureChildren(parts: ReconcilerParts, pass: Pass, step: Step): P
 
 const seenIn = ({ observation: { now, cluster } }: Pass) => ({ now, generation: cluster.metadata.generation });
 
-/** @returns true when something was done, or is to be looked at again at once. */
+/**
+ * Executes the step's effect, if any, and records the outcome.
+ * @returns true if something was done or the cluster must be observed again right away.
+ */
 async function actOn(parts: ReconcilerParts, pass: Pass, step: Step): Promise<boolean> {
   const writes = parts.refusals.begin(pass.key, "effect", seenIn(pass));
   if (step.kind !== "effect") return writes.end();
@@ -249,7 +261,7 @@ async function actOn(parts: ReconcilerParts, pass: Pass, step: Step): Promise<bo
   } catch (error) {
     if (error instanceof EvidenceChanged) return true;
     if (!(error instanceof AlreadyExistsError)) throw error;
-    // It does not carry our label, or the cache would have it.
+    // The existing object lacks the operator's label, or it would be in the cache.
     const taken =
       step.effect.kind === "CreateArchiveJob"
         ? `${resources.jobs.kind}/${childNames(metadata.name).archiveJob}`
@@ -271,7 +283,7 @@ async function carryOut(
   try {
     return await carryOutOn(parts, pass, step);
   } finally {
-    // Also of a failure: a command that was given up may take effect all the same.
+    // Invalidate after a failure too, because an abandoned command may still take effect.
     parts.observer.outdated(pass.key);
   }
 }
@@ -290,7 +302,7 @@ function carryOutOn(parts: ReconcilerParts, pass: Pass, step: Extract<Step, { ki
   });
 }
 
-/** @returns the status that the API server has afterwards */
+/** @returns the status that the API server has afterward. */
 async function writeStatus(parts: ReconcilerParts, pass: Pass, status: JetClusterStatus): Promise<Pass["shown"]> {
   const { cluster } = pass.observation;
   if (sameJson(pass.shown, status)) return pass.shown;
@@ -308,7 +320,8 @@ async function writeStatus(parts: ReconcilerParts, pass: Pass, status: JetCluste
       { fieldManager: statusFieldManager, force: true, subresource: "status" },
       { signal: pass.signal },
     );
-  // An operator newer than its CustomResourceDefinition can still look after clusters.
+  // A rejected status write is tolerated, so that an operator that is newer than its CustomResourceDefinition can still
+  // manage clusters.
   const writes = parts.refusals.begin(pass.key, "status", seenIn(pass));
   parts.ownStatus.expect(pass.key, status);
   const written = await writes.attempt({ object: `JetCluster/${name}`, effect: "WriteStatus" }, apply);
@@ -320,7 +333,10 @@ async function writeStatus(parts: ReconcilerParts, pass: Pass, status: JetCluste
   return written.status;
 }
 
-/** What a snapshot lacks is lost for good with the next restart of its job: it must be found in the events afterwards. */
+/**
+ * Emits a Warning event when a snapshot becomes incomplete. The missing entries are lost permanently when the job next
+ * restarts, so the events must keep a record of it.
+ */
 function recordLosingJobs({ events }: ReconcilerParts, cluster: JetCluster, status: JetClusterStatus): void {
   const jobsHealthyIn = (of?: JetClusterStatus) => of?.conditions?.find(({ type }) => type === "JobsHealthy");
   const now = jobsHealthyIn(status);

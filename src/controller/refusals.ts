@@ -2,24 +2,28 @@ import type { Millis, Refusal } from "../core/evidence/observation.ts";
 import { AlreadyExistsError, isRefusal } from "../kube/errors.ts";
 import { CommandRefused } from "./engine-commands.ts";
 
-/** What is to be written cannot be had until somebody changes something: told and tried again like a refusal. */
+/**
+ * The value to write is unavailable until the user changes something. This is reported and retried like a rejected
+ * write.
+ */
 export class CannotBeWritten extends Error {
   readonly said = this.message;
 }
 
-/** Pauses before a refused write is tried again, each twice the last. */
+/** The first delay before a rejected write is retried. It doubles with each attempt. */
 const firstPauseMillis = 2_000;
 const longestPauseMillis = 60_000;
 
 /**
- * Children are written in every pass, an effect only in some: what one pass did not get to stays as it was. A refused status can be
- * said in the log alone, and nothing waits for it.
+ * Groups rejections by the part of the reconcile that writes. Children are written in every reconcile but an effect
+ * only in some, so a scope that a reconcile does not reach keeps its rejections. A rejected status write can only be
+ * logged, and it blocks nothing.
  */
 type Scope = "children" | "effect" | "status";
 
 interface Seen {
   readonly now: Millis;
-  /** Of the spec: after an edit everything is tried at once. */
+  /** The generation of the spec. After an edit, all writes are retried immediately. */
   readonly generation: number | undefined;
 }
 
@@ -28,22 +32,28 @@ interface Known extends Seen {
   readonly tries: number;
 }
 
-/** The writes of one pass. */
+/** Tracks the writes of one reconcile. */
 export interface Writes {
-  /** @returns undefined where the API server, or the engine, refuses it, or did so a short time ago. @throws any other error. */
+  /**
+   * Runs a write unless it is backing off.
+   * @returns undefined if the API server or the engine rejects the write, or rejected it recently.
+   * @throws any other error.
+   */
   attempt<T>(what: Omit<Refusal, "says">, write: () => Promise<T>): Promise<T | undefined>;
-  /** What was refused, in this pass or a short time before. */
+  /** Returns the writes that were rejected in this reconcile or are still backing off. */
   refused(): readonly Refusal[];
   /**
-   * Keeps that for the next observation. @returns true when it is not what was known before.
-   * @param brokeOff what this pass did not get to stays as it was.
+   * Stores the rejections for the next observation.
+   * @param interrupted if true, writes that this reconcile did not reach keep their previous rejections.
+   * @returns true if the rejections have changed.
    */
   end(brokeOff?: boolean): boolean;
 }
 
 /**
- * Writes that the API server refuses, and commands that the engine does, as the last pass found them. In memory only: found again after a restart.
- * The next observation has them, so that status says them; each is tried again with a back-off.
+ * The API server writes and engine commands that were rejected as of the last reconcile. They are part of the next
+ * observation so that status reports them, and each is retried with backoff. They are held in memory only and are
+ * rediscovered after a restart.
  */
 export interface Refusals {
   of(key: string): readonly Refusal[];
@@ -53,7 +63,10 @@ export interface Refusals {
 
 export function createRefusals(
   onRefused: (key: string, refusal: Refusal) => void,
-  /** Monotonic milliseconds: a webhook may take as long to refuse as all pauses together. */
+  /**
+   * Returns monotonic time in milliseconds. The backoff starts when the rejection arrives, because a webhook may take
+   * as long to reject a write as all the delays together.
+   */
   elapsed: () => Millis = () => 0,
 ): Refusals {
   const byCluster = new Map<string, Record<Scope, readonly Known[]>>();
@@ -100,14 +113,17 @@ export function createRefusals(
 
 const idOf = ({ object, effect }: Omit<Refusal, "says">) => `${object} ${effect ?? ""}`;
 
-/** Of children only claims are made, and not applied: one of that name without our label is in no cache. */
+/**
+ * Returns whether creating a child failed because its name is in use. PVCs are the only children that are created
+ * instead of applied, and an existing one without the operator's label is not in the cache.
+ */
 function isTaken({ effect }: Omit<Refusal, "says">, error: unknown): error is AlreadyExistsError {
   return effect === undefined && error instanceof AlreadyExistsError;
 }
 
 function isDue(last: Known, seen: Seen): boolean {
   const pause = Math.min(firstPauseMillis * 2 ** (last.tries - 1), longestPauseMillis);
-  // A last time in the future is by a clock that has been set back since.
+  // A previous attempt that lies in the future means that the clock has been set back.
   return seen.generation !== last.generation || Math.abs(seen.now - last.now) >= pause;
 }
 

@@ -1,6 +1,9 @@
 import type { JobFacts, JobsFacts } from "../core/evidence/observation.ts";
 
-/** Would a pass make the same of both? A job that runs takes snapshot after snapshot, and that is no news. */
+/**
+ * Returns whether a reconcile would treat both job lists the same. The periodic snapshots of a running job do not count
+ * as a change.
+ */
 export function sameJobs(before: JobsFacts, after: JobsFacts): boolean {
   if (!before.known || !after.known || before.clusterId !== after.clusterId) return false;
   return JSON.stringify(before.jobs.map(lasting)) === JSON.stringify(after.jobs.map(lasting));

@@ -1,6 +1,8 @@
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Would both be the same as JSON? The order of keys, and absent against undefined, do not count. */
+/**
+ * Returns whether two values are equal as JSON. Key order is ignored, and an undefined property equals an absent one.
+ */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return asJson(a) === asJson(b);

@@ -16,17 +16,18 @@ import type { Asked, EngineJobs } from "../engine/jobs.ts";
 import { spanOf } from "../engine/snapshot-check.ts";
 
 /**
- * Watches large snapshots of running jobs, between passes: a pass reads what was last found out and begins what is due.
- * Most jobs are small and cost nothing at all (decision 0013).
+ * Checks in the background whether the large snapshots of running jobs are complete. A reconcile reads the latest
+ * results and starts the checks that are due. Most jobs have small snapshots, which need no check (see
+ * docs/decisions/0013-snapshot-completeness.md).
  */
 export interface SnapshotSource {
-  /** What is known now of each of these jobs, which are all that the cluster has. Never waits. */
+  /** Returns the current result for each job without waiting. `jobs` must list all of the cluster's jobs. */
   look(key: string, cluster: SnapshotCluster, jobs: readonly SnapshotQuestion[]): ReadonlyMap<JobId, Completeness>;
-  /** As `look` for one job whose record has not been read again; undefined for one that is not watched. */
+  /** Like `look`, for one job whose record has not been reread. Returns undefined if the job is not tracked. */
   latest(key: string, id: string): Completeness | undefined;
-  /** Ends what goes on for this cluster. */
+  /** Aborts the running checks of this cluster and discards its results. */
   forget(key: string): void;
-  /** Ends everything: no connection and no timer is left. */
+  /** Aborts all checks, leaving no connection or timer behind. */
   stop(): void;
 }
 
@@ -45,29 +46,35 @@ export interface SnapshotQuestion {
 
 interface Watched {
   tally: Tally;
-  /** Since when it may be tried again. */
+  /** The earliest time of the next check. */
   dueAt: Millis;
-  /** Of the comparison that goes on. */
+  /** Aborts the check that is in progress, if any. */
   going: AbortController | undefined;
 }
 
-/** Comparisons at a time, over all clusters: each holds one connection and asks a few small questions a second. */
+/**
+ * The maximum number of concurrent checks across all clusters. Each holds one connection and sends a few small requests
+ * per second.
+ */
 const atOnce = 8;
-/** One cluster leaves these to others: a comparison of slow snapshots takes most of an hour. */
+/**
+ * The slots that a cluster with two running checks must leave to other clusters. A check of slow snapshots takes most
+ * of an hour.
+ */
 const forOthers = 4;
-/** A whole snapshot is looked at again: the state changes. */
+/** The delay before a job with complete snapshots is checked again, since its state changes over time. */
 const againMillis: Millis = 300_000;
-/** After one that lost something, or a comparison that gave nothing. */
+/** The delay after a check that found missing entries or had no result. */
 const soonMillis: Millis = 30_000;
-/** Snapshots further apart are not waited for. */
+/** Jobs with a longer snapshot interval are not checked. */
 const longestInterval: Millis = 600_000;
-/** Two counts of the members' metrics around the snapshots, with time to spare on a busy cluster. */
+/** Time to read the members' metrics before and after the snapshots, with a margin for a busy cluster. */
 const countsMillis: Millis = 45_000;
 const defaultInterval: Millis = 10_000;
 
 /**
- * @param now milliseconds since the epoch.
- * @param onChange a cluster has another verdict: its status should say so soon.
+ * @param now returns milliseconds since the epoch.
+ * @param onChange called when a cluster's verdict changes, so that its status is updated soon.
  */
 export function createSnapshotSource(
   jobs: Pick<EngineJobs, "checkSnapshot">,
@@ -94,7 +101,7 @@ export function createSnapshotSource(
     if (after !== before) onChange(key);
   };
 
-  /** Snapshots in a row until there is a verdict, or nothing can be compared. */
+  /** Checks consecutive snapshots until there is a verdict or a comparison fails. */
   const compareUntilKnown = async (question: SnapshotQuestion, asked: Asked, watched: Watched, signal: AbortSignal) => {
     const intervals = (enoughInARow + 2) * (question.intervalMillis ?? defaultInterval);
     const watch = { snapshots: enoughInARow, watchMillis: intervals + countsMillis };
@@ -144,7 +151,10 @@ export function createSnapshotSource(
     return verdictOf(watched.tally, now());
   };
 
-  /** Since when nothing is known of it counts from now: it is not waited for for ever. */
+  /**
+   * Tracks a job whose record could not be read. Its unchecked time starts now, so that the operator does not wait for
+   * it forever.
+   */
   const unread = (trouble: string, members: number): Watched => ({
     ...{ dueAt: now(), going: undefined },
     tally: { ...newTally({ chunks: 0, members }, now()), trouble },
@@ -183,7 +193,7 @@ export function createSnapshotSource(
   };
 }
 
-/** Of whose state nothing was ever read. */
+/** Returns whether nothing has ever been read about the job's state. */
 function isUnread({ tally }: Watched): boolean {
   return tally.chunks === 0;
 }
@@ -193,7 +203,10 @@ function drop(watching: Map<string, Watched>, id: string): void {
   watching.delete(id);
 }
 
-/** More stored than counted: a member did not count. Such a comparison proves nothing. */
+/**
+ * Returns why a comparison is unusable, if it is. More entries stored than emitted means that a member did not count,
+ * so the comparison proves nothing.
+ */
 function troubleIn(answer: Awaited<ReturnType<EngineJobs["checkSnapshot"]>>): string | undefined {
   if (!answer.known) return `nothing could be compared (${answer.reason})`;
   const { emitted, stored } = answer.value;

@@ -9,44 +9,54 @@ import { ipOf } from "../core/evidence/views.ts";
 import type { MapFigureSource } from "../engine/map-figures.ts";
 
 /**
- * How much a stop would have to save, asked of the members seldom, and only while the cluster is whole and at rest. What is
- * answered stays the same until it has changed by much: status does not move with every entry. No pass waits for an answer.
+ * Measures how much state a stop would have to save. Members are queried rarely, and only while the cluster is complete
+ * and in steady state. The result is updated only after a significant change, so that status does not change with every
+ * entry. A reconcile never waits for a measurement.
  */
 export interface StateSizeSource {
-  /** @returns what was answered last; undefined before anything was answered */
+  /**
+   * Starts a measurement if one is due.
+   * @returns the last result, or undefined before the first one.
+   */
   observe(key: string, question: SizeQuestion): StateFacts | undefined;
   forget(key: string): void;
-  /** Ends what is being asked. */
+  /** Aborts all measurements in progress. */
   stop(): void;
 }
 
 export interface SizeQuestion {
   readonly cluster: JetCluster;
-  /** What the members call their cluster now. */
+  /** The cluster name that the members currently use. */
   readonly clusterName: string;
   /** The configuration and the version that the members run with. */
   readonly config?: ConfigFacts | undefined;
   readonly engine?: Engine;
-  /** All of a whole cluster at rest; none: nothing is asked now. */
+  /** All members of a complete cluster in steady state. If the list is empty, no measurement starts. */
   readonly members: readonly KnownMember[];
 }
 
-/** Each question makes three lines in every member's log: soon again while there is little to go by, and then seldom. */
+/**
+ * The first interval between measurements, which then doubles up to the maximum. It starts short while there is little
+ * data, and grows because each request writes three lines to every member's log.
+ */
 const firstMillis = 60_000;
 const everyMillis = 600_000;
 
 interface Look {
   readonly at: number;
-  /** Milliseconds that it stands for. */
+  /** How long the result is valid, in milliseconds. */
   readonly stands: number;
-  /** Another spec counts other maps, and may be about to stop the cluster; other members may hold something else. */
+  /**
+   * The generation and members that the result applies to. A new spec may count other maps or be about to stop the
+   * cluster, and other members may hold other data.
+   */
   readonly about: string;
   readonly facts: StateFacts;
 }
 
 /**
- * @param now milliseconds of a clock that only goes forward
- * @param changed told when there is another answer
+ * @param now returns monotonic time in milliseconds.
+ * @param onChange called when the result changes.
  */
 export function createStateSizeSource(
   figures: MapFigureSource,
@@ -89,16 +99,19 @@ export function createStateSizeSource(
   };
 }
 
-/** An answer that was not had takes nothing back. Before a stop, which begins with an edit, the newest figures are told. */
+/**
+ * Chooses the result to report. A failed measurement keeps the previous result. After a spec edit, which is how a stop
+ * begins, the newest statistics are always reported.
+ */
 function newer(last: StateFacts | undefined, found: StateFacts, sameQuestion: boolean): StateFacts {
   if (!last?.known) return found;
   if (!found.known) return last;
-  // The members may report their maps but fail to answer the other questions.
+  // The members may report their maps but fail to respond to the other requests.
   const whole = found.notKept ? found : { ...last, ...found };
   return sameQuestion && !isNews(last, whole) ? last : whole;
 }
 
-/** A cluster at rest is observed again and again with the same question. */
+/** Caches the key of each request, because an idle cluster is polled repeatedly with the same request object. */
 const abouts = new WeakMap<SizeQuestion, string>();
 
 function aboutOf(question: SizeQuestion): string {

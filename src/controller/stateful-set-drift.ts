@@ -12,23 +12,24 @@ import { annotationPath } from "../kube/annotation-path.ts";
 import type { JsonPatchOperation } from "../kube/client.ts";
 import { ownedFieldsDiffer } from "../kube/owned-fields.ts";
 
-/** What is to be written, and what of the StatefulSet it puts right. */
+/** The patch that reverts drift, and the parts of the StatefulSet that it repairs. */
 export interface Drift {
   readonly operations: readonly JsonPatchOperation[];
   readonly of: readonly string[];
 }
 
-/** What the StatefulSet is to be, apart from replicas and ledger: those are never taken from here. */
+/** Returns the desired StatefulSet. Its replicas and ledger are placeholders and must not be used. */
 export function desiredStatefulSet(context: DesiredContext): V1StatefulSet {
   return statefulSet(context, { replicas: 0, ledger: "" });
 }
 
 /**
- * Puts right what a person has changed of the StatefulSet, replicas and ledger apart, which are the planner's. It may be
- * done at any time: nothing of it touches a pod. A template that came with another operator is not known here, and left
- * as it is until it is replaced as a whole (docs/decisions/0002).
+ * Computes the patch that reverts manual changes to the StatefulSet, except for replicas and ledger, which the planner
+ * owns. The patch is safe at any time, because it does not affect pods. A template written by another operator version
+ * is unknown here and is left alone until it is replaced as a whole (see
+ * docs/decisions/0002-statefulset-json-patch.md).
  * @param desired see `desiredStatefulSet`.
- * @returns undefined where nothing differs: API server defaults are no difference.
+ * @returns undefined if there is no drift. API server defaults do not count as drift.
  */
 export function driftOf(live: V1StatefulSet, desired: V1StatefulSet): Drift | undefined {
   const parts = [
@@ -45,7 +46,9 @@ export function driftOf(live: V1StatefulSet, desired: V1StatefulSet): Drift | un
   return { operations, of: parts.map((part) => part.of) };
 }
 
-/** All of it that is compared. Replicas, ledger and status move without it. */
+/**
+ * Serializes the fields that are compared for drift. Changes to replicas, ledger and status do not affect the result.
+ */
 export function comparedPartOf({ metadata, spec }: V1StatefulSet): string {
   const { template: pods, updateStrategy, persistentVolumeClaimRetentionPolicy, ordinals } = spec ?? {};
   const said = hashNames.map((name) => metadata?.annotations?.[name]);
@@ -58,7 +61,10 @@ interface Part {
   readonly operations: readonly JsonPatchOperation[];
 }
 
-/** The caller has seen that it is ours; without its owner nothing would take it away with the JetCluster. */
+/**
+ * Restores a missing controller reference, without which the StatefulSet would not be deleted with the JetCluster. The
+ * caller has verified that the StatefulSet belongs to the cluster.
+ */
 function owner({ metadata }: V1StatefulSet, desired: V1StatefulSet): Part[] {
   const there = metadata?.ownerReferences;
   if (there?.some(({ controller }) => controller)) return [];
@@ -84,8 +90,9 @@ const hashNames = [
 ];
 
 /**
- * Of annotations that were taken away the template itself has kept its hash. What the spec was then is not known any
- * more: it counts as this one, so that nothing is rolled unasked; a template that differs shows as pending.
+ * Restores hash annotations that were removed. The template hash is recovered from the pod template. The spec at that
+ * time is unknown, so the current one is assumed, which avoids an unrequested rolling update. A template that differs
+ * shows up as pending.
  */
 function hashes(live: V1StatefulSet, desired: V1StatefulSet): Part[] {
   const there = live.metadata?.annotations;
@@ -110,13 +117,16 @@ function hashes(live: V1StatefulSet, desired: V1StatefulSet): Part[] {
   ];
 }
 
-/** A path below a parent that is not there can neither be tested nor added to. */
+/** Creates the annotations map, because a JSON patch cannot test or add a path whose parent is missing. */
 const noAnnotations: readonly JsonPatchOperation[] = [
   { op: "test", path: "/metadata/annotations", value: null },
   { op: "add", path: "/metadata/annotations", value: {} },
 ];
 
-/** With any other of these the StatefulSet's controller would replace pods, delete claims, or count from elsewhere. */
+/**
+ * Reverts the settings that would make the StatefulSet controller replace pods, delete PVCs or start at another
+ * ordinal.
+ */
 function settings(live: V1StatefulSet, desired: V1StatefulSet): Part[] {
   const fixed = (["updateStrategy", "persistentVolumeClaimRetentionPolicy"] as const).flatMap((field): Part[] => {
     const value = desired.spec?.[field];
@@ -137,7 +147,7 @@ function template(live: V1StatefulSet, desired: V1StatefulSet): Part[] {
     {
       of: "spec.template",
       operations: [
-        // The operator writes a template together with its hash.
+        // The operator always writes a template together with its hash.
         { op: "test", path: annotationPath(annotation.templateHash), value: hash },
         { op: "replace", path: "/spec/template", value: written },
       ],
@@ -157,7 +167,10 @@ const podLists: readonly (keyof V1PodSpec)[] = [
 ];
 const containerLists: readonly (keyof V1Container)[] = ["command", "args", "env", "envFrom", "ports", "volumeMounts"];
 
-/** Entries that a user has added to what the template says in full; the API server adds none there by itself. */
+/**
+ * Returns whether a user has added entries to lists that the template specifies in full. The API server adds no
+ * defaults to these lists.
+ */
 function hasMore(live: V1PodTemplateSpec, written: V1PodTemplateSpec): boolean {
   const [found, ours] = [live.spec?.containers[0], written.spec?.containers[0]];
   return (
@@ -167,7 +180,10 @@ function hasMore(live: V1PodTemplateSpec, written: V1PodTemplateSpec): boolean {
   );
 }
 
-/** What has a limit and no request gets one of the same size by default. */
+/**
+ * Returns whether requests or limits were added. A resource with a limit and no request gets an equal request by
+ * default.
+ */
 function reservesMore(found: V1ResourceRequirements, ours: V1ResourceRequirements): boolean {
   const more = entries(found.limits) > entries(ours.limits);
   return more || entries(found.requests) > entries({ ...ours.limits, ...ours.requests });

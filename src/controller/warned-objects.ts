@@ -2,29 +2,29 @@ import type { CoreV1Event } from "@kubernetes/client-node";
 import type { KubeClient } from "../kube/client.ts";
 import { resources } from "../kube/objects.ts";
 
-/** May the object have a Warning? False only where it is known to have none. */
+/** Returns whether an object may have a Warning event. It returns false only if the object is known to have none. */
 export type MayBeWarned = (
   object: { readonly namespace: string; readonly kind: string; readonly name: string },
   signal: AbortSignal,
 ) => Promise<boolean>;
 
-/** One answer serves all clusters of the namespace for so long. */
+/** How long one response is shared by all clusters in the namespace. */
 const freshMillis = 5_000;
 const eventsAtMost = 200;
 
 interface Look {
   readonly at: number;
-  /** As `Kind/name`. Undefined: more than were read, or none could be. */
+  /** The objects with a Warning event, as `Kind/name`. Undefined if the list was truncated or could not be read. */
   readonly warned: Promise<ReadonlySet<string> | undefined>;
 }
 
 /**
- * Most of what is pending only takes its time. The API server reads all events of a namespace for each question about one object, so it
- * is asked once which objects have any Warning.
- * @param now milliseconds of a clock that only goes forward
+ * Lists once per namespace which objects have a Warning event. Most pending objects are only slow and have none, and
+ * the API server scans all events of the namespace for every query about a single object.
+ * @param now returns monotonic time in milliseconds.
  */
 export function createWarnedObjects(client: KubeClient, now: () => number): MayBeWarned {
-  /** The oldest first. */
+  /** The entries by namespace, oldest first. */
   const looks = new Map<string, Look>();
   const ask = async (namespace: string, signal: AbortSignal) => {
     const query = { namespace, fieldSelector: "type=Warning", limit: eventsAtMost };

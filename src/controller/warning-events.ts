@@ -7,25 +7,26 @@ import { isAnyPending, type PendingObjects, type UnstartedPod } from "./pending-
 import type { MayBeWarned } from "./warned-objects.ts";
 
 /**
- * Why pods are not made, volumes not mounted and claims not bound is in events alone. They are read only while
- * something has been wanting for a while, and then seldom: nothing is asked of the API server at rest.
+ * Reads the Kubernetes events that explain why a pod is not created, a volume is not mounted or a PVC is not bound.
+ * Events are read rarely, and only after an object has been pending for a while, so there are no requests in steady
+ * state.
  */
 export interface WarningEventSource {
-  /** @returns nothing also where events may not be read. */
+  /** @returns the relevant events. The result is empty if the operator is not permitted to read events. */
   observe(key: string, wanting: PendingObjects, signal: AbortSignal): Promise<EventFacts>;
-  /** Milliseconds until `observe` would read them; 0 where nothing is wanting. */
+  /** Returns the milliseconds until `observe` would read events, or 0 if nothing is pending. */
   untilDue(key: string): number;
   forget(key: string): void;
 }
 
 type EventFacts = Pick<Observation, "troubles" | "bindLater">;
 
-/** A pod is normally made, and a volume bound, within this time. */
+/** A pod is normally created, and a volume bound, within this time. */
 const patienceMillis = 10_000;
 const everyMillis = 20_000;
-/** Pods, and claims, of one template have the same trouble. */
+/** Only a few objects are queried, because pods and PVCs from one template fail for the same reason. */
 const askedAtMost = 3;
-/** An event is repeated under one name; a cluster in trouble has a few. */
+/** A repeated event keeps its name, so even an unhealthy cluster has only a few. */
 const eventsAtMost = 200;
 const messageLimit = 500;
 
@@ -34,7 +35,7 @@ interface Look extends EventFacts {
   readonly askedAt: number | undefined;
 }
 
-/** @param now milliseconds of a clock that only goes forward. */
+/** @param now returns monotonic time in milliseconds. */
 export function createWarningEventSource(
   client: KubeClient,
   now: () => number,
@@ -49,7 +50,8 @@ export function createWarningEventSource(
       }
       const at = now();
       const last = looks.get(key) ?? { since: at, askedAt: undefined, troubles: [], bindLater: [] };
-      // What ended a member was told before it ended, and the next one may be ready soon.
+      // Skip the grace period for a killed member. The event was recorded before it exited, and its replacement may be
+      // ready soon.
       const isLate = wanting.ended.length > 0 || Math.max(wanting.saidFor, at - last.since) >= patienceMillis;
       const isDue = isLate && at - (last.askedAt ?? -everyMillis) >= everyMillis && !onlyBindsLater(wanting, last);
       const look = isDue ? { ...last, askedAt: at, ...(await ask(client, mayBeWarned, wanting, signal)) } : last;
@@ -115,7 +117,7 @@ async function ask(
       troubles.push(...whyNoPod(wanting.job, events));
     }
     for (const claim of wanting.claims.slice(0, askedAtMost)) {
-      // What status says of a refusal is taken back by an event that is no Warning.
+      // Read all events of a PVC that status reports as unavailable, because a Normal event clears that report.
       const events = await (claim === wanting.refusedClaim ? all : ifWarned)({
         kind: "PersistentVolumeClaim",
         name: claim,
@@ -125,20 +127,20 @@ async function ask(
       if (last?.type === "Warning") troubles.push({ object: `PersistentVolumeClaim/${claim}`, says: told(last) });
     }
   } catch (error) {
-    // An explanation less: neither a missing right nor a busy API server may fail the pass for it.
+    // Events are only an explanation, so neither a missing permission nor a busy API server may fail the reconcile.
     if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
   }
   return { troubles, bindLater };
 }
 
-/** Fields of an object; of a pod also its uid, because the one before it had the same name. */
+/** Selects the events of one object. For a pod it includes the UID, because its predecessor had the same name. */
 interface About {
   readonly kind: string;
   readonly name: string;
   readonly uid?: string;
 }
 
-/** Newest first. */
+/** Lists the events of an object, newest first. */
 async function eventsOf(
   client: KubeClient,
   namespace: string,
@@ -153,25 +155,31 @@ async function eventsOf(
   return [...items].sort((a, b) => timeOf(b) - timeOf(a));
 }
 
-/** What the StatefulSet's controller said last of this pod, or of its claim. A success since then takes it back. */
+/**
+ * Returns the StatefulSet controller's last event about this pod or its PVC, if it is a Warning. A later success clears
+ * it.
+ */
 function whyNotMade(pod: string, events: readonly CoreV1Event[]): WarningEvent[] {
   const last = events.find(({ message }) => / Pod (\S+) in StatefulSet /.exec(message ?? "")?.[1] === pod);
   return last?.type === "Warning" ? [{ object: `Pod/${pod}`, says: told(last) }] : [];
 }
 
-/** What the Job's controller said last. Each try is of a pod with another name: without it the sentence stays the same. */
+/**
+ * Returns the Job controller's last event, if it is a Warning. The pod name differs with each attempt, so it is removed
+ * to keep the message stable.
+ */
 function whyNoPod({ name, uid }: UnstartedPod, [last]: readonly CoreV1Event[]): WarningEvent[] {
   return last?.type === "Warning"
     ? [{ object: `Job/${name}`, uid, says: told(last).replace(/pods "[^"]*" is /, "") }]
     : [];
 }
 
-/** The kubelet's words, and those of who attaches volumes to nodes. */
+/** The event reasons that the kubelet and the attach/detach controller use for volume failures. */
 const mountFailures: readonly (string | undefined)[] = ["FailedAttachVolume", "FailedMount", "FailedMapVolume"];
 
 /**
- * The newest of each kind: that a volume is in use elsewhere is said once, that it did not come again and again. What went
- * well since then takes them back; that the pod was given a node is none of it.
+ * Returns the newest mount failure for each reason. A volume that is in use elsewhere is reported only once, while the
+ * resulting timeout is reported repeatedly. A later Normal event clears the failures, unless it is Scheduled.
  */
 function whyNotMounted({ name, uid }: UnstartedPod, events: readonly CoreV1Event[]): WarningEvent[] {
   const good = events.findIndex(({ type, reason }) => type === "Normal" && reason !== "Scheduled");
@@ -180,7 +188,7 @@ function whyNotMounted({ name, uid }: UnstartedPod, events: readonly CoreV1Event
   return newest.length === 0 ? [] : [{ object: `Pod/${name}`, uid, says: newest.map(told).join("; ") }];
 }
 
-/** The kubelet's sentence, which no field of the pod has. */
+/** Returns the kubelet's message about a failed probe, which is not in any field of the pod. */
 function whyKilled({ name, uid }: UnstartedPod, events: readonly CoreV1Event[]): WarningEvent[] {
   const last = events.find(({ reason, message }) => reason === "Killing" && / failed \w+ probe/.test(message ?? ""));
   return last ? [{ object: `Pod/${name}`, uid, says: last.message?.slice(0, messageLimit) ?? "" }] : [];

@@ -1,7 +1,9 @@
 import type { Ledger, OperationKind } from "./ledger.ts";
 import type { Effect, Step, Warning } from "./plan/step.ts";
 
-/** By which people know what the operator did. docs/troubleshooting.md has a line for each. */
+/**
+ * The reasons of the Kubernetes events that report the operator's actions. docs/troubleshooting.md describes each one.
+ */
 export const eventReasons = [
   "BackupCompleted",
   "BackupFailed",
@@ -28,7 +30,10 @@ export type EventReason = (typeof eventReasons)[number];
 
 type EffectOf<Kind extends Effect["kind"]> = Extract<Effect, { readonly kind: Kind }>;
 
-/** Undefined: bookkeeping, or what a condition tells as well. */
+/**
+ * The event reason for each kind of effect. It is undefined for bookkeeping and for effects that a condition already
+ * reports.
+ */
 const reasonOf: {
   readonly [Kind in Effect["kind"]]: (effect: EffectOf<Kind>, before: Ledger | undefined) => EventReason | undefined;
 } = {
@@ -60,7 +65,7 @@ const completed: { readonly [Kind in OperationKind]?: EventReason } = {
   Roll: "RolledOut",
 };
 
-/** What has come to its end by what is written down now. */
+/** Returns the reason for an operation, save or restore that ends with this ledger write. */
 function progress(before: Ledger | undefined, after: Ledger): EventReason | undefined {
   if (!before) return undefined;
   const { operation: was } = before;
@@ -72,14 +77,17 @@ function progress(before: Ledger | undefined, after: Ledger): EventReason | unde
   return isNews && lastOperation?.result === "Succeeded" ? completed[lastOperation.kind] : undefined;
 }
 
-/** As Kubernetes' events have these fields. */
+/** The fields of the Kubernetes event that reports an effect. */
 export interface ToldEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: EventReason | Warning;
   readonly action: Effect["kind"];
 }
 
-/** @param before the ledger that the effect was planned from */
+/**
+ * Returns the event to emit for an effect, if any.
+ * @param before The ledger from which the effect was planned.
+ */
 export function eventOf(
   { effect, warning }: Extract<Step, { readonly kind: "effect" }>,
   before: Ledger | undefined,

@@ -1,9 +1,12 @@
 import type { Changing, Ledger, LedgerOperation, OperationRecord, WrittenLedger } from "./ledger.ts";
 
 /**
- * The first release (f63df2d) knows a growth, a shrink and a roll as operations with steps, and goes on from there after a rollback. So
- * such a record stands beside what the ledger says of members that change. It is made from that, and only status and events read it, for
- * the kind. Steps: Grow: Joining, Withdrawing. Shrink, Roll: SuspendingJobs, then Leaving or Replacing, then RefreshingQuorum, ResumingJobs.
+ * Returns the running operation, or the equivalent record of a membership change. The first release (f63df2d) treats a
+ * scale-up, a scale-down and a rolling update as operations with steps, and continues from that record after a
+ * rollback. The ledger therefore stores such a record, derived from `changing`. In this version, only the status and
+ * events read it, for its kind.
+ * - Grow: Joining, Withdrawing.
+ * - Shrink and Roll: SuspendingJobs, then Leaving or Replacing, then RefreshingQuorum and ResumingJobs.
  */
 export function underWay(ledger: Ledger): OperationRecord | undefined {
   const { changing, operation } = ledger;
@@ -14,7 +17,7 @@ export function withRecord(ledger: Ledger): WrittenLedger {
   return ledger.changing ? { ...ledger, operation: recordOf(ledger, ledger.changing) } : ledger;
 }
 
-/** An earlier release has written the record alone. */
+/** Removes the legacy record. If an earlier release wrote only the record, `changing` is derived from it. */
 export function withoutRecord({ operation, ...ledger }: WrittenLedger): Ledger {
   if (!operation || ledger.changing) return ledger;
   return isOperation(operation) ? { ...ledger, operation } : { ...ledger, changing: factsOf(operation) };
@@ -36,7 +39,7 @@ function recordOf({ formedSize = 0, quorumBase }: Ledger, changing: Changing): O
     const step = suspended && replicas >= formedSize ? "SuspendingJobs" : "Leaving";
     return { kind: "Shrink", from: Math.max(formedSize, replicas), to, step, ...more, ...others };
   }
-  // Its growth forgets the jobs that it finds suspended.
+  // The first release's Grow operation forgets suspended jobs, so Roll is recorded instead.
   if (suspended || (rollout && replicas === formedSize)) {
     const step = !rollout ? "RefreshingQuorum" : suspended ? "SuspendingJobs" : "Replacing";
     return { kind: "Roll", from: Math.max(replicas, quorumBase), to, step, ...more };

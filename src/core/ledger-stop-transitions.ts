@@ -2,9 +2,12 @@ import type { Archive, BusyJob, JobMemory, Ledger, LedgerOperation, SuspendedJob
 import { advanced, beginOf, joining, nextStep, operationOf, usedUp } from "./ledger-change.ts";
 import { enterStep, finishOperation, type Identity, identified, rememberIdentity } from "./ledger-transitions.ts";
 
-/** The changes of the ledger by which all members stop, with or without their state, and start again. */
+/** The ledger transitions that stop all members, with or without saving their state, and start them again. */
 
-/** The stop goes no further: back to ACTIVE where PASSIVE was asked for, or on to what is to be undone after that. */
+/**
+ * Aborts the stop. The next step returns the cluster to ACTIVE if PASSIVE was requested, or undoes the remaining
+ * changes.
+ */
 export function giveUpStop(
   ledger: Ledger,
   {
@@ -16,10 +19,10 @@ export function giveUpStop(
   }: {
     step: "Reactivating" | "ResumingJobs";
     failure: string | undefined;
-    /** The word by which the Job that saves refused, and the job that it is about. */
+    /** The reason code with which the save Job refused. `refusedJob` is the Jet job that caused the refusal. */
     refusal?: string | undefined;
     refusedJob?: string | undefined;
-    /** A job that it suspended has lost entries by that. */
+    /** True if a job lost entries when the stop suspended it. */
     lacking?: true;
   },
   at: string,
@@ -28,7 +31,7 @@ export function giveUpStop(
   const says = failure?.slice(0, 1_000);
   const inOneWord = refusal === undefined ? {} : { refusal, ...(refusedJob !== undefined && { refusedJob }) };
   const why = says === undefined ? {} : { failure: says, ...inOneWord, ...(lacking && { lacking }) };
-  // A state that was asked for beside a job that never rests may come late as well.
+  // The cluster state that was requested while a job could not be suspended may also take effect late.
   const isAsked = step === "Reactivating" || ledger.operation?.step === "Saving";
   const asked = isAsked ? { askedPassive: true as const } : {};
   return {
@@ -39,8 +42,8 @@ export function giveUpStop(
 }
 
 /**
- * The copy lacked the same of a job twice: its user had suspended it, so that it took no new snapshot in between, and a part
- * of the one that it has is lost.
+ * Records a partial loss if the save failed twice for the same missing data of the same job. The job's user had
+ * suspended it, so it took no new snapshot between the attempts, and part of its existing snapshot is lost.
  */
 function lackingAgain(
   { lastOperation }: Ledger,
@@ -49,12 +52,12 @@ function lackingAgain(
 ): Pick<Ledger, "partLost"> {
   const lacks = refusal === "SnapshotIncomplete" || refusal === "JobRecordsIncomplete";
   const isSame = lastOperation?.refusal === refusal && lastOperation?.refusedJob === refusedJob;
-  // The Job of an earlier release names none.
+  // The save Job of an earlier release does not name the Jet job.
   const isAgain = lacks && isSame && refusedJob !== undefined;
   return isAgain && says !== undefined ? { partLost: { at, says, certain: true } } : {};
 }
 
-/** Written before the cluster is asked to become PASSIVE. */
+/** Begins a stop. This is written before the operator asks the cluster to become PASSIVE. */
 export function beginStop(
   ledger: Ledger,
   size: number,
@@ -78,7 +81,10 @@ export function beginStop(
   };
 }
 
-/** As `beginStop`, for a cluster whose state is saved to the archive's volume: nothing is quiesced before that can be done. */
+/**
+ * Like `beginStop`, for a cluster that saves its state to the archive volume. Nothing is quiesced until saving is
+ * possible.
+ */
 export function beginArchive(
   ledger: Ledger,
   stop: {
@@ -86,15 +92,15 @@ export function beginArchive(
     because: NonNullable<LedgerOperation["because"]>;
     nonce: string;
     accepted?: string | undefined;
-    /** Jobs that it does not wait for. */
+    /** The jobs that the stop does not wait for. */
     busy?: readonly BusyJob[];
     dropsUnwritten?: boolean;
   },
   at: string,
 ): Ledger {
   const stopping = beginStop(ledger, stop.size, stop.because, at, stop.accepted);
-  // Jobs are suspended one after the other later: that their snapshots may lack entries must still be known then. A deletion
-  // has its time, and does not ask.
+  // Jobs are suspended later, one at a time, so the operation must remember that incomplete snapshots were accepted. A
+  // deletion has a deadline and does not wait for an acceptance.
   const lossy = stop.accepted !== undefined || stop.because === "Remove";
   const begun = { ...operationOf(stopping, "Stop"), ...(lossy && { lossAccepted: true }) };
   const unwritten = stop.dropsUnwritten ? { dropsUnwritten: true as const } : {};
@@ -103,8 +109,8 @@ export function beginArchive(
 }
 
 /**
- * These jobs are not waited for, and all others are. Whoever saves must know that from its beginning: until another one is there clients
- * are let in.
+ * Sets the jobs that the stop does not wait for. The save Job must know them from its start, so a new Job is needed,
+ * and clients may connect until it is ready.
  */
 export function leaveJobs(
   ledger: Ledger,
@@ -119,44 +125,48 @@ export function leaveJobs(
   };
 }
 
-/** All jobs have come to rest, or are not waited for: what clients write from now on would not be saved. */
+/** Blocks clients once all jobs are suspended or skipped, because later writes would not be saved. */
 export function keepClientsOut(ledger: Ledger, at: string): Ledger {
   const next = enterStep(ledger, "SuspendingJobs", at);
   return { ...next, operation: { ...operationOf(next, "Stop"), clientsOut: true } };
 }
 
-/** The stop is given up, and all members are ACTIVE, but PASSIVE may still come. */
+/**
+ * Lets clients connect while a stop is being aborted. All members are ACTIVE, but the PASSIVE request may still take
+ * effect.
+ */
 export function letClientsIn(ledger: Ledger): Ledger {
   return { ...advanced(ledger), operation: { ...operationOf(ledger, "Stop"), clientsIn: true } };
 }
 
-/** The jobs that run now, written before the first of them is suspended: these go on after the restore. */
+/** Records the running jobs before the first one is suspended. They are resumed after the restore. */
 export function suspendForArchive(ledger: Ledger, jobs: readonly SuspendedJob[], at: string): Ledger {
   const next = enterStep(ledger, "SuspendingJobs", at);
   return { ...next, operation: { ...operationOf(next, "Stop"), jobs: [...jobs] } };
 }
 
-/** Everything stands still, and is copied. */
+/** Enters the step in which the quiesced cluster is copied. */
 export function beginSaving(ledger: Ledger, archived: Archive["jobs"], at: string): Ledger {
   const next = enterStep(ledger, "Saving", at);
   return { ...next, operation: { ...operationOf(next, "Stop"), archived } };
 }
 
-/** It was verified, but the stop went no further: from now on it is the one to go back to. */
+/** Records a verified archive while the members keep running. It becomes the archive to restore from. */
 export function noteArchive(ledger: Ledger, archive: Archive): Ledger {
   const { at, location } = archive;
   const uploaded = location === undefined ? {} : { inBucket: { at, location } };
   return { ...advanced(ledger), ...uploaded, archive: withToSubmit(archive, ledger.stateLost ?? ledger) };
 }
 
-/** Of these jobs the cluster had only state when it was copied. */
+/** Adds the jobs that were waiting for resubmission when the cluster was copied. The archive has only their state. */
 function withToSubmit(archive: Archive, { toSubmit }: Pick<Ledger, "toSubmit">): Archive {
   return toSubmit ? { ...archive, toSubmit } : archive;
 }
 
 /**
- * In the same write as replicas 0. From here there is only one way: all pods go, then a start. Where the user has given
- * the state up (`lossless: false`), this is also the first write of the stop.
+ * Enters the Halting step, in the same write that sets the replicas to 0. The stop can no longer be aborted: all pods
+ * terminate, and a start must follow. If the user has given up the state (`lossless: false`), this is also the first
+ * write of the stop.
  */
 export function halt(
   ledger: Ledger,
@@ -164,11 +174,11 @@ export function halt(
     size: number;
     lossless: boolean;
     because: NonNullable<LedgerOperation["because"]>;
-    /** The acceptance of the loss that is used up by it. */
+    /** The acceptance of the loss, which this write marks as used. */
     accepted?: string | undefined;
-    /** What is known of jobs, with those that the engine will not start again by itself. */
+    /** The job records, including the jobs that the engine will not restart automatically. */
     jobs?: JobMemory | undefined;
-    /** What was saved of it and verified. */
+    /** The archive that was saved and verified. */
     archive?: Archive | undefined;
   },
   at: string,
@@ -177,7 +187,7 @@ export function halt(
   const { changing: _, toSubmit, ...rest } = advanced(ledger);
   return {
     ...rest,
-    // Else the archive has them, or their state is given up.
+    // Otherwise the archive records these jobs, or their state is given up.
     ...(toSubmit && stop.lossless && !stop.archive && { toSubmit }),
     ...(stop.accepted !== undefined && { accepted: stop.accepted }),
     ...(stop.lossless && { formedSize: stop.size }),
@@ -200,8 +210,8 @@ export function halt(
 }
 
 /**
- * In the same write as replicas 0. What is left in the members is given up for the archive, as this acceptance says, and with
- * it all that was known of its jobs. Afterwards the cluster is one that was stopped with that archive.
+ * Discards the members' remaining state and the job records in favor of the archive, as the user has accepted. It goes
+ * into the same write that sets the replicas to 0. Afterwards the cluster counts as stopped with that archive.
  */
 export function returnToArchive(
   ledger: Ledger,
@@ -213,7 +223,10 @@ export function returnToArchive(
   return rest;
 }
 
-/** Every pod is gone. @param message what somebody may miss after the next start. */
+/**
+ * Finishes the stop after all pods are gone.
+ * @param message What the user may find missing after the next start.
+ */
 export function finishStop(ledger: Ledger, at: string, message?: string): Ledger {
   const { operation: ended, members: _, groups: __, clusterId: ___, partLost, jobs, ...rest } = advanced(ledger);
   if (ended?.kind !== "Stop") throw new Error("no stop that could end");
@@ -226,14 +239,17 @@ export function finishStop(ledger: Ledger, at: string, message?: string): Ledger
   };
 }
 
-/** The template of a stopped cluster, or of one that never formed, may be anything: nobody has state. */
+/**
+ * Records a template change of a cluster that is stopped or has never formed. Any template is allowed, because no
+ * member holds state.
+ */
 export function retemplate(ledger: Ledger, version: string): Ledger {
   return { ...advanced(ledger), version };
 }
 
 /**
- * In the same write as the replicas. A cluster that was stopped losslessly comes back with exactly its members, so that
- * Q can stay; one whose state was given up begins anew at whatever size is asked for.
+ * Begins a start, in the same write as the replicas. After a lossless stop, the cluster starts with exactly its former
+ * members, so `quorumBase` can stay the same. If its state was given up, it starts empty at the desired size.
  */
 export function beginStart(ledger: Ledger, size: number, at: string): Ledger {
   const { stopped, stateLost: _, ...rest } = advanced(ledger);
@@ -244,18 +260,21 @@ export function beginStart(ledger: Ledger, size: number, at: string): Ledger {
   };
 }
 
-/** How a cluster is filled from an archive. */
+/** The options for restoring an archive. */
 interface Filling {
   readonly archive: Archive;
-  /** The acceptance that is used up by it. */
+  /** The acceptance that the restore marks as used. */
   readonly accepted?: string | undefined;
-  /** Accepted: no job needs more members than these. */
+  /** The upper limit for job quorums that the user has accepted. */
   readonly mostQuorum?: number | undefined;
-  /** Accepted: of its jobs only their state comes back. */
+  /** True if the user has accepted that only the state of the jobs is restored. */
   readonly asSnapshots?: boolean;
 }
 
-/** From the archive: any size, the jobs that ran go on afterwards. Only a new cluster that holds nothing is filled. */
+/**
+ * Begins a start from the archive, at any size. The jobs that were running are resumed afterwards. An archive is only
+ * restored into a new, empty cluster.
+ */
 export function beginRestore(ledger: Ledger, size: number, filling: Filling, at: string): Ledger {
   const { toSubmit: _, statements, submitAgain, ...starting } = beginStart(ledger, size, at);
   const operation = { ...operationOf(starting, "Start"), ...filledBy(filling) };
@@ -287,19 +306,23 @@ export function withSkipped(ledger: Ledger, dropped: readonly string[] | undefin
   return { ...ledger, operation: { ...operation, ...(dropped && { dropped: [...dropped] }) } };
 }
 
-/** How that entry of `toSubmit` ends which stands for jobs whose names are not known. */
+/** The suffix of the `toSubmit` entry that stands for jobs with unknown names. */
 export const othersToSubmit = " more, see list-snapshots";
 
 function toSubmitFrom({ archive: { jobs, live, toSubmit = [] }, asSnapshots }: Filling): string[] {
   if (!asSnapshots) return toSubmit;
   const names = jobs.length > 0 ? jobs.map(({ id, name = id }) => name) : (live?.names ?? []);
-  // A backup names only as many as its pod had room for: the others stay told of until somebody has looked.
+  // A backup names only the jobs that fit into its termination message. The others are reported as a count until the
+  // user acknowledges them.
   const unnamed = jobs.length > 0 ? 0 : (live?.jobs ?? 0) - names.length;
   const others = unnamed > 0 ? [`and ${unnamed}${othersToSubmit}`] : [];
   return [...new Set([...toSubmit, ...names, ...others])];
 }
 
-/** All of the archive is in the members. @param archive with its jobs, which one of a running cluster names only now */
+/**
+ * Records that the whole archive has been loaded into the members.
+ * @param archive The archive with its jobs. For a backup of a running cluster, the jobs are known only now.
+ */
 export function finishLoading(ledger: Ledger, archive: Archive, at: string): Ledger {
   const next = enterStep(ledger, "Loaded", at);
   if (!archive.live) return next;
@@ -307,20 +330,30 @@ export function finishLoading(ledger: Ledger, archive: Archive, at: string): Led
   return { ...waitingIn({ archive }), ...next, archive, operation };
 }
 
-/** The same of an archive of another line. @param named its jobs without state; of those that waited in it already that is known from before */
+/**
+ * Like `finishLoading`, for an archive from another minor version of the engine.
+ * @param named The archive's jobs that have no state. For jobs that were already waiting for resubmission in the
+ * archive, the ledger has this from before.
+ */
 export function finishLoadingSnapshots(ledger: Ledger, named: readonly string[], at: string): Ledger {
   const { withoutState: before = [], ...next } = enterStep(ledger, "Loaded", at);
   const withoutState = [...before.filter((name) => ledger.archive?.toSubmit?.includes(name)), ...named];
   return withoutState.length > 0 ? { ...next, withoutState } : next;
 }
 
-/** Jobs go on from here, so that another cluster than this one would have lost what they do: who it is goes into the same write. */
+/**
+ * Enters the step in which jobs resume. The same write records the cluster's identity, because from now on another
+ * identity means that the jobs' progress was lost.
+ */
 export function beginReleasing(ledger: Ledger, who: Identity, at: string): Ledger {
   const next = enterStep(ledger, "Releasing", at);
   return { ...rememberIdentity(ledger, who), operation: operationOf(next, "Start") };
 }
 
-/** Where the ledger has nothing of its jobs any more: after a loss. */
+/**
+ * Rebuilds the records of waiting jobs from the archive. This is needed after a loss, when the ledger no longer has job
+ * records.
+ */
 function waitingIn({ archive }: Filling): Pick<Ledger, "jobs"> {
   const waiting = archive.jobs.flatMap(({ id, name, waits }) =>
     waits ? [{ id, ...(name !== undefined && { name }), ...waits }] : [],
@@ -337,16 +370,22 @@ function toResume(jobs: Archive["jobs"]): SuspendedJob[] {
   return jobs.filter((job) => job.ran).map(({ id }) => ({ id, refresh: false }));
 }
 
-/** Before the first entry is written: these members are filled, and no others hold anything of it. */
+/**
+ * Records which members the archive is loaded into, before the first entry is written. No other members hold any of its
+ * data.
+ */
 export function fillMembers(ledger: Ledger, who: Identity, at: string): Ledger {
   const { partLost: _, ...next } = enterStep(ledger, "Loading", at);
   return identified(next, who);
 }
 
-/** Jobs may have gone on when all members lost their memory: how far they came nobody knows. The archive stays as it is. */
+/**
+ * Records that all members lost their state at the end of a restore. Jobs may already have resumed, and their progress
+ * is unknown. The archive is unchanged.
+ */
 export function loseRestored(ledger: Ledger, loss: Identity & { jobs: readonly string[] }, at: string): Ledger {
   const { to } = operationOf(ledger, "Start");
-  // As after any total loss: what was noted of the jobs and of a part that went first is no news any more.
+  // As after any total loss, the job records and any earlier partial loss no longer matter.
   const { jobs: _, partLost: __, toSubmit = [], ...rest } = finishOperation(ledger, to, at);
   return {
     ...identified(rest, loss),

@@ -14,12 +14,15 @@ import { advanced, joining, nextStep, usedUp } from "./ledger-change.ts";
 import { underWay } from "./ledger-record.ts";
 
 /**
- * Every lawful change of the ledger, in the order of a cluster's life; those of a stop and of the start after it are in
- * ledger-stop-transitions.ts. Each answers a new ledger with the next epoch; none decides whether its moment has come.
- * Times are ISO 8601.
+ * The valid transitions of the ledger, in the order of a cluster's lifecycle. Those for stopping and restarting are in
+ * src/core/ledger-stop-transitions.ts. Each function returns a new ledger with the next epoch, and the caller decides
+ * when to apply it. Times are in ISO 8601.
  */
 
-/** The first ledger of a cluster: forming `size` members. Q starts at the size, so no half of it can pass for the whole. */
+/**
+ * Creates the first ledger of a cluster that bootstraps `size` members. `quorumBase` starts at that size, so that half
+ * of the members cannot pass as the whole cluster.
+ */
 export function openLedger(start: { uid: string; version: string; size: number; at: string }): Ledger {
   return {
     v: ledgerVersion,
@@ -32,8 +35,9 @@ export function openLedger(start: { uid: string; version: string; size: number; 
 }
 
 /**
- * The size asked for changed while nothing had formed yet: no job can have run, so the size may go both ways at once.
- * Q only rises here: members beyond the new size may still be alive; `finish` lowers it.
+ * Changes the size of a cluster that has not formed yet. No job can have run, so the size may change in either
+ * direction in one step. `quorumBase` only rises here, because surplus members may still be alive. `finishOperation`
+ * lowers it.
  */
 export function reform(ledger: Ledger, size: number, at: string): Ledger {
   return {
@@ -58,13 +62,14 @@ interface Remembered {
 export interface Reopening {
   readonly uid: string;
   readonly at: string;
-  /** An acceptance that is there by now: what it was given for is not known any more, so that it counts as used up. */
+  /** An acceptance that already exists. It is marked as used, because its purpose is no longer known. */
   readonly accepted?: string;
 }
 
 /**
- * The ledger was lost, with its StatefulSet or alone: what is remembered brings back the size and Q it had, never less.
- * The cluster counts as formed: its members may be alive with jobs on them, so its size changes only step by step.
+ * Rebuilds a ledger that was lost, alone or with its StatefulSet. The size and `quorumBase` are never lower than the
+ * recovered values. The cluster counts as formed, because its members may be running jobs, so its size changes only
+ * step by step.
  */
 export function reopenLedger(remembered: Remembered, start: Reopening): Ledger {
   return {
@@ -75,24 +80,28 @@ export function reopenLedger(remembered: Remembered, start: Reopening): Ledger {
     quorumBase: Math.max(remembered.quorumBase, remembered.size),
     formedSize: remembered.size,
     ...usedUp(start.accepted),
-    // All its pods may have gone with the StatefulSet: whether it is still the same cluster only this can tell.
+    // All pods may have been deleted with the StatefulSet. Only the cluster ID shows whether this is still the same
+    // cluster.
     ...(remembered.clusterId !== undefined && { clusterId: remembered.clusterId }),
     ...(remembered.unsaved && { unsaved: remembered.unsaved }),
-    // If it is not, this is what a person can go back to.
+    // If it is not the same cluster, the user can restore this archive.
     ...(remembered.archive && { archive: remembered.archive }),
     ...(remembered.waiting?.length && { jobs: { waiting: [...remembered.waiting], vanished: [] } }),
     operation: joining("Form", remembered.size, start.at),
   };
 }
 
-/** As `reopenLedger`, where what was done since the archive counts as lost: a person decides, as after any loss. */
+/**
+ * Like `reopenLedger`, but everything since the archive counts as lost. The user decides how to continue, as after any
+ * loss.
+ */
 export function reopenLost(remembered: Remembered, start: Reopening): Ledger {
   return { ...reopenLedger(remembered, start), stateLost: { at: start.at, jobs: [] } };
 }
 
 /**
- * As `reopenLedger`, for a cluster of which nobody runs. Where its state is lost and there is an older archive, the start
- * is to be seen as that of another cluster: then a person decides what it goes on with.
+ * Like `reopenLedger`, for a cluster with no running members. If its state is lost and an older archive exists, the old
+ * cluster ID is kept. The next start is then detected as another cluster, and the user decides how to continue.
  */
 export function reopenStopped(remembered: Remembered, lossless: boolean, start: Reopening): Ledger {
   const { operation: _, clusterId, ...ledger } = reopenLedger(remembered, start);
@@ -101,15 +110,16 @@ export function reopenStopped(remembered: Remembered, lossless: boolean, start: 
 }
 
 /**
- * As `reopenLedger`, for a cluster whose members have their state on volumes: all of them start together, and then the jobs
- * go on that had been suspended for a stop.
- * @param start.alive members may be at work: then there is no way back down from this start.
+ * Like `reopenLedger`, for a cluster whose members keep their state on volumes. All members start together, and then
+ * the jobs that were suspended for a stop resume.
+ * @param start.alive True if members may be running. The start can then no longer be aborted.
  */
 export function restoreStopped(remembered: Remembered, start: Reopening & { readonly alive: boolean }): Ledger {
   const { suspended = [] } = remembered;
   const jobs = suspended.length > 0 ? { jobs: [...suspended] } : {};
   const reopened = reopenLedger(remembered, start);
-  // Their protection may be off: they go on as after the shrink that had suspended them.
+  // The jobs' split-brain protection may be switched off, so they resume as they would after the scale-down that
+  // suspended them.
   if (start.alive && suspended.some((job) => job.refresh)) {
     return { ...changeMembers(reopened, { suspended: [...suspended] }, start.at), epoch: reopened.epoch };
   }
@@ -117,7 +127,10 @@ export function restoreStopped(remembered: Remembered, start: Reopening & { read
   return { ...reopened, operation: start.alive ? { ...operation, step: "Activating" } : operation };
 }
 
-/** Somebody scaled the StatefulSet by hand beyond what it was: members that may join count at once. */
+/**
+ * Adopts the replicas of a StatefulSet that was scaled up manually. Members that may join count toward `quorumBase`
+ * immediately.
+ */
 export function adopt(ledger: Ledger, replicas: number, at: string): Ledger {
   const { operation: running } = ledger;
   if (!running) return changeMembers(ledger, { replicas, to: replicas }, at);
@@ -130,9 +143,10 @@ export function adopt(ledger: Ledger, replicas: number, at: string): Ledger {
 }
 
 /**
- * What holds by now of members that join, leave or are replaced; an operation that this takes the place of is over. Q rises in the same
- * write as the replicas, before any new member can count (invariant I6), and falls only in `finishOperation`.
- * @param accepted The acceptance of what jobs lose by it, which it uses up.
+ * Records the current facts of a membership change, and ends any operation that the change replaces. `quorumBase` rises
+ * in the same write as the replicas, before a new member can join, so it is never below the number of live members. It
+ * falls only in `finishOperation`.
+ * @param accepted The acceptance of the jobs' state loss, which this write marks as used.
  */
 export function changeMembers(ledger: Ledger, facts: Partial<Changing>, at: string, accepted?: string): Ledger {
   const { operation: _, ...rest } = advanced(ledger);
@@ -152,15 +166,16 @@ export function changeMembers(ledger: Ledger, facts: Partial<Changing>, at: stri
   };
 }
 
-/** The next step of the operation under way. */
+/** Moves the running operation to the given step. */
 export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: string): Ledger {
   if (!ledger.operation) throw new Error(`no operation that could enter ${step}`);
   return { ...advanced(ledger), operation: { ...nextStep(ledger.operation, at), step } };
 }
 
 /**
- * One whole view of exactly ordinals 0…size−1 was seen, all safe. The only place where Q may fall: nobody else is left who could count
- * (reliability: the set matters, not the number). After a stop that was given up members may be missing.
+ * Finishes the operation after a single view of exactly the ordinals 0…size−1 was seen, with all members safe. Only
+ * here may `quorumBase` fall, because no other member is left that could count. The exact set of members matters for
+ * that, not just their number. After an aborted stop, members may be missing, so it does not fall then.
  */
 export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
   const { operation, changing: _, submitAgain, ...rest } = advanced(ledger);
@@ -181,30 +196,31 @@ export function finishOperation(ledger: Ledger, size: number, at: string, messag
         ...(abandoned && ended.refusal !== undefined && { refusal: ended.refusal }),
         ...(abandoned && ended.refusedJob !== undefined && { refusedJob: ended.refusedJob }),
         ...(ended.askedPassive && { askedPassive: true }),
-        // Another attempt that came to nothing, for want of room say, gives nothing back.
+        // Keep the flag, because another failed attempt, for example for lack of free space, does not bring the lost
+        // entries back.
         ...(ended.kind === "Stop" && (ended.lacking || ledger.lastOperation?.lacking) && { lacking: true }),
       },
     }),
   };
 }
 
-/** Who the cluster is, as last seen whole and quiet. */
+/** The identity of the cluster when it was last seen complete and in steady state. */
 export interface Identity {
   readonly members: readonly string[];
-  /** Of each of them, where the user gives groups that are in force. */
+  /** The partition group of each member, if the user has configured groups that are in effect. */
   readonly groups?: readonly number[] | undefined;
-  /** Undefined where the engine was not heard. */
+  /** Undefined if the engine did not report it. */
   readonly clusterId: string | undefined;
 }
 
 export function rememberIdentity(ledger: Ledger, who: Identity): Ledger {
   const { unsaved, ...next } = advanced(ledger);
-  // Only the id tells whether these members are those that were not saved.
+  // Only the cluster ID shows whether these are the members whose state was not saved.
   const unheard = who.clusterId === undefined && unsaved ? { unsaved } : {};
   return { ...identified(next, who), ...unheard };
 }
 
-/** With these members in place of those before. */
+/** Returns the ledger with its recorded identity replaced. */
 export function identified(ledger: Ledger, { members, groups, clusterId }: Identity): Ledger {
   const { groups: _, ...rest } = ledger;
   return {
@@ -215,12 +231,18 @@ export function identified(ledger: Ledger, { members, groups, clusterId }: Ident
   };
 }
 
-/** The JetCluster goes, and nothing more can be saved: written down for whoever makes one of its name again. */
+/**
+ * Records that the JetCluster is being deleted and its state can no longer be saved. The record is for a later
+ * JetCluster of the same name.
+ */
 export function noteUnsaved(ledger: Ledger, jobs: readonly string[], at: string): Ledger {
   return { ...advanced(ledger), unsaved: { at, jobs: jobs.slice(0, 100) } };
 }
 
-/** Not one member of the last whole view is left, the cluster is another, and nobody stopped it. */
+/**
+ * Records a total loss: no member of the last complete view is left, the cluster ID has changed, and no stop was
+ * requested.
+ */
 export function recordLoss(ledger: Ledger, loss: Identity & { jobs: readonly string[] }, at: string): Ledger {
   const { jobs: _, partLost: __, unsaved: ___, toSubmit: ____, ...rest } = rememberIdentity(ledger, loss);
   const { unsaved } = ledger;
@@ -233,22 +255,26 @@ export function recordLoss(ledger: Ledger, loss: Identity & { jobs: readonly str
   return { ...rest, stateLost: { at, jobs, ...known, ...inBackups } };
 }
 
-/** Whose backups somebody wants back. One that had taken the place of a lost cluster had nothing; one that lacked a part has worse ones. */
+/**
+ * Returns the ID of the cluster whose backups the user would want to restore. After an earlier total loss, this is
+ * still the original cluster, because its replacement had no state. After a partial loss there is none if an archive
+ * exists, because newer backups would be worse.
+ */
 function lostId({ stateLost, archive, partLost, jobs, clusterId }: Ledger): string | undefined {
   if (stateLost) return stateLost.clusterId;
   const lackedPart = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0;
   return archive && lackedPart ? undefined : clusterId;
 }
 
-/** What is known of jobs has changed. Written before the engine is asked to suspend any of them. */
+/** Updates the job records. This is written before the operator asks the engine to suspend any of the jobs. */
 export function rememberJobs(ledger: Ledger, jobs: JobMemory | undefined): Ledger {
   const { jobs: _, ...rest } = advanced(ledger);
   return { ...rest, ...(jobs && { jobs }) };
 }
 
 /**
- * The user has taken note, by this acceptance, of a part that was lost, of jobs that vanished, and of those that nobody knows
- * who suspended.
+ * Records the user's acknowledgment of a partial loss, of vanished jobs, and of jobs that were suspended for an unknown
+ * reason.
  */
 export function takeNoteOfJobs(ledger: Ledger, accepted: string): Ledger {
   const { jobs } = ledger;
@@ -257,36 +283,48 @@ export function takeNoteOfJobs(ledger: Ledger, accepted: string): Ledger {
   return { ...rest, accepted };
 }
 
-/** Somebody has accepted that jobs are to be submitted again with this version. Undefined: it is not asked for any more. */
+/**
+ * Records the user's acceptance that jobs must be resubmitted with this engine version. An undefined version means that
+ * the upgrade is no longer requested.
+ */
 export function acceptSubmitAgain(ledger: Ledger, version: string | undefined, accepted?: string): Ledger {
   const { submitAgain: _, ...rest } = advanced(ledger);
   return { ...rest, ...usedUp(accepted), ...(version !== undefined && { submitAgain: version }) };
 }
 
-/** Some of the jobs whose state was kept have been submitted again, or are not needed, as accepted. @param left the others */
+/**
+ * Records that some jobs whose state was kept have been resubmitted, or that the user has accepted dropping them.
+ * @param left The jobs that still await resubmission.
+ */
 export function noteSubmitted(ledger: Ledger, left: readonly string[], accepted?: string): Ledger {
   const { toSubmit: _, statements, ...rest } = { ...advanced(ledger), ...usedUp(accepted) };
   return left.length > 0 ? { ...rest, toSubmit: [...left], ...(statements && { statements }) } : rest;
 }
 
-/** A part of the state was lost, or may have been: nothing is saved over the archive before somebody has decided. */
+/**
+ * Records a certain or possible partial loss of state. The archive is not overwritten until the user has decided how to
+ * continue.
+ */
 export function notePartLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
   return { ...advanced(ledger), partLost };
 }
 
-/** The user has taken note of a loss, by this acceptance. */
+/** Records the user's acknowledgment of a loss. */
 export function acceptLoss(ledger: Ledger, accepted: string): Ledger {
   const { stateLost: _, earlierLoss: __, ...rest } = advanced(ledger);
   return { ...rest, accepted };
 }
 
-/** Somebody has accepted, in the middle of a stop or of a change of members, that jobs lose what their snapshots lack. */
+/**
+ * Records that, during a stop or a membership change, the user accepted losing the entries that are missing from job
+ * snapshots.
+ */
 export function acceptSnapshotLoss(ledger: Ledger, accepted: string, at: string): Ledger {
   if (!ledger.operation) return changeMembers(ledger, {}, at, accepted);
   return { ...advanced(ledger), accepted, operation: { ...ledger.operation, lossAccepted: true } };
 }
 
-/** What somebody has accepted is not needed any more. */
+/** Marks an acceptance as used because it is no longer needed. */
 export function useUp(ledger: Ledger, accepted: string): Ledger {
   return { ...advanced(ledger), accepted };
 }

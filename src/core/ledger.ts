@@ -2,23 +2,27 @@ import * as z from "zod";
 import { withoutRecord, withRecord } from "./ledger-record.ts";
 
 /**
- * What the operator must not forget between passes, and nothing else. It is one annotation of the StatefulSet, written
- * before any step that it covers and in the same patch as the replicas it belongs to. Its transitions are in
- * ledger-transitions.ts and ledger-stop-transitions.ts.
+ * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
+ * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
+ * to. Its transitions are in src/core/ledger-transitions.ts and src/core/ledger-stop-transitions.ts.
  */
 export const ledgerVersion = 1;
 
-/** The same content under a number that keeps earlier operators from acting: see `hasLaterFields`. */
+/** A version number for the same format that prevents earlier operator versions from acting. See `hasLaterFields`. */
 export const guardedVersion = 2;
 
 const kinds = z.enum(["Form", "Grow", "Shrink", "Roll", "Stop", "Start"]);
 
 /**
- * Steps by kind. Form: Joining. Stop: Quiescing (PASSIVE is asked for), Halting (replicas are 0, pods go); with an archive
- * Preparing (whoever saves has the volume and the members), SuspendingJobs, Quiescing, Saving, Halting; where it is given up
- * Reactivating (back to ACTIVE, and once through NO_MIGRATION), ResumingJobs. Start: Joining (nobody was told to work yet),
- * Activating (written before they are); from an archive Joining, Loading, Loaded (all is there, nothing runs), Releasing
- * (jobs go on: from here nothing of the archive is written any more). Those of the other kinds are in ledger-record.ts.
+ * The steps of each kind of operation. Those of Grow, Shrink and Roll are described in src/core/ledger-record.ts.
+ * - Form: Joining.
+ * - Stop: Quiescing (PASSIVE is requested), Halting (the replicas are 0 and pods terminate).
+ * - Stop with an archive: Preparing (the save Job gets the volume and connects to the members), SuspendingJobs,
+ * Quiescing, Saving, Halting.
+ * - Aborted stop: Reactivating (back to ACTIVE, and once through NO_MIGRATION), ResumingJobs.
+ * - Start: Joining (no member has been activated yet), Activating (written before they are activated).
+ * - Start from an archive: Joining, Loading, Loaded (all data is loaded and no job runs), Releasing (jobs resume, and
+ * nothing more is written from the archive).
  */
 const steps = z.enum([
   "Joining",
@@ -39,95 +43,109 @@ const steps = z.enum([
   "Releasing",
 ]);
 
-/** A job that the operator suspends and lets go on afterwards, and no other. */
+/** A job that the operator suspends and later resumes. Jobs that others suspended are not recorded here. */
 export const suspendedJob = z.object({
   id: z.string(),
-  /** Its quorum is refreshed before it goes on: the user allowed it by `jobs.quorumRefresh: Automatic`. */
+  /**
+   * True if the job's quorum is refreshed before it resumes, which the user allows with `jobs.quorumRefresh:
+   * Automatic`.
+   */
   refresh: z.boolean(),
 });
 
-/** A job that is suspended although its user did not ask for it, and goes on once the cluster is again what it was. */
+/** A job that was suspended without its user's request. It is resumed once the cluster has recovered. */
 export const waitingJob = z.object({
   id: z.string(),
   name: z.string().optional(),
   /**
-   * MemberLoss: by the engine, without auto-scaling. Stop: the same, when the whole cluster starts again. Minority: by this
-   * operator, on the smaller side of a split.
+   * The cause of the suspension.
+   * - MemberLoss: the engine suspended a job without auto-scaling after a member was lost.
+   * - Stop: the engine did the same when the whole cluster restarted.
+   * - Minority: the operator suspended the job on the minority side of a split.
    */
   by: z.enum(["MemberLoss", "Stop", "Minority"]),
-  /** Members that the cluster had when it was suspended. */
+  /** The number of members when the job was suspended. */
   size: z.int().min(1),
   /**
-   * The snapshots that it was suspended on, one for each side of a split. On any other one it has run since, and somebody
-   * else has suspended it. None: nobody can tell who suspended it, so that only a person lets it go on.
+   * The snapshots on which the job was suspended, one for each side of a split. If the job has another snapshot, it has
+   * run since and was suspended by someone else. An empty list means that the cause is unknown, so the job resumes only
+   * on the user's decision.
    */
   snapshots: z.array(z.string()),
-  /** Masters of the sides where this operator saw it run and asks for its suspension. */
+  /** The masters of the sides on which the operator saw the job running and requests its suspension. */
   asked: z.array(z.string()).optional(),
 });
 
-/** One that a stop does not wait for. */
+/** A job that a stop does not wait for. */
 const busyJob = z.object({
   id: z.string(),
   name: z.string().optional(),
-  /** When its last whole snapshot was finished. Absent: it has none, and begins anew. ISO 8601. */
+  /** When the job's last complete snapshot finished, in ISO 8601. Absent if it has none and will start from scratch. */
   asOf: z.string().optional(),
-  /** It is not let go on afterwards: its user had suspended or cancelled it. */
+  /** True if the job is not resumed afterwards, because its user had suspended or canceled it. */
   stays: z.literal(true).optional(),
 });
 
 const archivedJob = z.object({
   id: z.string(),
   name: z.string().optional(),
-  /** It did not come to rest, and was saved as of this snapshot of its. */
+  /** Set if the job's suspension did not finish. The job was saved as of this snapshot. */
   busy: busyJob.pick({ asOf: true }).optional(),
-  /** It ran when it was saved, so it is let go on after the restore; one that its user had suspended is not. */
+  /**
+   * True if the job was running when it was saved, so it is resumed after the restore. A job that its user had
+   * suspended stays suspended.
+   */
   ran: z.boolean(),
-  /** Members without which the engine does not start it; 0 without split-brain protection. */
+  /** The number of members that the engine requires to start the job. It is 0 without split-brain protection. */
   quorum: z.int().min(0),
-  /** What was known when it was saved of why it was suspended although its user did not ask for it. */
+  /** For a job that was suspended without its user's request: what was known about the cause when it was saved. */
   waits: waitingJob.omit({ id: true, name: true }).optional(),
-  /** The CREATE JOB statement of an SQL job. It is empty if the ledger has no room for it. */
+  /** The CREATE JOB statement of an SQL job. It is empty if it does not fit into the ledger. */
   statement: z.string().optional(),
 });
 
-/** An archive that was saved and verified. The ledger names it, never the volume: a restore takes exactly this one. */
+/**
+ * An archive that was saved and verified. The ledger, not the volume's content, determines which archive a restore
+ * uses.
+ */
 export const archive = z.object({
   generation: z.int().min(1),
   nonce: z.string().min(1),
   /**
-   * Copied while the cluster ran: it lies with the backups on the volume. Which jobs are in it the members say when it has been restored;
-   * until then it is known how many there are, and how many members one of them needs at most.
+   * Set if the archive was copied while the cluster was running. It is then stored with the backups on the volume. The
+   * members report its jobs only after the restore. Until then, only their number and their highest quorum are known.
    */
   live: z
     .object({
       jobs: z.int().min(0),
       quorum: z.int().min(0),
-      /** Of the first of them. */
+      /** The names of the first jobs. */
       names: z.array(z.string()).optional(),
-      /** Suspended although their users did not ask for it, by what was known when it was noted. */
+      /** The jobs that were known to be suspended without their users' request when the backup was recorded. */
       waiting: z.array(waitingJob).optional(),
     })
     .optional(),
-  /** Where it is beside the volume: `s3://bucket/prefix/generation-…`. */
+  /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
-  /** sha-256 of its manifest. */
+  /** The SHA-256 digest of the manifest. */
   digest: z.string().min(1),
-  /** ISO 8601. Of a running cluster: when the copy began. */
+  /** ISO 8601. For a backup of a running cluster, this is when the copy began. */
   at: z.string(),
-  /** Engine version: job records are bound to its minor. */
+  /** The engine version. Job records are specific to its minor version. */
   version: z.string().min(1),
-  /** Keys of the engine's serialization that members need to read it. Absent: not known. */
+  /** The serialization settings that members need to read the archive. Absent if unknown. */
   savedWith: z.record(z.string(), z.string()).optional(),
   entries: z.number().min(0),
   bytes: z.number().min(0),
-  /** Of the files on the volume, and how long it took to write them and to read them back. */
+  /** The size of the files on the volume. `millis` is the time it took to write them and read them back. */
   storedBytes: z.number().min(0).optional(),
   millis: z.number().min(0).optional(),
-  /** Of the files of each older archive beside it, newest first: what the next one finds no room in. */
+  /**
+   * The file size of each older archive on the volume, newest first. This space is not available to the next archive.
+   */
   olderStoredBytes: z.array(z.number().min(0)).optional(),
   jobs: z.array(archivedJob),
-  /** Jobs of which it has only state, since an upgrade before it: see `toSubmit` of the ledger. */
+  /** The jobs for which the archive has only state, because of an earlier upgrade. See the ledger's `toSubmit`. */
   toSubmit: z.array(z.string()).optional(),
   /** The number of objects in its SQL catalog. */
   sqlObjects: z.int().min(0).optional(),
@@ -139,32 +157,48 @@ const operation = z.object({
   kind: kinds,
   from: z.int().min(0),
   to: z.int().min(0),
-  /** Replicas that this operation has last written. */
+  /** The replicas that this operation last wrote. */
   replicas: z.int().min(0),
   step: steps,
-  /** ISO 8601, of the step. */
+  /** When the current step began, in ISO 8601. */
   startedAt: z.string(),
-  /** Of the operation, where that was before its present step. */
+  /** When the operation began, if that was before the current step. */
   begunAt: z.string().optional(),
   /** Why the whole cluster is stopped. */
   because: z.enum(["Suspend", "Restart", "Remove"]).optional(),
-  /** The stop keeps the jobs' state: PASSIVE first, and then exactly the same members again. */
+  /**
+   * True if the stop preserves the jobs' state: the cluster becomes PASSIVE first, and exactly the same members start
+   * again.
+   */
   lossless: z.boolean().optional(),
-  /** Somebody has accepted that jobs lose what their snapshots lack. */
+  /** True if the user has accepted losing the entries that are missing from job snapshots. */
   lossAccepted: z.boolean().optional(),
-  /** Stop: the archive that is being made has this nonce. Start: the nonce of the archive that is restored. */
+  /** The nonce of the archive that a Stop is saving or a Start is restoring. */
   archive: z.string().optional(),
-  /** Stop with an archive: jobs that it does not wait for. None of them ever: the cluster becomes PASSIVE, else NO_MIGRATION. */
+  /**
+   * Stop with an archive: the jobs that it does not wait for. The cluster becomes PASSIVE if there never were any, and
+   * NO_MIGRATION otherwise.
+   */
   busy: z.array(busyJob).optional(),
-  /** SuspendingJobs of such a stop: clients are kept out, after all jobs had come to rest. Without it they are still let in. */
+  /**
+   * In SuspendingJobs of a stop with an archive: clients are blocked, because all jobs have been suspended. Until this
+   * is set, clients may connect.
+   */
   clientsOut: z.literal(true).optional(),
-  /** Reactivating: clients are let in again, for a job does not get on with the snapshot that PASSIVE waits for. */
+  /**
+   * In Reactivating: clients may connect again, because a job makes no progress on the snapshot that PASSIVE waits for.
+   */
   clientsIn: z.literal(true).optional(),
-  /** Saving: the jobs that it will have. Once it is verified no member may be left to name them. */
+  /**
+   * In Saving: the jobs that the archive will contain. By the time it is verified, no member may be left to list them.
+   */
   archived: z.array(archivedJob).optional(),
-  /** Start from an archive: somebody has accepted that no job of it needs more members than these. */
+  /** Start from an archive: the upper limit for job quorums that the user has accepted. */
   mostQuorum: z.int().min(1).optional(),
-  /** The archive is of another line of the engine: its jobs' state comes back, and they do not. */
+  /**
+   * True if the archive is from another minor version of the engine, so the state of its jobs is restored but the jobs
+   * are not.
+   */
   asSnapshots: z.literal(true).optional(),
   /** Stop: the user has given up the entries that write-behind MapStores cannot write. */
   dropsUnwritten: z.literal(true).optional(),
@@ -172,65 +206,82 @@ const operation = z.object({
   skipsUnrestorable: z.literal(true).optional(),
   /** What this stop did not save, or what this start did not restore, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
-  /** Grow, Shrink: the StatefulSet's template is to reach the other members, too. */
+  /** Grow and Shrink: the StatefulSet's template must also be rolled out to the other members. */
   retemplated: z.literal(true).optional(),
-  /** Why it was given up, where it was. */
+  /** Why the operation was aborted, if it was. */
   failure: z.string().optional(),
-  /** The same in one word, where the Job that was to save refused. */
+  /** The reason code, if the operation was aborted because the save Job refused. */
   refusal: z.string().optional(),
-  /** The job that it is about. */
+  /** The Jet job that caused the refusal. */
   refusedJob: z.string().optional(),
-  /** Stop: given up after PASSIVE had been asked for, which nothing calls back. */
+  /** Stop: it was aborted after PASSIVE had been requested. That request cannot be canceled. */
   askedPassive: z.literal(true).optional(),
-  /** It was given up because a job that it had suspended has a last snapshot that lacks entries. */
+  /** True if the stop was aborted because the final snapshot of a job that it suspended is missing entries. */
   lacking: z.literal(true).optional(),
-  /** Without a limit of its own, as all lists that the operator itself writes: a ledger must always be readable again. */
+  /**
+   * The jobs to resume afterwards. Like all lists that the operator writes, it has no length limit, because every
+   * written ledger must be readable.
+   */
   jobs: z.array(suspendedJob).optional(),
 });
 
 /**
- * Members join, leave or are replaced. Each of these facts holds by itself: what comes next is decided anew in each pass. How many
- * members there were before is `formedSize`.
+ * A membership change, in which members join, leave or are replaced. It has no steps: each field is an independent
+ * fact, and every reconcile decides what comes next. The size before the change is `formedSize`.
  */
 const changing = z.object({
-  /** ISO 8601. For people. */
+  /** When the change began, in ISO 8601. It is only informational. */
   since: z.string(),
-  /** When something of it was last written. */
+  /** When this record was last written. */
   at: z.string(),
-  /** As last written to the StatefulSet. */
+  /** The replicas that were last written to the StatefulSet. */
   replicas: z.int().min(0),
-  /** So many are to be left: for no fewer it was asked what jobs need. */
+  /** The number of members that are to remain. The jobs' requirements have not been checked for a smaller size. */
   to: z.int().min(0),
-  /** Jobs that go on when nothing is left to change. */
+  /** The jobs to resume when the change is complete. */
   suspended: z.array(suspendedJob).optional(),
-  /** Somebody has accepted that jobs lose what their snapshots lack where so many members are left, or more. */
+  /**
+   * The user has accepted losing the entries that are missing from job snapshots, as long as at least this many members
+   * remain.
+   */
   lossAccepted: z.int().min(0).optional(),
-  /** The StatefulSet's template is to reach all members. */
+  /** True if the StatefulSet's template must be rolled out to all members. */
   rollout: z.literal(true).optional(),
 });
 
-/** What becomes of jobs, whatever else is under way. */
+/** The job records, which are maintained independently of any operation. */
 const jobMemory = z.object({
   waiting: z.array(waitingJob),
-  /** Jobs without auto-scaling that ran, and on whom: the engine suspends them when one of these is lost. */
+  /**
+   * The running jobs without auto-scaling, and the members that they ran on. The engine suspends the jobs when one of
+   * those members is lost.
+   */
   unscaled: z.object({ members: z.array(z.string()), jobs: z.array(z.string()) }).optional(),
-  /** Jobs that the engine does not know any more although they had not ended, or ended for a damaged snapshot (`cause`). */
+  /**
+   * The unfinished jobs that the engine no longer knows, and the jobs that ended because of a damaged snapshot
+   * (`cause`).
+   */
   vanished: z.array(
     z.object({
       id: z.string(),
       name: z.string().optional(),
       at: z.string(),
       cause: z.string().optional(),
-      /** What it waited for: where only one side of a split does not know it, it comes back and waits again. */
+      /**
+       * The job's earlier waiting record. If only one side of a split has lost the job, it reappears and waits again.
+       */
       waited: waitingJob.optional(),
     }),
   ),
   /**
-   * Jobs that had not ended when all members stopped with their state on volumes: kept until the cluster is whole again and
-   * says what became of them.
+   * The jobs that were unfinished when all members stopped with their state on volumes. They are kept until the cluster
+   * is complete again and reports their status.
    */
   stopped: z.array(z.object({ id: z.string(), name: z.string().optional() })).optional(),
-  /** The whole view that stands unchanged since then, its members in the order they joined; kept only while jobs wait. */
+  /**
+   * The complete view, with its members in join order, and since when it has been unchanged. It is kept only while jobs
+   * are waiting.
+   */
   settled: z.object({ since: z.string(), members: z.array(z.string()) }).optional(),
 });
 
@@ -238,86 +289,110 @@ const finished = z.object({
   kind: kinds,
   result: z.enum(["Succeeded", "Abandoned"]),
   finishedAt: z.string(),
-  /** Why it was given up. */
+  /** Why the operation was aborted. */
   message: z.string().optional(),
   refusal: z.string().optional(),
-  /** The job that it is about. */
+  /** The Jet job that caused the refusal. */
   refusedJob: z.string().optional(),
-  /** A stop that was given up had asked for PASSIVE: it may still come. */
+  /** True if an aborted stop had requested PASSIVE, which may still take effect. */
   askedPassive: z.literal(true).optional(),
-  /** A job lost entries by it: the next attempt, which may cost it more, is somebody's to ask for. */
+  /** True if a job lost entries in this attempt. Another attempt could lose more, so the user must request it. */
   lacking: z.literal(true).optional(),
 });
 
-/** A deletion's time was over before its state was saved: what ran then, by name. */
+/** Records that a deletion timed out before the state was saved, with the names of the jobs that were running. */
 export const unsaved = z.object({ at: z.string(), jobs: z.array(z.string()) });
 
 const ledgerSchema = z.object({
   v: z.literal(ledgerVersion),
-  /** Grows by one with each write; after a loss the largest epoch wins. */
+  /** Incremented with each write. When a lost ledger is recovered, the highest epoch wins. */
   epoch: z.int().min(1),
-  /** UID of the JetCluster that wrote it. */
+  /** The UID of the JetCluster that wrote the ledger. */
   uid: z.string().min(1),
-  /** Engine version, resolved once and kept although `spec.version` is absent. */
+  /** The engine version. It is resolved once and then kept, even if `spec.version` is absent. */
   version: z.string().min(1),
-  /** Q: never below the number of live data members; raised in the same write as replicas. */
+  /**
+   * The cluster size from which majorities are computed. It is never below the number of live data members, and is
+   * raised in the same write as the replicas.
+   */
   quorumBase: z.int().min(1),
-  /** Members of the last view that was whole; absent until the cluster has formed once. */
+  /** The size of the last complete view. Absent until the cluster has formed once. */
   formedSize: z.int().min(1).optional(),
-  /** Members' uuids when the cluster was last seen whole and quiet. */
+  /** The members' UUIDs when the cluster was last seen complete and in steady state. */
   members: z.array(z.string()).optional(),
   /**
-   * Of `members`, in their order, the number of the group that its zone or `partition-group` puts each in, or -1: what the engine keeps in one
-   * goes with it. Absent: each is by itself.
+   * For each entry of `members`, the index of the partition group that its zone or `partition-group` assigns it to, or
+   * -1. Losing a whole group loses the replicas in it. Absent if each member is its own group.
    */
   groups: z.array(z.int()).optional(),
-  /** Made by the first master and kept through every change of members; another one without our doing is a total loss. */
+  /**
+   * The engine's cluster ID. The first master creates it, and it survives membership changes. A new ID that the
+   * operator did not cause means a total loss.
+   */
   clusterId: z.string().optional(),
-  /** Stopped on purpose: replicas are 0. Lossless: exactly `formedSize` members must come back. */
+  /**
+   * Set if the cluster was stopped deliberately and the replicas are 0. After a lossless stop, exactly `formedSize`
+   * members must start again.
+   */
   stopped: z.object({ lossless: z.boolean(), at: z.string() }).optional(),
   /**
-   * Jobs that another line of the engine could not take over, by the names under which their state is kept: until each is submitted again,
-   * or somebody has said that it will not be.
+   * The jobs that could not be carried over to another minor version of the engine, by the names under which their
+   * state is kept. A job stays listed until it is resubmitted or the user confirms that it is not needed.
    */
   toSubmit: z.array(z.string()).optional(),
-  /** Those of them that have no state, as the last such restore has said. */
+  /** The jobs in `toSubmit` that have no state, according to the last such restore. */
   withoutState: z.array(z.string()).optional(),
-  /** The statements of the SQL jobs among them, by job name. */
+  /** The statements of the SQL jobs in `toSubmit`, by job name. */
   statements: z.record(z.string(), z.string()).optional(),
-  /** The newest backup in a bucket. The archive of a stop, and a backup that the bucket refused, are on the volume alone. */
+  /**
+   * The newest backup in a bucket. The archive of a stop, and a backup that the bucket rejected, exist only on the
+   * volume.
+   */
   inBucket: z.object({ at: z.string(), location: z.string() }).optional(),
   /**
-   * Somebody has accepted that jobs are to be submitted again with this version of the engine, until it has started: neither another
-   * acceptance nor an edit may take that back while nobody runs.
+   * The engine version for which the user has accepted resubmitting jobs. It is kept until that version has started, so
+   * that neither another acceptance nor a spec edit can revoke it while no member runs.
    */
   submitAgain: z.string().optional(),
-  /** The newest good archive. While stopped losslessly it is what the cluster comes back from. */
+  /** The newest verified archive. After a lossless stop, the cluster is restored from it. */
   archive: archive.optional(),
-  /** All members were replaced at once without our doing: what the jobs had in memory is gone. */
+  /**
+   * Set if all members were replaced at once without the operator's involvement, so the jobs' in-memory state is lost.
+   */
   stateLost: z
     .object({
       at: z.string(),
       jobs: z.array(z.string()),
-      /** It was lost when the JetCluster that had this name before was deleted. */
+      /** Set if the state was lost when an earlier JetCluster of this name was deleted. */
       deletedAt: z.string().optional(),
-      /** The engine's id of what was lost: a backup of it may be heard of only afterwards. Absent: none would be whole. */
+      /**
+       * The engine's ID of the lost cluster, because the operator may learn of one of its backups only after the loss.
+       * Absent if no such backup would be complete.
+       */
       clusterId: z.string().optional(),
-      /** Its jobs that were suspended although their users did not ask for it: in such a backup they look like any other. */
+      /**
+       * The lost cluster's jobs that were suspended without their users' request. In such a backup they look like any
+       * other suspended job.
+       */
       waiting: z.array(waitingJob).optional(),
-      /** The same of those that had only state there. */
+      /** The lost cluster's jobs that awaited resubmission, so that such a backup has only their state. */
       toSubmit: z.array(z.string()).optional(),
     })
     .optional(),
-  /** Of this JetCluster, which goes, or of the one before: until all members are seen, which may be the same. */
+  /**
+   * Set if this JetCluster is being deleted, or an earlier one was, without saving its state. It is kept until all
+   * members have been seen, because they may still be the same ones.
+   */
   unsaved: unsaved.optional(),
   /**
-   * What tells, beside the jobs themselves, that a part of the state was lost since the newest archive was saved. Certain:
-   * something was found missing; else only members were, more at once than there are backups.
+   * Evidence, apart from the jobs themselves, that part of the state was lost since the newest archive was saved.
+   * `certain` means that something was found missing. Otherwise, more members were lost at once than there are
+   * partition backups.
    */
   partLost: z.object({ at: z.string(), says: z.string(), certain: z.boolean() }).optional(),
   /** A possible loss from before the last stop that the user has not acknowledged. It is only reported. */
   earlierLoss: z.object({ says: z.string(), certain: z.boolean() }).optional(),
-  /** The acceptance that was used last: it counts once. */
+  /** The most recently used acceptance. Each acceptance is valid only once. */
   accepted: z.string().optional(),
   jobs: jobMemory.optional(),
   changing: changing.optional(),
@@ -325,15 +400,15 @@ const ledgerSchema = z.object({
   lastOperation: finished.optional(),
 });
 
-/** What a ledger of any version has. */
+/** The fields that every version of the ledger has. */
 const anyLedger = z.object({ v: z.int() });
 
-/** As it stands in the annotation. */
+/** The ledger as it is stored in the annotation. */
 export type WrittenLedger = z.output<typeof ledgerSchema>;
-/** What the first release calls an operation. */
+/** An operation as the first release defines it, which includes membership changes. */
 export type OperationRecord = z.output<typeof operation>;
 export type OperationKind = z.output<typeof kinds>;
-/** What has a beginning and an end: between its steps nobody else can tell how far it is. */
+/** An operation whose step must be recorded, because its progress cannot be observed from the cluster. */
 export type LedgerOperation = OperationRecord & { readonly kind: "Form" | "Stop" | "Start" };
 export type Ledger = Omit<WrittenLedger, "operation"> & { operation?: LedgerOperation | undefined };
 export type Changing = z.output<typeof changing>;
@@ -346,7 +421,7 @@ export type JobMemory = z.output<typeof jobMemory>;
 export type LedgerReading =
   | { kind: "ledger"; ledger: Ledger }
   | { kind: "absent" }
-  /** Written by a newer operator: nothing may be decided from it. */
+  /** The ledger was written by a newer operator, so no decision may be based on it. */
   | { kind: "tooNew"; version: number }
   | { kind: "damaged"; detail: string };
 
@@ -372,28 +447,34 @@ export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
   return JSON.stringify({ ...withRecord(ledger), v });
 }
 
-/** Nothing is under way. */
+/** Returns whether no operation or membership change is in progress. */
 export function isAtRest({ operation: running, changing: members }: Ledger): boolean {
   return running === undefined && members === undefined;
 }
 
-/** Replicas as the ledger has them: any other number was written by somebody else. Undefined: nothing formed yet. */
+/**
+ * Returns the replicas according to the ledger. Any other number in the StatefulSet was not written by the operator.
+ * Undefined if the cluster has not formed yet.
+ */
 export function expectedReplicas({ operation: running, changing: members, stopped, formedSize }: Ledger) {
   return (running ?? members)?.replicas ?? (stopped ? 0 : formedSize);
 }
 
-/** What the cluster is half of or more: as it formed, but for those that have been let go. Undefined: nothing formed yet. */
+/**
+ * Returns the size against which a majority is measured: the formed size, minus the members that the operator has
+ * removed since. Undefined if the cluster has not formed yet.
+ */
 export function membersLeft(ledger: Ledger): number | undefined {
   const { formedSize, operation: running, changing: members } = ledger;
   return formedSize === undefined ? undefined : Math.min(formedSize, (running ?? members)?.replicas ?? formedSize);
 }
 
-/** So many members have been one whole view, and nobody else counts. */
+/** Returns whether the ledger records a complete view of this size, with no other member counting toward the quorum. */
 export function isSizeNoted({ formedSize, quorumBase }: Ledger, size: number): boolean {
   return formedSize === size && quorumBase === size;
 }
 
-/** Jobs that the operator has suspended, or is about to, and that go on afterwards. */
+/** Returns the jobs that the operator has suspended or is about to suspend, and will resume afterwards. */
 export function suspendedJobs({ operation: running, changing: members }: Ledger): readonly SuspendedJob[] {
   return running?.jobs ?? members?.suspended ?? [];
 }

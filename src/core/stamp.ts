@@ -1,3 +1,8 @@
+/**
+ * The claim record, or stamp, is an annotation on each PVC. It copies the parts of the ledger that are needed to
+ * recover the cluster if the ledger is lost.
+ */
+
 import * as z from "zod";
 import { archive, type Ledger, suspendedJob, suspendedJobs, unsaved, waitingJob } from "./ledger.ts";
 
@@ -9,19 +14,25 @@ const stampSchema = z.object({
   quorumBase: z.int(),
   formedSize: z.int().optional(),
   archive: archive.optional(),
-  /** The engine's cluster that has what was done since the archive; any other has lost it. None: it is lost already. */
+  /**
+   * The ID of the engine cluster that holds the changes since the archive. A cluster with another ID has lost them.
+   * Absent if they are already lost.
+   */
   clusterId: z.string().optional(),
-  /** It was deleted without being saved. */
+  /** Set if the JetCluster was deleted without saving its state. */
   unsaved: unsaved.optional(),
-  /** All that there is of it is the archive, and it comes back from there: it stops, is stopped, or is being restored. */
+  /** True if the archive holds all the cluster's state, because the cluster is stopping, stopped or being restored. */
   stopped: z.literal(true).optional(),
-  /** The operator suspends them and lets them go on: the engine does not tell them from a user's. */
+  /**
+   * The jobs that the operator suspends and will resume. The engine does not distinguish them from jobs that a user
+   * suspended.
+   */
   suspended: z.array(suspendedJob).optional(),
-  /** They were stopped with the cluster, and the engine does not start them again by itself. */
+  /** The jobs that were stopped with the cluster and that the engine does not restart automatically. */
   waiting: z.array(waitingJob).optional(),
 });
 
-/** What a claim says of the cluster whose data lie on it. */
+/** What a PVC records about the cluster whose data it stores. */
 export type Stamp = z.output<typeof stampSchema>;
 
 export function stampOf(ledger: Ledger, clusterName: string): Stamp {
@@ -40,13 +51,13 @@ export function stampOf(ledger: Ledger, clusterName: string): Stamp {
   };
 }
 
-/** From the write on by which all members go, and until the first job goes on from what was restored. */
+/** True from the write that scales the cluster to zero until the first job resumes from the restored state. */
 function isOnlyInArchive({ stopped, operation }: Ledger): boolean {
   if (operation?.kind === "Start") return operation.archive !== undefined && operation.step !== "Releasing";
   return (stopped ?? (operation?.step === "Halting" ? operation : undefined))?.lossless === true;
 }
 
-/** @returns undefined for a claim without a readable stamp. */
+/** @returns Undefined if the annotation is missing or unreadable. */
 export function readStamp(annotation: string | undefined): Stamp | undefined {
   if (annotation === undefined) return undefined;
   try {

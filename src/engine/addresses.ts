@@ -1,26 +1,27 @@
 import { BlockList, isIP, SocketAddress } from "node:net";
 
 export interface MemberAddress {
-  /** An IP address as text; names are never resolved. */
+  /** An IP address. Host names are never resolved. */
   readonly host: string;
   readonly port: number;
 }
 
-/** Decides which addresses may be dialled at all. */
+/** Decides which addresses the operator may connect to. */
 export interface AddressPolicy {
-  /** Why this address is never dialled; undefined when it may be. */
+  /** Returns the reason why the address is not allowed, or undefined if it is allowed. */
   refusal(address: MemberAddress): string | undefined;
 }
 
 /**
- * Pod addresses come from the API server, where every client that may write pod status could point them anywhere. So only plain IP
- * addresses are dialled, and none that means this machine, this link or a cloud's metadata service.
+ * Pod addresses come from the API server, where any client that may write pod status could set them to anything. This
+ * policy therefore allows only plain IP addresses, and none that refers to the local machine, the local link or a cloud
+ * metadata service.
  */
 export function podAddressPolicy(): AddressPolicy {
   return policy([loopback, ...special]);
 }
 
-/** The same, but members on loopback may be dialled: for tests and development. */
+/** Like `podAddressPolicy`, but also allows loopback addresses. For tests and development. */
 export function podOrLoopbackAddresses(): AddressPolicy {
   return policy(special);
 }
@@ -65,13 +66,13 @@ const special: readonly Range[] = [
   {
     name: "a multicast or broadcast address",
     ranges: [
-      // 240.0.0.0/4 is between them: some clouds give it to pods.
+      // 240.0.0.0/4 lies between these two and is allowed, because some clouds assign it to pods.
       ["224.0.0.0", 4, "ipv4"],
       ["255.255.255.255", 32, "ipv4"],
       ["ff00::", 8, "ipv6"],
     ],
   },
-  // An IPv4 address in disguise would slip past the rules above; pods never have one.
+  // An IPv4 address written as IPv6 would bypass the rules above. Pods never have such an address.
   {
     name: "an IPv4 address written as IPv6",
     ranges: [
@@ -82,7 +83,8 @@ const special: readonly Range[] = [
 ];
 
 function policy(refused: readonly Range[]): AddressPolicy {
-  // One list a family: a list of both would match every IPv4 address against the rules for IPv4 written as IPv6.
+  // Use separate lists for each family. A combined list would match every IPv4 address against the rules for IPv4
+  // written as IPv6.
   const listsOf = (family: "ipv4" | "ipv6") =>
     refused.map(({ name, ranges }) => ({ name, list: listOf(ranges, family) }));
   const lists = { ipv4: listsOf("ipv4"), ipv6: listsOf("ipv6") };

@@ -1,24 +1,27 @@
 import { withoutSecrets } from "../text/secrets.ts";
 
 /**
- * What a member said, or that nothing usable was heard. An unknown answer is no evidence of anything: never of a dead
- * member, never of a lost job. `reason` is `Word: detail`, short and safe to show.
+ * The result of a request to a member: either its response, or the fact that no usable response arrived. An unknown
+ * result is not evidence of anything, in particular not of a dead member or a lost job. `reason` has the form
+ * `Category: detail`, and is short and safe to display.
  */
 export type Answer<T> = { readonly known: true; readonly value: T } | Unknown;
 
 interface Unknown {
   readonly known: false;
-  /** For people. */
+  /** A human-readable explanation. */
   readonly reason: string;
   readonly why: Why;
-  /** Simple name of the engine's exception, where it told one. */
+  /** The simple class name of the engine's exception, if it returned one. */
   readonly exception?: string;
 }
 
 /**
- * NoAnswer: no answer in time. NotEnabled: the member closed without a word, as the engine
- * does for what is switched off. Malformed: an answer that cannot be taken for the engine's. Refused: the engine, or our
- * own rule about addresses, said no.
+ * Why a result is unknown.
+ * - NoAnswer: no response arrived in time.
+ * - NotEnabled: the member closed the connection without responding, as the engine does for a disabled feature.
+ * - Malformed: the response is not a valid engine response.
+ * - Refused: the engine or the address policy rejected the request.
  */
 export type Why = "NoAnswer" | "NotEnabled" | "Malformed" | "Refused";
 
@@ -32,7 +35,10 @@ export function unknown(why: Why, detail: string): Unknown {
 
 const excerptLimit = 200;
 
-/** At most 200 printable characters of a foreign text, secrets blacked out: all that may go from an answer into a reason. */
+/**
+ * Returns at most 200 printable characters of an untrusted text, with secrets redacted. Text from a response must pass
+ * through this function before it is used in a reason.
+ */
 export function excerpt(text: string): string {
   const printable = text.slice(0, 4 * excerptLimit).replace(/[^\x21-\x7e]+/g, " ");
   const trimmed = withoutSecrets(printable).trim();

@@ -1,7 +1,10 @@
-/** So many questions are on their way at once on one connection. */
+/** The number of requests in flight at once on one connection. */
 const batchSize = 128;
 
-/** Asks about each item, a batch at a time, so that a thousand jobs do not take a thousand round trips one after the other. */
+/**
+ * Sends a request for each item, one batch at a time, so that a thousand jobs do not need a thousand sequential round
+ * trips.
+ */
 export async function mapInBatches<T, R>(items: readonly T[], ask: (item: T) => Promise<R>): Promise<R[]> {
   const answers: R[] = [];
   for (let at = 0; at < items.length; at += batchSize) {

@@ -8,11 +8,17 @@ import { clientName } from "./protocol/messages.ts";
 import { defaultLimits } from "./rest.ts";
 import { parseStrictJson } from "./strict-json.ts";
 
-/** Who is connected to a member. No method throws. */
+/** Counts and closes the client connections of a member. No method throws. */
 export interface EngineClients {
-  /** Connections that are no member's, without the one that asks. Probes are among them for a moment. */
+  /**
+   * Counts the connections that do not belong to members, excluding the one for this request. Probes are briefly
+   * included in the count.
+   */
   connected(address: MemberAddress, signal: AbortSignal): Promise<Answer<number>>;
-  /** Ends the connections of all clients but our own, which may come back at once unless something else keeps them out. */
+  /**
+   * Closes the connections of all clients except the operator's. They may reconnect at once unless something else
+   * blocks them.
+   */
   disconnect(asked: Asked, signal: AbortSignal): Promise<Answer<"Done">>;
 }
 
@@ -35,7 +41,8 @@ export function createEngineClients(addresses: AddressPolicy = podAddressPolicy(
         await talk.ask(admitClients(undefined));
       });
       if (cut.known) return known("Done");
-      // A client that the list refuses, and not the network, does not try again: it must not stay.
+      // The filter must not stay in place. A client that the filter rejects does not retry, unlike one that the network
+      // blocks.
       const undone = await ask(asked, signal, (talk) => talk.ask(admitClients(undefined)));
       return undone.known ? cut : undone;
     },

@@ -9,11 +9,11 @@ import { clusterStateOf } from "./states.ts";
 interface ClusterMetadata {
   readonly state: ClusterState;
   readonly memberVersion: string;
-  /** Stand-alone Jet only. */
+  /** Only set on standalone Jet. */
   readonly jetVersion: string | undefined;
 }
 
-/** A connection to a member whose address may be dialled. */
+/** A connection to a member whose address the address policy has allowed. */
 interface Connection {
   readonly address: MemberAddress;
   readonly peer: Authenticated;
@@ -21,8 +21,9 @@ interface Connection {
 }
 
 /**
- * State and version of the cluster. Both are behind questions that members with `management-center.trusted-interfaces` answer only to
- * these: everybody else is told the state by the REST API, and the version of Platform when it is let in.
+ * Reads the state and version of the cluster. A member with `management-center.trusted-interfaces` returns them only to
+ * those addresses. For any other address, the state is read from the REST API, and the Platform version is taken from
+ * the authentication response.
  * @throws EngineError, MalformedError, NoAnswerError
  */
 export async function metadataOf({ address, peer, ask }: Connection): Promise<ClusterMetadata> {
@@ -37,7 +38,7 @@ export async function metadataOf({ address, peer, ask }: Connection): Promise<Cl
   }
 }
 
-/** The member has `trusted-interfaces`, and our address is none of them. */
+/** Returns true if the member rejected a request because the caller's address is not in its `trusted-interfaces`. */
 export function isNotTrusted(error: unknown): boolean {
   return error instanceof EngineError && error.kind === "AccessControlException";
 }

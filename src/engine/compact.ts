@@ -1,16 +1,21 @@
 import type { CompactSchema } from "./protocol/schema-messages.ts";
 
 /**
- * Values in Compact form carry the id of their schema, and only the members' memory has the schema itself: a program that keeps such
- * values has to keep that as well. The form is that of the engine's client libraries (5.2 to 5.7).
+ * The positions of nested Compact values within a Compact value.
+ * A Compact value carries only the ID of its schema, and the schema itself exists only in the members' memory. A
+ * program that saves such values must therefore save their schemas too. The format is that of the engine's client
+ * libraries (5.2 to 5.7).
  */
 export interface CompactLayout {
-  /** Among the fields of variable size, which have their offsets at the end: those that hold other Compact values. */
+  /**
+   * The indexes of the fields that hold other Compact values, among the variable-size fields, whose offsets follow the
+   * data.
+   */
   readonly values: readonly number[];
   readonly lists: readonly number[];
 }
 
-/** The engine's number for the kind of a field. */
+/** The engine's numeric IDs of field kinds. */
 const kind = { value: 29, list: 30 } as const;
 /** BOOLEAN, INT8, INT16, INT32, INT64, FLOAT32, FLOAT64. */
 const fixedSize: readonly number[] = [1, 3, 7, 9, 11, 13, 15];
@@ -24,13 +29,14 @@ export function layoutOf({ fields }: CompactSchema): CompactLayout {
   return { values: placesOf(kind.value), lists: placesOf(kind.list) };
 }
 
-/** The type id of Compact, -55, as it stands before a value wherever one is serialised that is in no other Compact value. */
+/** The Compact type ID, -55. It precedes every serialized Compact value that is not nested in another Compact value. */
 const marker = Buffer.from([0xff, 0xff, 0xff, 0xc9]);
 const idBytes = 8;
 
 /**
- * Ids of schemas in these bytes that `known` lacks. A few bytes of something else may look like one: its id is no schema's.
- * @param known undefined for an id that no member knows
+ * Returns the schema IDs in these bytes that are not in `known`. Unrelated bytes can look like a Compact value, which
+ * yields an ID that belongs to no schema.
+ * @param known layouts by schema ID, with undefined for an ID that no member knows
  */
 export function newSchemaIds(bytes: Buffer, known: ReadonlyMap<bigint, CompactLayout | undefined>): Set<bigint> {
   const unknown = new Set<bigint>();
@@ -41,14 +47,15 @@ export function newSchemaIds(bytes: Buffer, known: ReadonlyMap<bigint, CompactLa
     if (layout) for (const inner of valuesIn(bytes, at + idBytes, layout)) visit(inner);
     else if (!known.has(id)) unknown.add(id);
   };
-  // Backwards the search stops at each 0xc9, forwards at each 0xff, of which every key and value has three.
+  // Search backward, which stops only at each 0xc9. A forward search would stop at each 0xff, and every key and value
+  // contains three of those.
   for (let at = bytes.lastIndexOf(marker); at >= 0; at = at > 0 ? bytes.lastIndexOf(marker, at - 1) : -1) {
     visit(at + marker.length);
   }
   return unknown;
 }
 
-/** Where the Compact values in the one at `at` begin. */
+/** Yields the start positions of the Compact values that are nested in the value at `at`. */
 function* valuesIn(bytes: Buffer, at: number, { values, lists }: CompactLayout): Generator<number, void, void> {
   if (values.length + lists.length === 0) return;
   const start = at + 4;
@@ -65,7 +72,7 @@ function* valuesIn(bytes: Buffer, at: number, { values, lists }: CompactLayout):
 
 function* valuesInList(bytes: Buffer, at: number): Generator<number, void, void> {
   const [length, count, start] = [int(bytes, at), int(bytes, at + 4), at + 8];
-  // What only looks like a list would else be a long one.
+  // Without this check, bytes that only look like a list could be read as a very long one.
   if (start + length + count > bytes.length) return;
   for (let index = 0; index < count; index += 1) {
     const offset = offsetAt(bytes, { start, length }, index);
@@ -78,7 +85,10 @@ interface Part {
   readonly length: number;
 }
 
-/** Offsets follow the data; the more data, the wider they are. All ones: there is no value. */
+/**
+ * Reads an entry of the offset table that follows the data. The width of an entry grows with the length of the data. An
+ * entry with all bits set means null.
+ */
 function offsetAt(bytes: Buffer, { start, length }: Part, index: number): number | undefined {
   const width = length < 0xff ? 1 : length < 0xffff ? 2 : 4;
   const at = start + length + width * index;

@@ -11,21 +11,24 @@ import { clusterMetadata, jobSummaries } from "./protocol/messages.ts";
 import { memberConfig } from "./protocol/structure-messages.ts";
 import { atLeast } from "./server-version.ts";
 
-/** A job without records and snapshots, such as a query. */
+/** A job that has no records and no snapshots, such as a query. */
 interface LightJob {
-  /** Its id where it has no name. */
+  /** The job's name, or its ID if it has no name. */
   readonly name: string;
   readonly runsMillis: number;
 }
 
-/** What any one member can say for all of them. */
+/** The cluster-wide inventory, which any single member can report. */
 export interface HeldByCluster {
-  /** All that the engine lists by name, maps included. Of scheduled executors and the SQL catalog it has the amount, which no metric tells. */
+  /**
+   * All distributed objects that the engine lists by name, including maps. Scheduled executors and the SQL catalog have
+   * their `amount` set, because no metric reports it.
+   */
   readonly objects: readonly HeldObject[];
   readonly lightJobs: readonly LightJob[];
   /** The configurations of data structures, including those that clients added. */
   readonly configs: readonly StructureConfig[];
-  /** By kind: which have their content in a store outside of the cluster. */
+  /** For each kind of structure, which configurations keep their content in an external store. */
   readonly stores: Readonly<Record<string, Configured>>;
 }
 
@@ -47,14 +50,14 @@ export async function heldByCluster(talk: Conversation): Promise<HeldByCluster> 
   return { objects, lightJobs: light, configs: structureConfigsIn(config), stores };
 }
 
-/** Also those that are done, as long as they are not disposed of. */
+/** Counts the tasks of a scheduled executor, including completed tasks that have not been disposed of. */
 function tasksOf(name: string): Message<number> {
   return { type: 0x1a0400, fields: [Buffer.from(name)], read: (_, fields) => structListAt(fields, 0).length };
 }
 
 const running = 2;
 
-/** Any member lists those of all. Engines before 5.2 cannot say, and 4.x has none. */
+/** Lists the running light jobs of all members. Engines before 5.2 cannot report them, and 4.x has none. */
 async function lightJobs(talk: Conversation): Promise<LightJob[]> {
   if (!atLeast(talk.peer.serverVersion, 5, 2)) return [];
   const [{ time }, jobs] = await Promise.all([talk.ask(clusterMetadata), talk.ask(jobSummaries)]);

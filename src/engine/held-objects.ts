@@ -1,11 +1,11 @@
 import type { readMetricsBlob } from "./metrics-blob.ts";
 
-/** Something that is no map and holds state. */
+/** A distributed object, other than a map, that holds state. */
 export interface HeldObject {
-  /** The engine's name for its kind, as `hz:impl:queueService`. */
+  /** The engine's service name for this kind of object, such as `hz:impl:queueService`. */
   readonly service: string;
   readonly name: string;
-  /** Entries, items or tasks in it, or the value of a counter. Undefined: the engine does not tell. */
+  /** The number of entries, items or tasks, or the value of a counter. Undefined if the engine does not report it. */
   readonly amount: number | undefined;
 }
 
@@ -13,16 +13,21 @@ type Measurements = ReturnType<typeof readMetricsBlob>;
 
 interface Figure {
   readonly service: string;
-  /** What is added to the amount, and what is taken from it; 0 says only that the object is there. */
+  /**
+   * Whether each metric is added to the amount (1), is subtracted from it (-1), or only shows that the object exists
+   * (0).
+   */
   readonly metrics: Readonly<Record<string, 1 | -1 | 0>>;
-  /** Each member that has it says the same. Else each speaks for its own part. */
+  /** True if every member that has the object reports the same value. False if each member reports its own share. */
   readonly same: boolean;
 }
 
 const partly = (service: string, metrics: Figure["metrics"]): Figure => ({ service, metrics, same: false });
 const wholly = (service: string, metrics: Figure["metrics"]): Figure => ({ service, metrics, same: true });
 
-/** By the prefix of the engine's metrics. Structures of the CP subsystem are known from these alone. */
+/**
+ * Rules by the prefix of the engine's metrics. Metrics are the only way to discover the structures of the CP subsystem.
+ */
 const figures: Readonly<Record<string, Figure>> = {
   queue: partly("hz:impl:queueService", { ownedItemCount: 1 }),
   multiMap: partly("hz:impl:multiMapService", { ownedEntryCount: 1 }),
@@ -37,12 +42,12 @@ const figures: Readonly<Record<string, Figure>> = {
   "cp.semaphore": wholly("hz:raft:semaphoreService", { available: 1 }),
 };
 
-/** All that `measuredObjects` reads. */
+/** The names of all metrics that `measuredObjects` reads. */
 export const metricsOfObjects: readonly string[] = Object.values(figures).flatMap(({ metrics }) =>
   Object.keys(metrics),
 );
 
-/** @param members what each member measured */
+/** @param members the measurements of each member */
 export function measuredObjects(members: readonly Measurements[]): HeldObject[] {
   const found = new Map<string, HeldObject>();
   for (const measurements of members) {
@@ -51,7 +56,7 @@ export function measuredObjects(members: readonly Measurements[]): HeldObject[] 
       const figure = figures[prefix];
       const sign = figure?.metrics[metric];
       if (!figure || sign === undefined) continue;
-      // The subject of a structure of the CP subsystem has its group behind the name.
+      // For a CP subsystem structure, the subject is the name followed by the group, so prefer the name tag.
       const own = { service: figure.service, name: plainName(tags.get("name") ?? subject) };
       const key = keyOf(own);
       const before = figure.same && !seen.has(key) ? 0 : (found.get(key)?.amount ?? 0);
@@ -62,7 +67,7 @@ export function measuredObjects(members: readonly Measurements[]): HeldObject[] 
   return [...found.values()];
 }
 
-/** As clients write it: the engine lists the cache `sessions` as `/hz/sessions`. */
+/** Returns the name as clients write it. The engine lists the cache `sessions` as `/hz/sessions`. */
 export function plainName(name: string): string {
   return name.replace(/^\/hz\//, "");
 }

@@ -3,10 +3,10 @@ import { connect, type Socket } from "node:net";
 import type { MemberAddress } from "./addresses.ts";
 import { type Answer, known, unknown } from "./answer.ts";
 
-/** Bounds of one exchange; nothing of it is left when they are reached. */
+/** The limits of one HTTP exchange. When one is reached, the connection is closed and all resources are released. */
 export interface HttpLimits {
   readonly connectMillis: number;
-  /** From the first packet to the last byte of the body. */
+  /** The time from the first packet to the last byte of the body. */
   readonly totalMillis: number;
   readonly bodyBytes: number;
   readonly headerBytes: number;
@@ -24,12 +24,15 @@ export interface HttpReply {
   readonly body: Uint8Array;
 }
 
-/** The engine sends none; more than a few are an attempt to keep us reading. */
+/**
+ * The engine sends no informational (1xx) responses. More than a few are treated as an attempt to keep the client
+ * reading.
+ */
 const informationalLimit = 5;
 
 /**
- * One question on a connection of its own, closed by us whatever comes. No agent, so no proxy setting of the environment applies;
- * redirects are never followed.
+ * Sends one request on a new connection, which is always closed afterward. No agent is used, so proxy settings in the
+ * environment do not apply. Redirects are never followed.
  */
 export function exchange(
   address: MemberAddress,
@@ -48,7 +51,7 @@ export function exchange(
       clearTimeout(connectTimer);
       clearTimeout(totalTimer);
       signal.removeEventListener("abort", abandon);
-      // Nothing waits for errors that come after this, and without a listener they would end the process.
+      // Later errors are irrelevant, but without a listener they would crash the process.
       for (const emitter of [socket, sent]) emitter.on("error", () => {});
       sent.destroy();
       socket.destroy();
@@ -142,7 +145,10 @@ function readBody(response: IncomingMessage, limits: HttpLimits, settle: (answer
   );
 }
 
-/** Node's words for what went wrong on the wire, in ours. The engine's way of saying "switched off" is a bare close. */
+/**
+ * Converts a Node network error to an unknown result. The engine signals a disabled feature by closing the connection
+ * without a response.
+ */
 function reasonOf(error: NodeJS.ErrnoException): Answer<never> {
   const code = error.code ?? "";
   if (code === "HPE_HEADER_OVERFLOW") return unknown("Malformed", "headers too large");

@@ -1,20 +1,30 @@
 import { DataReader } from "./protocol/data.ts";
 
-/** A value of `java.time` as Java writes it: type of the engine, class, and no more that differs but what comes after a byte with its length. */
+/**
+ * The constant prefix of a Java-serialized `java.time` value: the engine's type ID and the class descriptor. It is
+ * followed by a length byte and the value itself.
+ */
 const javaHead = Buffer.concat([
   Buffer.from("ffffff9caced00057372000d", "hex"),
   Buffer.from("java.time.Ser"),
   Buffer.from("955d84ba1b2248b20c0000787077", "hex"),
 ]);
-/** Kinds of them, by Java's numbers, and the engine's types. The others are written by Java in 5.x, too. */
+/**
+ * Maps Java's numbers for the `java.time` kinds to the engine's type IDs. 5.x still uses Java serialization for the
+ * other kinds.
+ */
 const types: Readonly<Record<number, number>> = { 3: -51, 4: -52, 5: -53, 10: -54 };
 const kinds = { date: 3, time: 4, withOffset: 10 } as const;
-/** Bytes, texts and numbers have larger types, and so have classes of users, which may tell the length of what is in them. */
+/**
+ * Only type IDs up to this one are searched for dates. Bytes, strings and numbers have higher IDs. So do user classes,
+ * which may store the length of their content.
+ */
 const mayHoldOthers = -13;
 
 /**
- * Data of 4.x as 5.x writes it. A map finds a key by its bytes, and 5.x has other ones for dates and times, also within lists and tuples: of the old
- * ones no key would be found. @throws MalformedError
+ * Converts dates and times in 4.x data to the 5.x encoding, including those inside lists and tuples. A map looks up a
+ * key by its bytes, so 5.x would not find a key in the old encoding.
+ * @throws MalformedError
  */
 export function withPlatformDates(data: Buffer): Buffer {
   let at = data.indexOf(javaHead);
@@ -26,7 +36,7 @@ export function withPlatformDates(data: Buffer): Buffer {
     const end = start + 1 + data.readUInt8(start);
     const changed = platformDate(data.subarray(start + 1, end));
     parts.push(data.subarray(done, changed ? at : end), changed ?? nothing);
-    // After it Java writes that the object is over.
+    // Skip the end-of-object marker that Java writes after the value.
     done = changed ? end + 1 : end;
   }
   return Buffer.concat([...parts, data.subarray(done)]);
@@ -47,7 +57,10 @@ function platformDate(java: Buffer): Buffer | undefined {
   ]);
 }
 
-/** Hour, minute, second and nanoseconds. Java leaves out zeros at the end, and turns round the bits of the last one that it writes. */
+/**
+ * Reads the hour, minute, second and nanoseconds. Java omits trailing zero fields, and marks this by inverting the bits
+ * of the last field that it writes.
+ */
 function timeOf(reader: DataReader): Buffer {
   const time = Buffer.alloc(7);
   for (let part = 0; part < 3; part++) {
@@ -59,7 +72,7 @@ function timeOf(reader: DataReader): Buffer {
   return time;
 }
 
-/** Seconds; Java writes quarters of an hour where it can. */
+/** Reads the zone offset and returns it in seconds. Java writes it in quarter hours where possible. */
 function offsetOf(reader: DataReader): Buffer {
   const quarters = reader.take(1).readInt8();
   return quarters === 127 ? reader.take(4) : int(900 * quarters);

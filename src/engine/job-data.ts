@@ -2,7 +2,7 @@ import { excerpt } from "./answer.ts";
 import { type DataReader, readerOf } from "./protocol/data.ts";
 import { MalformedError } from "./protocol/errors.ts";
 
-/** Serialisation factories and classes of the Jet engine. The same numbers in 4.5.4 and 5.7.0. */
+/** The serialization factory and class IDs of the Jet engine. They are the same in 4.5.4 and 5.7.0. */
 const jetFactory = -10_002;
 const configFactory = -10_004;
 const classes = {
@@ -15,7 +15,7 @@ const classes = {
 
 type ProcessingGuarantee = "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
 
-/** What can be read of a job's configuration: all of it that comes before the parts serialised by Java. */
+/** The readable part of a job's configuration: all fields that precede the Java-serialized ones. */
 export interface JobConfig {
   readonly name: string | undefined;
   readonly guarantee: ProcessingGuarantee;
@@ -44,7 +44,7 @@ function guaranteeOf(name: string): ProcessingGuarantee {
   throw new MalformedError("an unknown processing guarantee");
 }
 
-/** A change of nothing but the protection flag, as 5.3 and newer take it. */
+/** Encodes a configuration change that sets only split-brain protection. Supported from 5.3. */
 export function protectionChange(splitBrainProtection: boolean): Buffer {
   const head = Buffer.alloc(17);
   head.writeInt32BE(-2, 4);
@@ -53,15 +53,18 @@ export function protectionChange(splitBrainProtection: boolean): Buffer {
   head.writeInt32BE(3, 13);
   const nothing = Buffer.alloc(4);
   const untouched = 0x7f;
-  // Snapshot interval; auto-scaling, suspend on failure, protection, metrics, stored metrics; records, timeout.
+  // The fields are: the snapshot interval; the flags for auto-scaling, suspend on failure, protection, metrics and
+  // stored metrics; the record limit and the timeout.
   const flags = Buffer.from([untouched, untouched, splitBrainProtection ? 1 : 0, untouched, untouched]);
   return Buffer.concat([head, nothing, flags, nothing, nothing]);
 }
 
-/** Who suspended a job: a user (or this operator), or the engine, with its words. */
+/** Who suspended a job: a user (which includes this operator), or the engine, which gives a cause. */
 export type Suspension = { readonly by: "User" } | { readonly by: "Engine"; readonly cause: string };
 
-/** The engine's description of a cause; the words for "by the user" are fixed in it. */
+/**
+ * Interprets the engine's description of a suspension cause. The engine uses a fixed text for a suspension by the user.
+ */
 export function suspensionOf(cause: string | undefined): Suspension {
   return cause === undefined || cause === "Requested by user"
     ? { by: "User" }
@@ -74,30 +77,38 @@ export function readSuspensionCause(data: Buffer): Suspension | undefined {
 }
 
 function suspensionObject(reader: DataReader): Suspension | undefined {
-  // Its one field is the error; none means that a user asked for it.
+  // The only field is the error. If it is null, a user requested the suspension.
   return reader.identified(jetFactory, classes.suspensionCause) ? suspensionOf(reader.textObject()) : undefined;
 }
 
-/** What the engine keeps of a job's execution, and what it goes by after a restart. */
+/** The engine's record of a job's execution, which it relies on after a restart. */
 export interface ExecutionRecord {
-  /** Data members that must be there for a protected job to start; 0 for an unprotected one. It only ever grows. */
+  /**
+   * The number of data members that a protected job needs to start, or 0 for an unprotected job. It never decreases.
+   */
   readonly quorumSize: number;
-  /** The last snapshot that was finished; undefined before the first. */
+  /** The last completed snapshot. Undefined before the first one. */
   readonly snapshot: Snapshot | undefined;
-  /** Of the newest attempt; the engine keeps the words when a later one succeeds no longer than that. */
+  /** The error of the most recent snapshot attempt. The engine clears it when a later attempt succeeds. */
   readonly lastSnapshotFailure: string | undefined;
-  /** The state lies in an exported snapshot of this name (4.x: of the map of this name), not in the job's own map. */
+  /**
+   * If set, the state is in the exported snapshot of this name (on 4.x, the map of this name) instead of the job's own
+   * map.
+   */
   readonly exportedSnapshotName: string | undefined;
   readonly suspension: Suspension | undefined;
-  /** The job has run before: without auto-scaling it will not start again by itself. */
+  /** True if the job has run before. Without auto-scaling, such a job does not restart automatically. */
   readonly executed: boolean;
-  /** Milliseconds since the epoch of the record's last change, by the master's clock; grows with every change. */
+  /**
+   * The time of the record's last change, in milliseconds since the epoch on the master's clock. It increases with
+   * every change.
+   */
   readonly timestamp: number;
 }
 
 interface Snapshot {
   readonly id: number;
-  /** Which of the job's two snapshot maps holds it: 0 or 1. */
+  /** Which of the job's two snapshot maps holds the snapshot: 0 or 1. */
   readonly dataMapIndex: number;
   readonly stats: SnapshotStats | undefined;
 }
@@ -116,12 +127,12 @@ export interface SnapshotStats {
 export function readExecutionRecord(data: Buffer): ExecutionRecord {
   const reader = readerOf(data);
   if (!reader.identified(jetFactory, classes.executionRecord)) throw new MalformedError("no execution record");
-  reader.long(); // job id
+  reader.long(); // job ID
   const dataMapIndex = reader.int();
   const snapshotId = Number(reader.long());
-  reader.long(); // id of the snapshot being taken
+  reader.long(); // ID of the snapshot in progress
   const quorumSize = reader.int();
-  reader.long(); // its start
+  reader.long(); // start time of the snapshot in progress
   const failure = reader.textObject();
   const stats = readStats(reader);
   const taken = dataMapIndex >= 0 && snapshotId >= 0;
@@ -136,12 +147,15 @@ export function readExecutionRecord(data: Buffer): ExecutionRecord {
   };
 }
 
-/** From the end: why the job is suspended, where nothing has suspended it; then the flag, and the time after it. */
+/**
+ * The offset of a null suspension cause from the end of the record. The `executed` flag and the timestamp follow it.
+ */
 const suspensionOffset = -(4 + 1 + 8);
 
 /**
- * An execution record as that of a job that its user has suspended: with it the engine lists the job, and starts it only when it is
- * resumed. All else stays, so that the job goes on from the snapshot that the record names. @throws MalformedError
+ * Marks an execution record as suspended by the user. The engine then lists the job, but starts it only when it is
+ * resumed. All other fields are unchanged, so the job continues from the snapshot that the record names.
+ * @throws MalformedError
  */
 export function suspendedRecord(data: Buffer): Buffer {
   if (readExecutionRecord(data).suspension) return data;
@@ -153,17 +167,18 @@ export function suspendedRecord(data: Buffer): Buffer {
   return Buffer.concat([data.subarray(0, suspensionOffset), cause, data.subarray(suspensionOffset + 4)]);
 }
 
-/** Head of the object, job id, index and ids of snapshots before it. */
+/** The quorum size follows the object header, the job ID, the data map index and two snapshot IDs. */
 const quorumOffset = 17 + 8 + 4 + 8 + 8;
 
-/** From the end: the flag, and the time after it. */
+/** The offset of the `executed` flag from the end of the record. The timestamp follows it. */
 const executedOffset = -(1 + 8);
 
 /**
- * An execution record as a new cluster is to have it.
- * - It has not been executed. The first thing that a master does with a job without auto-scaling that has, also with a suspended
- *   one, is to end it with a TopologyChangedException; without a guarantee, for good (`finalizeJobIfAutoScalingOff`, 4.5 to 5.7).
- * - A protected job needs no more members than `mostQuorum`, so that it may run in a smaller cluster.
+ * Prepares an execution record for a restore into a new cluster.
+ * - It clears the `executed` flag. A master ends an already executed job without auto-scaling with a
+ * TopologyChangedException, even if the job is suspended. For a job without a processing guarantee, this is permanent
+ * (`finalizeJobIfAutoScalingOff`, 4.5 to 5.7).
+ * - It caps the quorum of a protected job at `maxQuorum`, so that the job can run in a smaller cluster.
  * @throws MalformedError
  */
 export function recordToRestore(data: Buffer, mostQuorum = Number.POSITIVE_INFINITY): Buffer {
@@ -174,7 +189,10 @@ export function recordToRestore(data: Buffer, mostQuorum = Number.POSITIVE_INFIN
   return changed;
 }
 
-/** Whether a value of a snapshot is the engine's own entry about the whole of it (`SnapshotValidationRecord`), and no state. */
+/**
+ * Returns true if a snapshot value is the engine's summary of the snapshot (`SnapshotValidationRecord`) rather than job
+ * state.
+ */
 export function isSnapshotSummary(value: Buffer): boolean {
   if (value.length < 17 || value.readInt32BE(4) !== -2 || value[8] !== 1) return false;
   return value.readInt32BE(9) === jetFactory && value.readInt32BE(13) === classes.snapshotSummary;

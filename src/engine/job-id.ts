@@ -1,4 +1,4 @@
-/** A job's id as the engine prints it: `0a1b-2c3d-4e5f-0001`. */
+/** A job ID in the engine's format: `0a1b-2c3d-4e5f-0001`. */
 export type JobId = string;
 
 export function jobIdOf(id: bigint): JobId {
@@ -6,7 +6,7 @@ export function jobIdOf(id: bigint): JobId {
   return hex.replace(/(.{4})(?=.)/g, "$1-");
 }
 
-/** @throws RangeError for what the engine would not have printed. */
+/** @throws RangeError if the ID is not in the engine's format */
 export function parseJobId(id: JobId): bigint {
   if (!/^[0-9a-f]{4}(-[0-9a-f]{4}){3}$/.test(id)) {
     throw new RangeError(`job id "${id}": four groups of four hexadecimal digits are accepted`);

@@ -18,7 +18,10 @@ import {
 } from "./protocol/messages.ts";
 import { atLeast, isPlatform } from "./server-version.ts";
 
-/** In the order of the engine's numbers. COMPLETING: on its way into another status; a pending suspension shows so too. */
+/**
+ * Job statuses in the order of the engine's ordinals. COMPLETING means that the job is changing to another status,
+ * which includes a pending suspension.
+ */
 const statuses = [
   "NOT_RUNNING",
   "STARTING",
@@ -30,23 +33,26 @@ const statuses = [
   "COMPLETED",
 ] as const;
 
-/** UNKNOWN stands for a number that this operator does not know: no reason to do anything to the job. */
+/** UNKNOWN stands for an ordinal that this operator does not know. It is never a reason to act on the job. */
 export type JobStatus = (typeof statuses)[number] | "UNKNOWN";
 
 export interface Job {
   readonly id: JobId;
-  /** Printable, at most 256 characters; undefined for a job without one. Not unique among ended jobs. */
+  /**
+   * The name, made printable and cut to 256 characters. Undefined if the job has none. Names are not unique among ended
+   * jobs.
+   */
   readonly name: string | undefined;
   readonly status: JobStatus;
-  /** Runs without records, snapshots and coordination: nothing of it can be kept. */
+  /** A light job runs without records, snapshots and coordination, so it cannot be saved. */
   readonly light: boolean;
   /** Milliseconds since the epoch. */
   readonly submittedAt: number;
-  /** Undefined where the engine cannot say (before 5.3). */
+  /** Undefined before 5.3, where the engine does not report it. */
   readonly userCancelled: boolean | undefined;
-  /** Of a suspended job. */
+  /** Only set for a suspended job. */
   readonly suspension: Suspension | undefined;
-  /** Of a failed job: the first characters of the engine's words (from 5.2 on). */
+  /** The beginning of the engine's error message for a failed job. Available from 5.2. */
   readonly failure: string | undefined;
   /** The CREATE JOB statement of an SQL job that has not ended. */
   readonly statement?: string;
@@ -54,15 +60,15 @@ export interface Job {
 
 export interface JobList {
   readonly clusterId: string;
-  /** UUID of the master, as the member asked sees it. */
+  /** The UUID of the master, as the queried member sees it. */
   readonly master: string | undefined;
   readonly jobs: readonly Job[];
 }
 
-/** A list with the UUIDs of all members, as the one asked sees them. */
+/** A job list with the UUIDs of all members, as the queried member sees them. */
 export type JobsAndMembers = JobList & { readonly members: readonly string[] };
 
-/** Asks for the jobs, in the way the member's version knows. */
+/** Lists the jobs with the requests that the member's version supports. */
 export async function listJobs(talk: Conversation): Promise<JobList> {
   const { members: _, ...list } = await listJobsAndMembers(talk);
   return list;
@@ -102,7 +108,7 @@ async function bySummary(talk: Conversation): Promise<Job[]> {
   return jobs;
 }
 
-/** 5.2 does not send the cause with the list. */
+/** 5.2 does not include the suspension cause in the list, so it needs a separate request. */
 async function suspensionOfSummary(talk: Conversation, summary: JobSummary): Promise<Suspension | undefined> {
   if (summary.userCancelled === undefined) return suspensionOfJob(talk, summary.id);
   return summary.suspensionCause === undefined ? undefined : suspensionOf(summary.suspensionCause);
@@ -116,7 +122,7 @@ async function suspensionOfJob(talk: Conversation, id: bigint): Promise<Suspensi
   return data && readSuspensionCause(data);
 }
 
-/** Stand-alone Jet 4.x: each job has to be asked for. One that is gone meanwhile is left out. */
+/** Queries each job separately, as standalone Jet 4.x requires. A job that disappears in the meantime is omitted. */
 async function oneByOne(talk: Conversation): Promise<Job[]> {
   const ids = await talk.ask(jobIds);
   const jobs = await mapInBatches(ids, (id) => unless([noJob], () => jobOf(talk, id)));
@@ -144,7 +150,10 @@ async function jobOf(talk: Conversation, id: bigint): Promise<Job> {
   };
 }
 
-/** Undefined where the engine answers with one of these exceptions: what was asked about is gone meanwhile. */
+/**
+ * Returns undefined if the engine responds with one of these exceptions, which mean that the requested item no longer
+ * exists.
+ */
 async function unless<T>(gone: readonly string[], question: () => Promise<T>): Promise<T | undefined> {
   try {
     return await question();

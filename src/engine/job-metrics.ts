@@ -2,9 +2,9 @@ import { type Measurement, readMetricsBlob, roomForMetrics } from "./metrics-blo
 import { readerOf } from "./protocol/data.ts";
 import { MalformedError } from "./protocol/errors.ts";
 
-/** What one member measured in one round of collection. */
+/** The measurements of one member from one collection cycle. */
 export interface MemberMeasurements {
-  /** Milliseconds since the epoch, by the member's clock. */
+  /** Milliseconds since the epoch, on the member's clock. */
   readonly collectedAt: number;
   readonly measurements: readonly Measurement[];
 }
@@ -12,12 +12,15 @@ export interface MemberMeasurements {
 const metricsFactory = -10_003;
 const blobClass = 1;
 const arrayList = -29;
-/** How 4.5.4 writes the empty list of a job that has not started yet. */
+/** 4.5.4 uses this type ID for the empty list of a job that has not started yet. */
 const javaObject = -100;
-/** All that is asked after: how many entries a vertex gave to its snapshots. */
+/** The only metric that is read. It counts the entries that a vertex emitted to its snapshots. */
 const wanted = ["emittedCount"];
 
-/** The engine's answer to "metrics of this job": a list of one compressed blob a member. @throws MalformedError */
+/**
+ * Parses the response to a job metrics request, which is a list with one compressed blob per member.
+ * @throws MalformedError
+ */
 export function readJobMetrics(data: Buffer): MemberMeasurements[] {
   const reader = readerOf(data);
   const type = reader.int();

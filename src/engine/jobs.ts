@@ -32,16 +32,25 @@ import { clusterStateOf } from "./states.ts";
 
 export type { Job, JobList, JobStatus } from "./job-list.ts";
 
-/** A member to ask, and the name of the cluster it must belong to: a member of another cluster refuses the connection. */
+/**
+ * The member to query, and the name of the cluster that it must belong to. A member of another cluster rejects the
+ * connection.
+ */
 export interface Asked {
   readonly address: MemberAddress;
   readonly clusterName: string;
 }
 
-/** What one job's configuration and execution record say; each for itself, since one may be readable and the other not. */
+/**
+ * A job's configuration and execution record. They are separate results, because one may be readable while the other is
+ * not.
+ */
 export interface JobDetails {
   readonly config: Answer<JobConfig>;
-  /** A known `undefined`: the engine has no record of this job (it has ended, or its record is lost). */
+  /**
+   * A known `undefined` means that the engine has no record of this job, because the job has ended or its record was
+   * lost.
+   */
   readonly record: Answer<ExecutionRecord | undefined>;
 }
 
@@ -52,54 +61,59 @@ interface ClusterMetadata {
 }
 
 /**
- * Jobs of a cluster, by the engine's client protocol. Any member may be asked: it passes questions on to the master or to
- * a partition's owner. No method throws and none takes longer than its deadline; each opens one short connection, and
- * nothing is kept between questions. Suspend and resume are only *asked for*: their effect shows in a later list.
+ * Reads and controls the jobs of a cluster through the engine's client protocol. Any member can be queried, because it
+ * forwards requests to the master or to the partition owner. No method throws or exceeds its deadline. Each call opens
+ * one short-lived connection, and no state is kept between calls. Suspend and resume are asynchronous: their effect
+ * appears in a later list.
  */
 export interface EngineJobs {
   /**
-   * All jobs the cluster knows of, ended ones included as long as the engine remembers them. One empty list proves
-   * nothing: right after a master's death the engine may answer none without an error. Compare two lists of the same
-   * `clusterId` and `master`.
+   * Lists all jobs that the cluster knows, including ended jobs that the engine still retains. A single empty list
+   * proves nothing, because right after the master dies the engine may return no jobs without an error. Compare two
+   * lists with the same `clusterId` and `master`.
    */
   list(asked: Asked, signal: AbortSignal): Promise<Answer<JobList>>;
-  /** Configuration and execution record of several jobs, on one connection. */
+  /** Reads the configuration and execution record of several jobs over one connection. */
   details(asked: Asked, ids: readonly JobId[], signal: AbortSignal): Promise<Answer<ReadonlyMap<JobId, JobDetails>>>;
-  /** How many entries the engine has of these jobs' snapshots, both maps that they alternate between together. */
+  /** Counts the stored snapshot entries of each job, summed over the two maps that its snapshots alternate between. */
   storedEntries(asked: Asked, ids: readonly JobId[], signal: AbortSignal): Promise<Answer<ReadonlyMap<JobId, number>>>;
-  /** Names of the snapshots that a job may be submitted with, as long as nobody has deleted them. */
+  /** Lists the names of the exported snapshots. A job can be submitted with one until it is deleted. */
   exportedSnapshots(asked: Asked, signal: AbortSignal): Promise<Answer<readonly string[]>>;
-  /** Asks a RUNNING job to take a last snapshot and suspend; refused in any other status. */
+  /**
+   * Requests that a RUNNING job take a terminal snapshot and suspend. The engine rejects the request in any other
+   * status.
+   */
   suspend(asked: Asked, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
   /**
-   * Asks a SUSPENDED job to go on. In any other status the engine says yes and does nothing: a resume sent while the
-   * suspension is still on its way is lost, so wait for SUSPENDED first.
+   * Requests that a SUSPENDED job resume. In any other status, the engine accepts the request and does nothing. A
+   * resume that is sent while the suspension is still in progress is therefore lost, so wait for SUSPENDED first.
    */
   resume(asked: Asked, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
   /**
-   * Switches a SUSPENDED job's split-brain protection, and answers with the configuration it has then. Off and on again
-   * sets its quorum from the current number of members. From 5.3 on.
+   * Turns the split-brain protection of a SUSPENDED job on or off, and returns the resulting configuration. Turning it
+   * off and on again recomputes the job's quorum from the current number of members. Available from 5.3.
    */
   setProtection(asked: Asked, id: JobId, protection: "On" | "Off", signal: AbortSignal): Promise<Answer<JobConfig>>;
   metadata(asked: Asked, signal: AbortSignal): Promise<Answer<ClusterMetadata>>;
   /**
-   * Watches a RUNNING job's snapshots, and compares what was emitted with what was stored of those that lie between two
-   * counts. Needs about one snapshot interval more than there are snapshots and two rounds of the engine's metrics (5 s
-   * each by default); keeps one connection for as long. What it says holds for the snapshots it names only.
+   * Watches the snapshots of a RUNNING job. For the snapshots between two metric samples, it compares the number of
+   * emitted entries with the number of stored entries. This takes about one snapshot interval more than the number of
+   * snapshots, plus two of the engine's metrics cycles (5 s each by default), and keeps one connection open for that
+   * time. The result applies only to the snapshots that it names.
    */
   checkSnapshot(asked: Asked, id: JobId, watch: Watch, signal: AbortSignal): Promise<Answer<SnapshotCheck>>;
 }
 
-/** How long a job's snapshots are watched: until this happens first. */
+/** Limits on how long a job's snapshots are watched. The watch ends when the first limit is reached. */
 export interface Watch {
-  /** So many snapshots in a row were compared, or fewer of which entries were lost. */
+  /** Stop after this many consecutive snapshots were compared, or earlier if entries were lost. */
   readonly snapshots: number;
-  /** Then what was compared by now is the answer. */
+  /** Stop after this time, and return what has been compared so far. */
   readonly watchMillis: number;
 }
 
 export interface EngineJobsOptions {
-  /** Default: pod addresses, loopback refused. */
+  /** Defaults to the policy for pod addresses, which rejects loopback. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<ConversationLimits>;
 }
@@ -107,14 +121,15 @@ export interface EngineJobsOptions {
 const defaultLimits: ConversationLimits = {
   connectMillis: 3_000,
   totalMillis: 10_000,
-  // The engine remembers a thousand ended jobs and, from 5.0, tells each failure with its whole stack trace: twice as much, for 32 kB each.
+  // The engine retains a thousand ended jobs and, from 5.0, reports each failure with its full stack trace. The job
+  // list therefore gets twice this limit, which allows 32 kB per job.
   receivedBytes: 16 * 1024 * 1024,
 };
 
-/** The engine's map of them, by name. */
+/** The engine's map of exported snapshots, keyed by name. */
 export const exportedSnapshotsList = "__jet.exportedSnapshotsCache";
 
-/** Metrics of a large job, once a second. */
+/** Enough to read the metrics of a large job once per second. */
 const watchBytes = 64 * 1024 * 1024;
 
 export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
@@ -156,21 +171,30 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
   };
 }
 
-/** The questions that a cluster at rest is asked again and again, one at a time on a connection that is kept. */
+/**
+ * The requests that are sent repeatedly to a cluster in steady state. They are sent one at a time over a pooled
+ * connection.
+ */
 export interface JobsAtRest extends Pick<EngineJobs, "details"> {
-  /** Its `clusterId` is as old as the connection: members that join another cluster get other UUIDs. */
+  /**
+   * The `clusterId` in the result dates from when the connection was opened. Members that join another cluster get new
+   * UUIDs.
+   */
   list(asked: Asked, signal: AbortSignal): Promise<Answer<JobsAndMembers>>;
   hangUp(address: MemberAddress): void;
 }
 
-/** A connection may have died unnoticed, and the question on a new one must not be late for it. */
+/**
+ * A short deadline, because a pooled connection may have died unnoticed and the retry on a new connection must still be
+ * on time.
+ */
 const atRestMillis = 2_000;
 
 export function createJobsAtRest(options: EngineJobsOptions = {}): JobsAtRest {
   const kept = createKeptConversations();
   const limits = { ...defaultLimits, totalMillis: atRestMillis, ...options.limits };
   const addresses = options.addresses ?? podAddressPolicy();
-  // An address is judged before it is dialled, which costs as much as a question.
+  // Check an address only before connecting to it, because the check costs as much as a request.
   const refusal = (address: MemberAddress) => (kept.has(address) ? undefined : addresses.refusal(address));
   const ask = asker({ refusal }, limits, kept.converse);
   return {
@@ -187,7 +211,10 @@ export type Asker = <T>(
   bounds?: Partial<ConversationLimits>,
 ) => Promise<Answer<T>>;
 
-/** Asks, by default on a connection of its own, and gives what went wrong as an unknown answer. */
+/**
+ * Creates a function that sends requests to a member, by default over a new connection, and returns failures as unknown
+ * results.
+ */
 export function asker(addresses: AddressPolicy, limits: ConversationLimits, hold = converse): Asker {
   return async (asked, signal, talk, bounds = {}) => {
     const refusal = addresses.refusal(asked.address);
@@ -196,7 +223,10 @@ export function asker(addresses: AddressPolicy, limits: ConversationLimits, hold
   };
 }
 
-/** Runs a question and turns the ways it can fail into unknown answers; anything else is a mistake of ours and is thrown. */
+/**
+ * Runs a request and converts its expected failures to unknown results. Any other error indicates a bug and is
+ * rethrown.
+ */
 export async function settle<T>(question: () => Promise<T>): Promise<Answer<T>> {
   try {
     return known(await question());
@@ -222,7 +252,10 @@ async function detailsOfOne(talk: Conversation, id: bigint): Promise<JobDetails>
   return { config, record };
 }
 
-/** Read raw from the engine's own map; going through a proxy would create it, which PASSIVE forbids. */
+/**
+ * Reads the record directly from the engine's internal map. Using a proxy would create that proxy, which a PASSIVE
+ * cluster forbids.
+ */
 async function recordOf(talk: Conversation, id: bigint): Promise<ExecutionRecord | undefined> {
   const key = longData(id);
   const data = await talk.ask(mapGet("__jet.executionRecords", key, partitionOf(key, talk.peer.partitionCount)));
@@ -239,12 +272,18 @@ async function metadataOf(talk: Conversation): Promise<ClusterMetadata> {
   return { clusterId: talk.peer.clusterId, state: clusterStateOf(state), memberVersion };
 }
 
-/** The record is looked at so often at least, and so many times in a watch at most: snapshots far apart need few looks. */
+/**
+ * The minimum interval between reads of the execution record. A long watch reads less often, at most `maxRecordPolls`
+ * times, because infrequent snapshots need few reads.
+ */
 const recordMillis = 200;
 const looks = 400;
 const metricsEvery = 5;
 
-/** Looks at the record often, to see every snapshot, and at the metrics, which change every few seconds, less often. */
+/**
+ * Polls the execution record often enough to see every snapshot. Polls the metrics less often, because they change only
+ * every few seconds.
+ */
 async function checkSnapshot(talk: Conversation, id: bigint, snapshots: number, until: number): Promise<SnapshotCheck> {
   let found: SnapshotCheck | undefined;
   const watch = new SnapshotWatch();

@@ -4,31 +4,46 @@ import type { HttpLimits, HttpReply } from "./http-exchange.ts";
 import { connectionsToKeep } from "./open-files.ts";
 import { readPlainReply } from "./plain-reply.ts";
 
-/** A member at rest is asked every ten seconds: one that was not asked for so long is gone. */
+/**
+ * A member in steady state is polled every ten seconds. One that has not been polled for this long is assumed to be
+ * gone.
+ */
 const idleMillis = 60_000;
-/** After so many connections in a row that answered less than two questions none is tried for a while: each question would cost two. */
+/**
+ * After this many consecutive connections that each served fewer than two requests, pooling is suspended for the member
+ * for a while. Otherwise every request would be sent twice.
+ */
 const unfit = { failures: 3, millis: 120_000 };
 
 /**
- * One connection a member for the questions that change nothing. To open one takes ten times the work of asking on an open one.
- * Nothing is concluded from a failure here: the member is asked again on a connection of its own, which says what is wrong.
+ * Keeps one HTTP connection per member for read-only requests. Opening a connection costs ten times as much as a
+ * request on an open one. A failure here is never interpreted: the caller repeats the request on a new connection,
+ * which reports the actual error.
  */
 export interface KeptConnections {
-  /** @returns undefined where it has to be asked anew. The same short reply, of whichever member, is mostly the same object. */
+  /**
+   * @returns undefined if the caller must repeat the request on a new connection. Identical short replies usually
+   * return the same object, even from different members.
+   */
   get(address: MemberAddress, path: string): Promise<HttpReply | undefined> | undefined;
-  /** It has answered on a connection of its own. Until then no connection follows one that failed. */
+  /**
+   * Records that the member has responded on a new connection. A failed pooled connection is not replaced until then.
+   */
   hasAnswered(address: MemberAddress): void;
   hangUp(address: MemberAddress): void;
 }
 
 export interface KeptLimits extends HttpLimits {
-  /** A connection may have died unnoticed: without an answer within this time the member is asked on a new one. */
+  /**
+   * A pooled connection may have died unnoticed. If no reply arrives within this time, the request is repeated on a new
+   * connection.
+   */
   readonly promptMillis?: number;
 }
 
 interface Member {
   connection: Connection | undefined;
-  /** Since the last look for those that are idle. */
+  /** Whether the member was queried since the last sweep for idle connections. */
   wasAsked: boolean;
   failures: number;
   unfitUntil: number;
@@ -79,7 +94,10 @@ const keyOf = ({ host, port }: MemberAddress) => `${host} ${port}`;
 
 type Reader = (heard: string) => ReturnType<typeof readPlainReply>;
 
-/** Enough for what healthy members of all sizes of cluster say of their health. Views are longer, and all differ. */
+/**
+ * The size of the reply cache. It fits the health replies of healthy members for all cluster sizes. Member views are
+ * longer and all differ, so they are not cached.
+ */
 const remembered = { replies: 128, bytes: 256 };
 
 function rememberingReader(limits: HttpLimits): Reader {
@@ -94,7 +112,7 @@ function rememberingReader(limits: HttpLimits): Reader {
   };
 }
 
-/** All connections read into it: what has come is taken out before the next read. */
+/** The read buffer that all connections share. Received data is copied out before the next read. */
 const received = Buffer.allocUnsafeSlow(16 * 1024);
 
 interface Question {
@@ -102,7 +120,9 @@ interface Question {
   resolve(reply: HttpReply | undefined): void;
 }
 
-/** Open for as long as each question, one after the other, gets one plain reply in time. */
+/**
+ * A connection that sends requests one at a time. It stays open as long as each request gets one simple reply in time.
+ */
 class Connection {
   replies = 0;
   readonly #socket: Socket;
@@ -151,7 +171,8 @@ class Connection {
     this.#timer = undefined;
     const next = this.#questions[0];
     if (!next) return;
-    // After a busy time timers come first: what has arrived meanwhile is read before we give up.
+    // After the event loop was busy, timers run before I/O. setImmediate lets a reply that has already arrived be read
+    // before the connection is closed.
     this.#timer = setTimeout(() => setImmediate(() => this.#questions[0] === next && this.close()), this.#promptMillis);
     this.#socket.write(
       `GET ${next.path} HTTP/1.1\r\nHost: ${this.#authority}\r\nAccept: application/json\r\n\r\n`,

@@ -7,50 +7,50 @@ import { readMetricsBlob } from "./metrics-blob.ts";
 import type { Conversation, ConversationLimits } from "./protocol/connection.ts";
 import { newestMetrics } from "./protocol/metrics-messages.ts";
 
-/** What the members hold of one map as the owners of its entries, backups left out, by the engine's own statistics. */
+/** The size of one map according to the engine's statistics. Only owned entries are counted, not partition backups. */
 export interface MapFigures {
   readonly name: string;
   readonly entries: number;
-  /** Memory of these entries: keys, values, and what the engine needs to keep them. */
+  /** The memory that these entries use, including keys, values and the engine's overhead. */
   readonly ownedBytes: number;
   /** The number of indexes. Absent if there are none. */
   readonly indexes?: number;
 }
 
-/** What members hold beside maps. */
+/** The state that members hold other than maps. */
 interface OtherFigures extends Pick<HeldByCluster, "lightJobs" | "configs" | "stores"> {
   readonly objects: readonly HeldObject[];
 }
 
 export interface ClusterFigures {
-  /** Every map that the engine keeps statistics of, its own included. */
+  /** Every map that the engine keeps statistics for, including its internal maps. */
   readonly maps: readonly MapFigures[];
   readonly others: Answer<OtherFigures>;
 }
 
 export interface MapFigureSource {
   /**
-   * What the members say they hold; figures are some seconds old. Each member is asked on a short connection of its own, and
-   * one of them also for what it knows of all. All must answer.
-   * @param members all that hold data
+   * Reads the statistics of all members, which can be a few seconds old. Each member is queried over a short-lived
+   * connection, and one of them is also queried for the cluster-wide inventory. All members must respond.
+   * @param members all members that hold data
    */
   read(members: readonly Asked[], signal: AbortSignal): Promise<Answer<ClusterFigures>>;
 }
 
 export interface MapFigureOptions {
-  /** Default: pod addresses, loopback refused. */
+  /** Defaults to the policy for pod addresses, which rejects loopback. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<ConversationLimits>;
 }
 
 const defaultLimits: ConversationLimits = {
   connectMillis: 3_000,
-  // A member that has collected nothing yet answers after its next round, by default 5 s.
+  // A member that has not collected metrics yet responds after its next collection cycle, which takes 5 s by default.
   totalMillis: 15_000,
   receivedBytes: 16 * 1024 * 1024,
 };
 
-/** The list of jobs may have thousands of ended ones, see `jobs.ts`. */
+/** The job list may contain thousands of ended jobs; see src/engine/jobs.ts. */
 const listBytes = 32 * 1024 * 1024;
 
 export function createMapFigures(options: MapFigureOptions = {}): MapFigureSource {
@@ -91,13 +91,19 @@ async function saidAlone(talk: Conversation): Promise<Said> {
   return { measurements: await measurementsOf(talk) };
 }
 
-/** One after the other: the measurements count also where the rest is not had. */
+/**
+ * Reads the metrics first and the inventory second, so that the metrics are usable even if the inventory cannot be
+ * read.
+ */
 async function saidForAll(talk: Conversation): Promise<Said> {
   const measurements = await measurementsOf(talk);
   return { measurements, held: measurements && (await settle(() => heldByCluster(talk))) };
 }
 
-/** The engine's list has all names but those of the CP subsystem, and the metrics have the amounts. */
+/**
+ * Merges the engine's object list with the metrics. The list has all names except those of the CP subsystem, and the
+ * metrics have the amounts.
+ */
 function othersOf(held: Answer<HeldByCluster> | undefined, measured: readonly HeldObject[]): Answer<OtherFigures> {
   if (!held) return known({ objects: [], lightJobs: [], configs: [], stores: {} });
   if (!held.known) return held;
@@ -123,7 +129,10 @@ function indexCounts(measurements: Measurements): Map<string, number> {
   return counts;
 }
 
-/** Undefined: nothing was collected. @throws MalformedError */
+/**
+ * @returns undefined if the member has collected no metrics
+ * @throws MalformedError
+ */
 async function measurementsOf(talk: Conversation): Promise<Measurements | undefined> {
   const newest = await talk.ask(newestMetrics(talk.peer.memberUuid));
   return newest && readMetricsBlob(newest.blob, [...metricsOfMaps, indexMetric, ...metricsOfObjects]);

@@ -43,63 +43,76 @@ export { isStructureKind, type StructureKind } from "./protocol/structure-messag
 
 export interface ClusterMapsOptions {
   readonly clusterName: string;
-  /** Every member of the cluster that holds data, and no other. */
+  /** Exactly the members of the cluster that hold data. */
   readonly members: readonly MemberAddress[];
-  /** Ends everything that is on its way. */
+  /** Aborts all requests in flight. */
   readonly signal: AbortSignal;
-  /** Default: pod addresses, loopback refused. */
+  /** Defaults to the policy for pod addresses, which rejects loopback. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<CopyLimits>;
 }
 
 /**
- * The maps of one cluster, raw, by the engine's client protocol: one connection to each member, kept until `close`. Nothing
- * here makes a proxy of a map but `makeProxy`: the engine's clean-up deletes snapshot maps with a proxy and no job record.
- * Every method @throws EngineError, MalformedError, NoAnswerError, each naming the member.
+ * Raw access to the maps of one cluster through the engine's client protocol. It keeps one connection to each member
+ * until `close`. Only `makeProxy` creates a map proxy, because the engine's cleanup deletes snapshot maps that have a
+ * proxy but no job record.
+ * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member
  */
 export interface ClusterMaps {
   readonly partitionCount: number;
-  /** A fresh look at every member. @throws ClusterNotWholeError */
+  /**
+   * Reads the current cluster view from every member.
+   * @throws ClusterNotWholeError
+   */
   look(): Promise<ClusterSight>;
-  /** What one member says of the cluster's state: cheap enough to be asked often. A `look` says what all do. */
+  /** Reads the cluster state from one member, which is cheap enough to call often. Use `look` to query all members. */
   state(): Promise<ClusterState>;
-  /** Everything distributed that any member knows of, by kind and name. */
+  /** Lists all distributed objects that any member knows, by kind and name. */
   objects(): Promise<readonly DistributedObject[]>;
   size(name: string): Promise<number>;
-  /** How many keys a small map has, and in which partitions they are. Entries that have expired may be missing. */
+  /** Returns the number of keys of a small map and the partitions that they are in. Expired entries may be missing. */
   keys(name: string): Promise<{ readonly count: number; readonly partitions: ReadonlySet<number> }>;
-  /** By the map's configuration: its entries end by age, or make room for others. */
+  /** Returns true if the map's configuration expires or evicts entries. */
   forgetsEntries(name: string): Promise<boolean>;
   reader(name: string): MapReader;
   writer(name: string): MapWriter;
   expiry(name: string, options?: ExpiryOptions): MapExpiry;
-  /** Map configurations by their names, which may be patterns, and whether entries expire by them. None where members do not trust our address. */
+  /**
+   * Returns, for each map configuration, whether it expires entries. Names may be patterns. Empty if the members do not
+   * trust the caller's address.
+   */
   expiringMaps(): Promise<Readonly<Record<string, boolean>>>;
-  /** The current configurations of data structures. Empty if the members do not trust our address. */
+  /** The current configurations of data structures. Empty if the members do not trust the caller's address. */
   configs(): Promise<readonly StructureConfig[]>;
   addConfig(config: RestorableConfig): Promise<void>;
-  /** Empty on Jet 4.5, and if the members do not trust our address. The cluster must not be PASSIVE. */
+  /** Empty on Jet 4.5, and if the members do not trust the caller's address. The cluster must not be PASSIVE. */
   indexes(name: string): Promise<readonly IndexDefinition[]>;
   addIndex(name: string, index: IndexDefinition): Promise<void>;
   /** Resolves to false if the map's MapStore has not written its queue in time. The cluster must not be PASSIVE. */
   flush(name: string, withinMillis: number): Promise<boolean>;
   dirtyEntries(): Promise<DirtyEntries>;
-  /** Makes the map known to every member: its configuration applies, its name is listed. */
+  /** Creates the map's proxy on every member, so that its configuration applies and its name is listed. */
   makeProxy(name: string): Promise<void>;
-  /** Removes the map with all that is in it, on every member. */
+  /** Destroys the map and its entries on every member. */
   remove(name: string): Promise<void>;
-  /** How values with this id in Compact form are to be read; undefined: no member knows, as none of 4.x does. */
+  /** Fetches the Compact schema with this ID. Undefined if no member knows it, which is always the case on 4.x. */
   schema(id: bigint): Promise<CompactSchema | undefined>;
-  /** Makes it known to all members, also to those that come later. */
+  /** Registers the schema with all members, including those that join later. */
   addSchema(schema: CompactSchema): Promise<void>;
-  /** Makes the master look at these jobs' records now, and not at its next scan. What comes of it shows in a later list. */
+  /**
+   * Makes the master process these jobs' records now instead of at its next scan. The outcome appears in a later job
+   * list.
+   */
   joinJobs(ids: readonly JobId[]): Promise<void>;
-  /** What is no map. */
+  /** Access to data structures other than maps. */
   readonly structures: ClusterStructures;
   close(): void;
 }
 
-/** Connects to every member and looks at the cluster. @throws ClusterNotWholeError, EngineError, MalformedError, NoAnswerError */
+/**
+ * Reads the cluster view and connects to every member.
+ * @throws ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
+ */
 export async function openClusterMaps(options: ClusterMapsOptions): Promise<ClusterMaps> {
   refuseAddresses(options);
   const limits = { ...defaultCopyLimits, ...options.limits };
@@ -128,9 +141,12 @@ interface Cluster {
 
 interface Channels {
   readonly all: readonly Channel[];
-  /** Any will do for what no partition answers. */
+  /** The channel for requests that are not bound to a partition. */
   readonly any: Channel;
-  /** The partition's owner when we connected; a later one is reached through it. */
+  /**
+   * Returns the channel to the member that owned the partition at connection time. If the owner changes, that member
+   * forwards the request.
+   */
   of(partition: number): Channel;
 }
 
@@ -138,14 +154,14 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
   const { partitionCount } = channels.any.peer;
   const { batchBytes, requestBytes } = cluster.limits;
   const target = (name: string) => ({ name, partitionCount, channelOf: channels.of });
-  // Members that do not trust our address do not tell their clock.
+  // Members that do not trust the caller's address do not report their time, so fall back to the local clock.
   const now = () =>
     channels.any.ask(clusterMetadata).then(
       ({ time }) => time,
       (error) => (isNotTrusted(error) ? Date.now() : Promise.reject(error)),
     );
   let config: Promise<string> | undefined;
-  // A map's own configuration cannot be asked for in a PASSIVE cluster, the member's can.
+  // A PASSIVE cluster rejects a request for a map's configuration, but returns the member's configuration.
   const configured = () => {
     config ??= channels.any.ask(memberConfig).catch(ifNotTrusted(""));
     return config;
@@ -164,7 +180,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       const keys = await channels.any.ask(mapKeys(name));
       return { count: keys.length, partitions: new Set(keys.map((key) => partitionOf(key, partitionCount))) };
     },
-    // Not told: entries may have ended by themselves.
+    // If the member does not return the configuration, assume that entries may have expired or been evicted.
     forgetsEntries: (name) =>
       channels.any.ask(mapForgets(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
     reader: (name) => createMapReader(target(name), batchBytes),
@@ -222,7 +238,7 @@ function refuseAddresses({ members, addresses = podAddressPolicy() }: ClusterMap
   }
 }
 
-/** Bounds of one conversation: a few small questions and one partition table. */
+/** Builds a session request with limits that fit a few small requests and one partition table. */
 function conversation({ clusterName, limits, signal }: Cluster, address: MemberAddress): ConversationRequest {
   const { connectMillis, idleMillis, answerBytes } = limits;
   const totalMillis = connectMillis + idleMillis;
@@ -240,7 +256,10 @@ function channelsTo(all: readonly Channel[], owners: readonly string[]): Channel
   return { all, any, of: (partition) => byUuid.get(owners[partition] ?? "") ?? any };
 }
 
-/** The answers come when the jobs end: a question that is answered at once says that the member has taken the others in. */
+/**
+ * A join request is not answered until the job ends, so this does not wait for it. The response to a final ping
+ * confirms that the member has received the joins.
+ */
 function joinAll(cluster: Cluster, ids: readonly JobId[]): Promise<void> {
   const [address] = cluster.members;
   if (!address) throw new RangeError("no member");

@@ -2,37 +2,38 @@ import { inflateSync } from "node:zlib";
 import { DataReader } from "./protocol/data.ts";
 import { MalformedError } from "./protocol/errors.ts";
 
-/** One number that a member measured, with what it is about: `vertex`, `proc`, `ordinal`, `exec` and others. */
+/** One value that a member measured, with tags such as `vertex`, `proc`, `ordinal` and `exec`. */
 export interface Measurement {
   readonly metric: string;
   readonly value: number;
   readonly tags: ReadonlyMap<string, string>;
 }
 
-/** The same, of all that a member measures. */
+/** A measurement of any kind, with the object that it describes. */
 interface NamedMeasurement extends Measurement {
-  /** What kind of thing is measured, as `map`; empty for a job's. */
+  /** The kind of object, such as `map`. Empty for job metrics. */
   readonly prefix: string;
-  /** Which one of them, as a map's name; empty where there is one only. */
+  /** The specific object, such as a map's name. Empty if there is only one object of the kind. */
   readonly subject: string;
 }
 
-/** What one answer may still become, however many blobs it has. */
+/** The remaining budget for decoding one response, shared by all of its blobs. */
 interface Room {
   inflatedBytes: number;
   measurements: number;
 }
 
 /**
- * A job of hundreds of vertices and a member of thousands of maps stay far below; a bomb does not. Measurements count on their own: one
- * of ten bytes takes some 250 once it is read.
+ * These limits stop a decompression bomb. A job with hundreds of vertices and a member with thousands of maps stay far
+ * below them. Measurements have their own limit, because one of ten bytes takes about 250 once it is parsed.
  */
 export const roomForMetrics = (): Room => ({ inflatedBytes: 16 * 1024 * 1024, measurements: 50_000 });
 const wordsAtMost = 30_000;
 
 /**
- * Version 1 of the engine's compressed metrics, the same in 4.5.4 and 5.7.0: a dictionary, then one record a metric.
- * @param wanted names of metrics; all others are passed over.
+ * Parses version 1 of the engine's compressed metrics format, which is the same in 4.5.4 and 5.7.0. It consists of a
+ * dictionary followed by one record per metric.
+ * @param wanted the names of the metrics to return; all others are skipped
  * @throws MalformedError
  */
 export function readMetricsBlob(blob: Buffer, wanted: readonly string[], room = roomForMetrics()): NamedMeasurement[] {
@@ -44,7 +45,10 @@ export function readMetricsBlob(blob: Buffer, wanted: readonly string[], room = 
   return readRecords(inflate(reader.rest(), room), words, { count, wanted, room });
 }
 
-/** Words in order, each given as how much of the one before it begins with, and the rest in UTF-16. */
+/**
+ * Reads the dictionary. Each word is encoded as the length of the prefix that it shares with the previous word,
+ * followed by the rest in UTF-16.
+ */
 function readDictionary(reader: DataReader): ReadonlyMap<number, string> {
   const words = new Map<number, string>();
   let word = "";
@@ -63,11 +67,11 @@ function readDictionary(reader: DataReader): ReadonlyMap<number, string> {
   return words;
 }
 
-/** Two words; a type and eight bytes. */
+/** A tag is two dictionary IDs. A value is a type byte and eight bytes. */
 const tagBytes = 8;
 const valueBytes = 9;
 
-/** Bits of a record's first byte: a set one means "as in the record before". */
+/** The bits of a record's first byte. A set bit means that the field is the same as in the previous record. */
 const same = {
   prefix: 1,
   metric: 2,

@@ -1,13 +1,14 @@
 import type { HttpLimits, HttpReply } from "./http-exchange.ts";
 
 const plainHead = /^HTTP\/1\.1 (200|503) [ -~]*((?:\r\n[A-Za-z-]+: [ -~]*)+)$/;
-/** Those that change how a reply is read, or what follows it. */
+/** Headers that change how a reply is read, or what follows it. */
 const special = ["transfer-encoding", "content-encoding", "upgrade"];
 
 /**
- * Reads a reply of the one form that an engine gives to a GET: 200 or 503, each header once, a body of the length announced, and nothing
- * after it. Whatever else may be HTTP is left to Node's parser (http-exchange.ts).
- * @param heard all bytes so far, as Latin-1
+ * Parses the only form of reply that an engine sends to a GET request: status 200 or 503, no repeated headers, a body
+ * of the announced length, and nothing after it. Any other HTTP is left to Node's parser in
+ * src/engine/http-exchange.ts.
+ * @param received all bytes received so far, as Latin-1
  */
 export function readPlainReply(heard: string, limits: HttpLimits): HttpReply | "Incomplete" | "NotPlain" {
   const end = heard.indexOf("\r\n\r\n");

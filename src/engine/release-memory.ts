@@ -2,11 +2,13 @@
 type Transferable = ArrayBuffer & { transfer?(length: number): ArrayBuffer };
 
 /**
- * Gives the memory of a large buffer back now. Else it stays until V8 collects everything, which it does, while all else
- * stands, each time that half of `--max-old-space-size` was taken outside of its heap: a third of a save's CPU
- * (docs/decisions/0021). Who looks at the buffer afterwards, or at a view of it, gets a TypeError or nothing, never other
- * bytes. Nothing native may still be at work on it: it would not notice.
- * @param buffer that is not needed any more, or any view of it; small ones may share their memory and are left to V8
+ * Frees the memory of a large buffer immediately. Otherwise it stays allocated until V8 runs a full, stop-the-world
+ * collection. V8 does that whenever half of `--max-old-space-size` has been allocated outside its heap, which accounts
+ * for a third of a save's CPU time (docs/decisions/0021). Later access to the buffer or a view of it throws a TypeError
+ * or returns nothing, but never returns other bytes. No native code may still be using the buffer, because it would not
+ * notice.
+ * @param buffer a buffer that is no longer needed, or any view of it. Small buffers may share their memory and are left
+ * to V8.
  */
 export function releaseMemory({ buffer }: Buffer): void {
   if (buffer instanceof ArrayBuffer && buffer.byteLength > Buffer.poolSize) (buffer as Transferable).transfer?.(0);

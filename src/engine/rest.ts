@@ -12,37 +12,41 @@ export type ClusterState = z.infer<typeof clusterStates>;
 export type MemberHealth = z.infer<typeof healthSchema>;
 
 export interface MemberView {
-  /** In join order, as this member sees it: the first is the master. Exactly one is `local`, the member asked. */
+  /**
+   * The members in join order, as the queried member sees them. The first is the master. Exactly one, the queried
+   * member, is `local`.
+   */
   readonly members: readonly { readonly uuid: string; readonly address: string; readonly local: boolean }[];
 }
 
-/** What the engine made of a request for another cluster state. */
+/** The engine's response to a request to change the cluster state. */
 interface StateChange {
-  /** False: the cluster has that state already, or (PASSIVE) is still on its way into another. */
+  /** False if the cluster already has that state, or (for PASSIVE) is still changing to another state. */
   readonly changed: boolean;
   readonly state: ClusterState;
 }
 
 /**
- * The engine's REST, for one member at a time. No method throws and none takes longer than its deadline; each asks on a
- * connection of its own, gone with the answer, unless it is `createKeptRest`'s. What is not exactly the
- * engine's shape is no evidence.
+ * A client for the engine's REST API, for one member at a time. No method throws or exceeds its deadline. Each request
+ * uses a new connection that is closed after the response, except in the client from `createPooledRestClient`. A
+ * response that does not have exactly the expected shape yields an unknown result.
  */
 export interface EngineRest {
   /**
-   * The member's own word about itself. `clusterSafe` is local to the member asked, and true even before it has joined.
-   * @param patience how long it is waited for, if not as long as usual
+   * Returns the member's own report of its health. `clusterSafe` is local to the queried member, and is true even
+   * before the member has joined.
+   * @param timeouts overrides the default timeouts
    */
   health(address: MemberAddress, signal: AbortSignal, patience?: Patience): Promise<Answer<MemberHealth>>;
   view(address: MemberAddress, signal: AbortSignal): Promise<Answer<MemberView>>;
-  /** Has the member joined? Means that from 5.2 on only. */
+  /** Returns whether the member has joined the cluster. The endpoint has this meaning only from 5.2. */
   ready(address: MemberAddress, signal: AbortSignal): Promise<Answer<boolean>>;
-  /** The state of the cluster named so; a member of another cluster refuses. */
+  /** Returns the state of the named cluster. A member of another cluster rejects the request. */
   clusterState(address: MemberAddress, clusterName: string, signal: AbortSignal): Promise<Answer<ClusterState>>;
   /**
-   * Asks for another cluster state and waits at most `deadlineMillis`. PASSIVE waits for the jobs' terminal snapshots
-   * without any timeout, and a call given up still takes effect later (seen on real engines): an unknown answer says
-   * nothing about the state to come, so watch the state.
+   * Requests a change of the cluster state, and waits at most `deadlineMillis`. A change to PASSIVE waits for the jobs'
+   * terminal snapshots without any timeout, and an abandoned request still takes effect later, as observed on real
+   * engines. An unknown result therefore does not predict the state, and the caller must poll it.
    */
   changeState(
     address: MemberAddress,
@@ -58,7 +62,7 @@ export interface EngineRest {
 export type Patience = Partial<Pick<HttpLimits, "connectMillis" | "totalMillis">>;
 
 export interface EngineRestOptions {
-  /** Default: pod addresses, loopback refused. */
+  /** Defaults to the policy for pod addresses, which rejects loopback. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<KeptLimits>;
 }
@@ -67,7 +71,7 @@ const healthPath = "/hazelcast/health";
 const viewPath = "/hazelcast/rest/cluster";
 const readyPath = "/hazelcast/health/ready";
 
-/** Of one question, unless other limits are given. */
+/** The default limits of one request. */
 export const defaultLimits: HttpLimits = {
   connectMillis: 3_000,
   totalMillis: 10_000,
@@ -103,14 +107,17 @@ export function createEngineRest(options: EngineRestOptions = {}): EngineRest {
   };
 }
 
-/** The questions that change nothing. */
+/** The read-only requests. */
 export type MemberQuestions = Pick<EngineRest, "health" | "view" | "ready">;
 
 export interface KeptRest extends MemberQuestions {
   hangUp(address: MemberAddress): void;
 }
 
-/** For one that asks the same members again and again, for as long as it lives. A question may take half a second beyond its deadline. */
+/**
+ * Creates a client with pooled connections, for a long-lived caller that polls the same members repeatedly. A request
+ * may exceed its deadline by half a second.
+ */
 export function createKeptRest(options: EngineRestOptions = {}): KeptRest {
   const anew = createEngineRest(options);
   const kept = createKeptConnections(options.addresses ?? podAddressPolicy(), { ...defaultLimits, ...options.limits });
@@ -138,7 +145,7 @@ export function createKeptRest(options: EngineRestOptions = {}): KeptRest {
   };
 }
 
-/** As `health`, of a member that this process is connected to already: its address has been judged. */
+/** Like `health`, but skips the address policy. Use it only for a member that this process is already connected to. */
 export async function healthOf(address: MemberAddress): Promise<Answer<MemberHealth>> {
   const signal = AbortSignal.timeout(defaultLimits.totalMillis);
   return json(await exchange(address, get(healthPath), defaultLimits, signal), healthSchema);
@@ -146,7 +153,7 @@ export async function healthOf(address: MemberAddress): Promise<Answer<MemberHea
 
 const clusterStates = z.enum(["ACTIVE", "NO_MIGRATION", "FROZEN", "PASSIVE", "IN_TRANSITION"]);
 
-/** Fields that a later version may add are ignored; the ones named have exactly these types. */
+/** Fields that a later version adds are ignored. The listed fields must have exactly these types. */
 const healthSchema = z.object({
   nodeState: z.enum(["STARTING", "ACTIVE", "PASSIVE", "SHUT_DOWN"]),
   clusterState: clusterStates,
@@ -183,7 +190,10 @@ function get(path: string): HttpQuestion {
   return { method: "GET", path };
 }
 
-/** Parameters are joined by `&` and URL-encoded one by one; the second was a password once and is ignored. */
+/**
+ * Parameters are URL-encoded individually and joined with `&`. The second parameter used to be a password, and the
+ * engine ignores it.
+ */
 function post(command: string, parameters: readonly string[]): HttpQuestion {
   return {
     method: "POST",
@@ -203,7 +213,7 @@ function json<T>(reply: Answer<HttpReply>, schema: z.ZodType<T>): Answer<T> {
   return unknown("Malformed", excerpt(`${issue?.path.join(".") || "answer"}: ${issue?.code ?? "invalid"}`));
 }
 
-/** Undefined, which no schema accepts, for what is not JSON. */
+/** Returns undefined for invalid JSON. No schema accepts undefined. */
 function parse(body: Uint8Array): unknown {
   try {
     return parseStrictJson(body);
@@ -212,7 +222,10 @@ function parse(body: Uint8Array): unknown {
   }
 }
 
-/** Redirects and foreign pages are garbage; an error in the engine's own shape is its refusal, with its words. */
+/**
+ * Converts an error response. An error in the engine's own format is a rejection and keeps its message. Redirects and
+ * pages from other servers are malformed.
+ */
 function refused({ status, body }: HttpReply): Answer<never> {
   const failure = failureSchema.safeParse(parse(body));
   if (!failure.success) return unknown("Malformed", `status ${status}`);

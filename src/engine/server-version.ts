@@ -1,11 +1,14 @@
 import { MalformedError } from "./protocol/errors.ts";
 
-/** Hazelcast Platform 5.x, as against stand-alone Jet 4.x; by what the member itself says when it lets us in. */
+/**
+ * Returns true for Hazelcast Platform 5.x, and false for standalone Jet 4.x. Takes the version that the member reports
+ * during authentication.
+ */
 export function isPlatform(serverVersion: string): boolean {
   return atLeast(serverVersion, 5, 0);
 }
 
-/** @throws MalformedError for a version that is none. */
+/** @throws MalformedError if the version is invalid */
 export function atLeast(serverVersion: string, major: number, minor: number): boolean {
   const found = /^(\d{1,3})\.(\d{1,3})(\.|-|$)/.exec(serverVersion);
   if (!found) throw new MalformedError("a server version that is none");
@@ -13,7 +16,10 @@ export function atLeast(serverVersion: string, major: number, minor: number): bo
   return foundMajor > major || (foundMajor === major && foundMinor >= minor);
 }
 
-/** The line that job records are bound to: `5.7` of `5.7.0`. @throws MalformedError for a version that is none */
+/**
+ * Returns the minor version, such as `5.7` for `5.7.0`. Job records are tied to the minor version.
+ * @throws MalformedError if the version is invalid
+ */
 export function engineLine(version: string): string {
   const [, line] = /^(\d{1,3}\.\d{1,3})(\.|-|$)/.exec(version) ?? [];
   if (line === undefined) throw new MalformedError("a version that is none");

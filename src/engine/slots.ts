@@ -1,4 +1,4 @@
-/** So many holders at a time; who comes later waits, in order. */
+/** A counting semaphore. Callers that find no free slot wait in FIFO order. */
 export class Slots {
   #free: number;
   readonly #waiting: (() => void)[] = [];

@@ -2,8 +2,9 @@ import type { SnapshotStats } from "./job-data.ts";
 import type { MemberMeasurements } from "./job-metrics.ts";
 
 /**
- * What a job's processors gave to one or more snapshots in a row, and what of it was stored. With large states the engine
- * can lose entries between the two without an error (seen on 5.2.5 to 5.7.0, less on 4.5.4): `stored` is then smaller.
+ * Compares the entries that a job's processors emitted to one or more consecutive snapshots with the entries that were
+ * stored. With large state, the engine can silently lose entries between the two (observed on 5.2.5 to 5.7.0, and less
+ * on 4.5.4). `stored` is then smaller than `emitted`.
  */
 export interface SnapshotCheck {
   readonly firstSnapshotId: number;
@@ -12,30 +13,33 @@ export interface SnapshotCheck {
   readonly stored: number;
 }
 
-/** What was emitted to snapshots since an execution began, as one member counted it at one moment. */
+/** One member's count of the entries emitted to snapshots since the execution began, at one point in time. */
 interface Count {
   readonly at: number;
   readonly emitted: number;
 }
 
-/** How far a count must lie from a snapshot's begin and end to be counted to one side: clocks of members differ a little. */
+/**
+ * The minimum distance between a sample and the start or end of a snapshot. It allows for small clock differences
+ * between members.
+ */
 const marginMillis = 100;
 
 /**
- * Collects what a job's record and its members' metrics say over some time, until one snapshot at least lies between two
- * moments at which every member had counted while no snapshot was going on.
+ * Collects a job's execution records and its members' metrics over time. A comparison is possible once at least one
+ * snapshot lies between two gaps between snapshots in which every member took a sample.
  */
 export class SnapshotWatch {
   readonly #snapshots = new Map<number, SnapshotStats>();
   #counts = new Map<string, Count[]>();
   #execution: string | undefined;
 
-  /** The record's last snapshot; often the same again. */
+  /** Records the last snapshot from the execution record. The same snapshot is often reported repeatedly. */
   sawSnapshot(stats: SnapshotStats): void {
     this.#snapshots.set(stats.snapshotId, stats);
   }
 
-  /** Metrics of all members. A new execution counts from zero: what was seen before is dropped. */
+  /** Records the metrics of all members. A new execution counts from zero, so earlier samples are then discarded. */
   sawMetrics(members: readonly MemberMeasurements[]): void {
     const counts = members.flatMap((member) => countOf(member) ?? []);
     const execution = counts[0]?.execution;
@@ -47,7 +51,10 @@ export class SnapshotWatch {
     }
   }
 
-  /** The comparison of as many snapshots in a row as is possible by now; undefined while none is. */
+  /**
+   * Returns the comparison for the longest run of consecutive snapshots so far, or undefined if none can be compared
+   * yet.
+   */
   result(): SnapshotCheck | undefined {
     const ids = [...this.#snapshots.keys()].sort((a, b) => a - b);
     const totals = ids.flatMap((id) => {
@@ -66,7 +73,10 @@ export class SnapshotWatch {
     return most;
   }
 
-  /** What all members had emitted after this snapshot and before the next; undefined when one of them cannot tell. */
+  /**
+   * Returns the total that all members had emitted, as sampled between this snapshot and the next. Undefined if a
+   * member has no such sample.
+   */
   #emittedAfter(id: number): number | undefined {
     const from = this.#snapshots.get(id)?.endedAt;
     const until = this.#snapshots.get(id + 1)?.startedAt;
@@ -80,7 +90,10 @@ export class SnapshotWatch {
     return total;
   }
 
-  /** Keys of all snapshots after `earlier` up to `later`; undefined when one of them was not seen, or failed. */
+  /**
+   * Sums the keys of all snapshots after `earlier`, up to and including `later`. Undefined if one of them was not
+   * observed or failed.
+   */
   #storedBetween(earlier: number, later: number): number | undefined {
     let stored = 0;
     for (let id = earlier + 1; id <= later; id++) {
@@ -92,7 +105,7 @@ export class SnapshotWatch {
   }
 }
 
-/** How many snapshots were compared. */
+/** Returns the number of snapshots that were compared. */
 export function spanOf({ firstSnapshotId, lastSnapshotId }: SnapshotCheck): number {
   return lastSnapshotId - firstSnapshotId + 1;
 }

@@ -1,6 +1,6 @@
 /**
- * JSON of exactly one meaning. As JSON.parse, but a key given twice, a byte order mark and bytes that are no UTF-8 are
- * errors too: of two answers in one text neither counts.
+ * Parses JSON like JSON.parse, but also rejects duplicate keys, a byte order mark and invalid UTF-8. A text that could
+ * be read in two ways must not be trusted.
  * @throws SyntaxError
  */
 export function parseStrictJson(bytes: Uint8Array): unknown {
@@ -20,7 +20,7 @@ function decode(bytes: Uint8Array): string {
   }
 }
 
-/** The text is already known to be JSON, so that strings and braces are all there is to look at. */
+/** The text is already known to be valid JSON, so it is enough to scan strings, braces and brackets. */
 function refuseRepeatedKeys(text: string): void {
   const open: (Set<string> | undefined)[] = [];
   for (const [token, string] of text.matchAll(/("(?:[^"\\]|\\.)*")\s*:|"(?:[^"\\]|\\.)*"|[{}[\]]/g)) {

@@ -4,8 +4,9 @@ import type { Check, HealthChecks } from "./health.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
 /**
- * `/healthz` and `/readyz`: 200 `ok`, or 503 with what fails, in the form of the API server's own (`[-]name failed: …`).
- * @throws Error when it cannot listen at `address`.
+ * Serves `/healthz` and `/readyz`. The response is 200 `ok`, or 503 with the failed checks in the API server's format
+ * (`[-]name failed: …`).
+ * @throws Error if it cannot listen on `address`.
  */
 export function startHealthServer(
   address: ListenAddress,

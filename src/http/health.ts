@@ -1,26 +1,33 @@
-/** What is wrong, or undefined. Must answer at once, from memory. */
+/**
+ * Returns the reason for a failure, or undefined if the check succeeds. It must return immediately, using only
+ * in-memory state.
+ */
 export type Check = () => string | undefined;
 
 export interface HealthFacts {
-  /** Every cache has been filled once. */
+  /** Whether every informer cache has completed its initial sync. */
   readonly synced: () => boolean;
-  /** The process has been told to end. */
+  /** Whether the process is shutting down. */
   readonly stopping: () => boolean;
 }
 
 export interface HealthChecks {
-  /** Failing = restart this process. */
+  /** If one of these checks fails, the process should be restarted. */
   readonly live: Readonly<Record<string, Check>>;
-  /** Failing = this process does not do its part yet. */
+  /** If one of these checks fails, the process is not ready to work. */
   readonly ready: Readonly<Record<string, Check>>;
 }
 
 /**
- * Liveness knows nothing of leadership, workers or the API server's health: a restart mends none of these, and takes the
- * caches away. It fails when the caches were never filled for `syncLimitMillis`, which a restart can mend (credentials,
- * addresses read once). A stuck event loop shows by no answer at all, which the kubelet counts as a failure.
- * Readiness is the same on the leader and on those that wait, so that a roll-out of the operator can end.
- * @param now milliseconds of a clock that never goes back.
+ * Builds the liveness and readiness checks.
+ *
+ * Liveness does not depend on leadership, the workers or the API server's health, because a restart fixes none of them
+ * and discards the caches. It fails if the caches have not synced within `syncLimitMillis` of the start. A restart can
+ * fix that, because credentials and addresses are read only once. A blocked event loop sends no response, which the
+ * kubelet counts as a failure.
+ *
+ * Readiness is the same for the leader and for standby replicas, so that a rollout of the operator can complete.
+ * @param now A monotonic clock, in milliseconds.
  */
 export function healthChecks(facts: HealthFacts, now: () => number, syncLimitMillis = 600_000): HealthChecks {
   const startedAt = now();

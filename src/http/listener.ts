@@ -2,20 +2,20 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
 export interface ListenAddress {
-  /** Undefined = every interface. */
+  /** If undefined, the server listens on all interfaces. */
   readonly host: string | undefined;
   readonly port: number;
 }
 
 export interface HttpListener {
   readonly port: number;
-  /** Ends at once: nothing that is served here is worth waiting for. */
+  /** Closes the server and all connections immediately. No request served here is worth waiting for. */
   stop(): Promise<void>;
 }
 
 /**
- * Bounds for clients that are slow, many or hostile. Two servers of their own for probes and metrics: a client that uses up
- * one does not silence the other.
+ * Limits that protect against slow, numerous or hostile clients. Probes and metrics have separate servers, so that a
+ * client that exhausts one does not block the other.
  */
 const limits = {
   maxHeaderSize: 8_192,
@@ -24,11 +24,14 @@ const limits = {
   keepAliveTimeout: 30_000,
   maxRequestsPerSocket: 1_000,
   maxConnections: 128,
-  /** Of one connection without a byte moved, whatever state it is in. */
+  /** A connection that transfers no data for this long is closed, whatever its state. */
   idleTimeout: 60_000,
 };
 
-/** @throws Error that names the server and the address when it cannot listen there. */
+/**
+ * Starts an HTTP server.
+ * @throws Error with the server's name and the address if it cannot listen there.
+ */
 export async function listen(name: string, address: ListenAddress, handler: RequestListener): Promise<HttpListener> {
   const { maxHeaderSize, headersTimeout, requestTimeout, keepAliveTimeout } = limits;
   const server = createServer(

@@ -4,9 +4,9 @@ import { application } from "./application.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
 /**
- * `/metrics` in Prometheus' text format. No authentication of its own: the chart's NetworkPolicy says who may scrape.
- * Scrapes that come while one is being rendered share it.
- * @throws Error when it cannot listen at `address`.
+ * Serves `/metrics` in the Prometheus text format. There is no authentication, because the chart's NetworkPolicy
+ * restricts who may scrape. Concurrent scrapes share one rendering.
+ * @throws Error if it cannot listen on `address`.
  */
 export function startMetricsServer(
   address: ListenAddress,

@@ -5,35 +5,38 @@ import { ownedFieldsDiffer, type WholePaths } from "./owned-fields.ts";
 
 interface ApplyRequest {
   readonly ref: ObjectRef;
-  /** The whole intent each time: a field left out is given up. */
+  /** The complete desired object. Omitting a field gives up its ownership. */
   readonly desired: KubeObject;
-  /** The object as it is. Undefined: it is to be made. */
+  /** The live object, or undefined if it must be created. */
   readonly live: KubeObject | undefined;
-  /** Fields that are ours as a whole, see `ownedFieldsDiffer`. */
+  /** The paths that the operator owns entirely. See `ownedFieldsDiffer`. */
   readonly whole?: WholePaths;
 }
 
 export interface Applier {
   /**
-   * @returns the object as written, undefined when nothing needed to be. @throws the errors of `errors.ts`; ConflictError where one is
-   * to be made and there is one of its name.
+   * Creates or updates the object if necessary.
+   * @returns the written object, or undefined if no write was needed.
+   * @throws the errors of src/kube/errors.ts, including ConflictError if the object should be created but its name
+   * exists.
    */
   ensure(request: ApplyRequest, call?: CallOptions): Promise<KubeObject | undefined>;
 }
 
 /**
- * No object ever has it: the API server makes what is absent, and refuses to change what is there. So nobody has to look before, and
- * nobody else's object of the name is taken over.
+ * A resourceVersion that no object ever has. With it, the API server creates an absent object but rejects a change to
+ * an existing one. No prior read is needed, and a foreign object with the same name is never taken over.
  */
 const versionOfNone = "1";
 
-/** Versions of applied objects that still differ from what we asked for: no use to ask again. */
+/** How many objects to remember that still differed after an apply. Applying them again would not help. */
 const rememberedAtMost = 10_000;
 
 /**
- * Server-side apply, sent only when it would change something. What the API server rewrites, or what another manager
- * adds and server-side apply cannot take away, would differ for ever: the same object is not sent again for the version
- * of the object that it made. So a cluster at rest causes no write, whatever the API server does to our fields.
+ * Creates an applier that sends a server-side apply only if it would change something. Fields that the API server
+ * rewrites, or that another manager adds and server-side apply cannot remove, would differ forever. The same desired
+ * object is therefore not sent again for the resourceVersion that it produced. A cluster in steady state causes no
+ * writes, whatever the API server does to the fields.
  */
 export function createApplier(client: KubeClient, fieldManager: string): Applier {
   const futile = new Map<string, string>();

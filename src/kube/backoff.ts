@@ -1,8 +1,11 @@
 import type { Clock } from "./clock.ts";
 
-/** Pauses between tries of one thing: each about twice the last, up to a maximum, at random in their upper half. */
+/**
+ * Exponential backoff for one operation. The delay doubles up to a maximum, and jitter picks a value between half of it
+ * and all of it.
+ */
 export interface Backoff {
-  /** Milliseconds to wait now. */
+  /** Returns the next delay in milliseconds. */
   next(): number;
   reset(): void;
 }

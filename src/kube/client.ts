@@ -7,7 +7,7 @@ import { createSemaphore } from "./semaphore.ts";
 import { sendJson, type TransportParts } from "./transport.ts";
 import { watchEvents } from "./watch.ts";
 
-/** Which object. */
+/** Identifies one object. */
 export interface ObjectRef {
   readonly resource: Resource;
   readonly namespace?: string | undefined;
@@ -16,20 +16,20 @@ export interface ObjectRef {
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
-  /** For the whole call, retries included. */
+  /** The timeout for the whole call, including retries. */
   readonly timeoutMillis?: number | undefined;
-  /** Asked right before the request leaves, at every try. "No" is a NotLeaderError. */
+  /** Checked immediately before each attempt is sent. If it returns false, the call throws NotLeaderError. */
   readonly mayWrite?: (() => boolean) | undefined;
-  /** Waits for no place among `maxInFlight`: for what must not stand behind requests that hang. */
+  /** Bypasses the `maxInFlight` limit, for requests that must not queue behind hanging ones. */
   readonly urgent?: boolean | undefined;
 }
 
 interface ListQuery {
-  /** Absent: all namespaces. */
+  /** When omitted, all namespaces are listed. */
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
-  /** `"0"`: whatever the server's watch cache has. Absent: the newest. */
+  /** `"0"` accepts whatever the server's watch cache has. When omitted, the most recent state is returned. */
   readonly resourceVersion?: string | undefined;
   readonly limit?: number | undefined;
   readonly continue?: string | undefined;
@@ -46,13 +46,13 @@ export interface WatchQuery {
 
 export interface WatchOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Without a byte for this long the connection counts as dead; the server sends a bookmark about every 60 s. */
+  /** The connection is considered dead after this long without data. The server sends a bookmark about every 60 s. */
   readonly silenceMillis: number;
-  /** Called once the server has taken the watch. */
+  /** Called once the server has accepted the watch. */
   readonly onOpened?: (() => void) | undefined;
 }
 
-/** One line of a watch. `ERROR` carries a Status. */
+/** One event of a watch. For `ERROR`, the object is a Status. */
 export interface WatchEvent<T> {
   readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
   readonly object: T;
@@ -65,19 +65,19 @@ export type JsonPatchOperation =
 interface WriteOptions {
   readonly fieldManager: string;
   readonly subresource?: string | undefined;
-  /** Goes through everything that may refuse it, and is not kept. */
+  /** Runs all validation and admission without persisting the write. */
   readonly dryRun?: "All";
-  /** Fields that the schema does not know are refused, as kubectl asks for; else they are dropped. */
+  /** Rejects fields that are not in the schema, as kubectl does. Otherwise they are dropped. */
   readonly fieldValidation?: "Strict";
 }
 
 interface ApplyOptions extends WriteOptions {
-  /** Take over fields that another manager owns. */
+  /** Takes over fields that another manager owns. */
   readonly force: boolean;
 }
 
 export interface DeleteOptions {
-  /** The server refuses (ConflictError) when the object of this name is another one. */
+  /** The server rejects the deletion with a ConflictError if the object with this name has another UID. */
   readonly uid?: string | undefined;
   readonly resourceVersion?: string | undefined;
   readonly propagationPolicy?: "Foreground" | "Background" | "Orphan" | undefined;
@@ -85,38 +85,44 @@ export interface DeleteOptions {
 }
 
 /**
- * The Kubernetes API as raw JSON: bodies go and come as they are, nothing is dropped that our types do not know.
- * Every method throws the errors of `errors.ts`, or the signal's reason when it is aborted. Reads and writes answered
- * with "try later" are tried again within the call's time; a write whose fate is unknown never is.
+ * A Kubernetes API client that works on raw JSON, so fields that the types do not declare are preserved. Every method
+ * throws the errors of src/kube/errors.ts, or the signal's reason when aborted. Requests that the server asks to retry
+ * later are retried within the call's timeout. A write with an unknown outcome is never retried.
  */
 export interface KubeClient {
   get<T>(ref: ObjectRef, call?: CallOptions): Promise<T>;
   list<T>(resource: Resource, query?: ListQuery, call?: CallOptions): Promise<KubeList<T>>;
-  /** POST: of a new object, named by its body, or to a subresource of `ref`, e.g. `eviction`. */
+  /** Sends a POST that creates the object named in the body, or a POST to a subresource of `ref` such as `eviction`. */
   create<T>(ref: ObjectRef, body: object, write: WriteOptions, call?: CallOptions): Promise<T>;
-  /** PUT, with the body's `metadata.resourceVersion` as optimistic lock. */
+  /** Sends a PUT, with the body's `metadata.resourceVersion` as the optimistic lock. */
   replace<T>(ref: ObjectRef, body: object, write: WriteOptions, call?: CallOptions): Promise<T>;
   /** Server-side apply. */
   apply<T>(ref: ObjectRef, body: object, write: ApplyOptions, call?: CallOptions): Promise<T>;
-  /** A failed `test` is an InvalidError. */
+  /** Sends a JSON patch. A failed `test` operation throws InvalidError. */
   jsonPatch<T>(
     ref: ObjectRef,
     operations: readonly JsonPatchOperation[],
     write: WriteOptions,
     call?: CallOptions,
   ): Promise<T>;
-  /** @returns once the server has accepted it: finalizers and the grace period may keep the object for long. */
+  /**
+   * Resolves once the server has accepted the deletion. Finalizers and the grace period may keep the object much
+   * longer.
+   */
   delete(ref: ObjectRef, options?: DeleteOptions, call?: CallOptions): Promise<void>;
-  /** Events of a watch until the server ends it. @throws as the other methods; TransportError for a dead connection. */
+  /**
+   * Yields watch events until the server ends the watch.
+   * @throws the same errors as the other methods, and TransportError for a dead connection.
+   */
   stream<T>(resource: Resource, query: WatchQuery, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
 }
 
-/** Told of every request that got an answer or failed for good; for `rest_client_*` metrics. */
+/** Notified of every request that got a response or failed, for the `rest_client_*` metrics. */
 export interface RequestObserver {
   requestFinished(request: {
     readonly method: string;
     readonly resource: string;
-    /** HTTP status, or `<error>`. */
+    /** The HTTP status code, or `<error>`. */
     readonly code: string;
     readonly durationMillis: number;
   }): void;
@@ -125,19 +131,19 @@ export interface RequestObserver {
 export interface KubeClientOptions {
   readonly config: KubeConfig;
   readonly userAgent: string;
-  /** Requests at the same time, watches apart. */
+  /** The maximum number of concurrent requests, not counting watches. */
   readonly maxInFlight?: number;
-  /** For a call that names none. */
+  /** The default timeout of a call. */
   readonly timeoutMillis?: number;
   readonly observer?: RequestObserver;
   readonly clock?: Clock;
-  /** Reads answers and events. Default: all of them, as they are. */
+  /** Parses responses and watch events. The default keeps all fields. */
   readonly parse?: (text: string) => unknown;
 }
 
 const defaults = { maxInFlight: 32, timeoutMillis: 30_000 };
 
-/** The API server refuses it where nothing is applied. */
+/** Removes `force`, which the API server rejects on anything but an apply. */
 function withoutForce({ force: _, ...options }: WriteOptions & { readonly force?: boolean }) {
   return options;
 }
@@ -163,7 +169,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient & { clo
     call: CallOptions = {},
   ): Promise<T> => {
     const { subresource, ...rest } = query;
-    // Only what is new has no path of its own yet.
+    // A new object is posted to the collection. Every other write goes to the object's own path.
     const isNew = method === "POST" && subresource === undefined;
     const path = resourcePath(resource, namespace, isNew ? undefined : name, subresource) + queryOf(rest);
     const request = { method, path, resource: resource.plural, contentType, body: JSON.stringify(body) };

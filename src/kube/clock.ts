@@ -1,12 +1,18 @@
-/** Time as the parts of `kube` see it: replaced by hand-driven time in tests and simulation. */
+/** The source of time and randomness for `kube`. Tests and the simulation replace it with a manual clock. */
 export interface Clock {
-  /** Monotonic milliseconds: goes on while the process is stopped, knows no clock changes. For all durations. */
+  /**
+   * Returns monotonic milliseconds, for all durations. It advances while the process is paused and ignores changes to
+   * the system clock.
+   */
   monotonic(): number;
-  /** Milliseconds since the epoch. Only for what is written for people to read. */
+  /** Returns milliseconds since the epoch. Use it only for timestamps that users read. */
   wall(): number;
-  /** Calls back once after `millis`. @returns what cancels it. */
+  /**
+   * Calls `callback` once after `millis`.
+   * @returns a function that cancels the timer.
+   */
   after(millis: number, callback: () => void): () => void;
-  /** Between 0 and 1, for jitter. */
+  /** Returns a number between 0 and 1, for jitter. */
   random(): number;
 }
 
@@ -20,7 +26,7 @@ export const systemClock: Clock = {
   random: Math.random,
 };
 
-/** @throws the signal's reason when it is, or becomes, aborted. */
+/** @throws the signal's reason if it is or becomes aborted. */
 export function sleep(clock: Clock, millis: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);

@@ -6,33 +6,36 @@ import { urlToHttpOptions } from "node:url";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { HttpProxyAgent, HttpsProxyAgent } from "hpagent";
 
-/** What one request needs: where to, by which connections, with which credentials. */
+/** The server address, connection pool and credentials for one request. */
 interface Route {
   readonly server: Pick<RequestOptions, "protocol" | "hostname" | "port">;
-  /** Path of the server's URL, e.g. of a proxy in front of several clusters; empty for most. */
+  /** The path of the server URL, for example of a proxy in front of several clusters. It is usually empty. */
   readonly prefix: string;
   readonly agent: Agent;
   readonly headers: Readonly<Record<string, string>>;
 }
 
 export interface Connection {
-  /** Credentials as they were a second ago: files and tokens that were renewed are read again. */
+  /** Returns a route whose credentials are at most a second old, so that rotated files and tokens are picked up. */
   route(): Promise<Route>;
   close(): Promise<void>;
 }
 
 type TlsOptions = Pick<RequestOptions, "ca" | "cert" | "key" | "rejectUnauthorized" | "servername">;
 
-/** Idle connections are kept this long: above the lease's renewal, so that one connection carries them all. */
+/**
+ * How long idle connections stay open. It exceeds the lease renewal interval, so that all renewals share one
+ * connection.
+ */
 const keepAliveMillis = 30_000;
-/** Requests within this time share what was read: that costs more than to send one. */
+/** How long loaded credentials are reused. Loading them costs more than sending a request. */
 const credentialsMillis = 1_000;
 
 /**
- * One pool of connections over client-node's KubeConfig, whose own way is a new TLS connection for every request. The
- * pool is replaced when the certificates are; running watches end in the old one, and its idle connections in time. HTTP/1.1 on purpose: with one HTTP/2
- * session a single dead connection would hold up everything at once.
- * @throws Error when the kubeconfig has no current cluster or a proxy that is not HTTP.
+ * Creates a connection pool for client-node's KubeConfig, which by itself opens a new TLS connection for every request.
+ * The pool is replaced when the certificates change. Running watches finish in the old pool, and its idle connections
+ * time out. HTTP/1.1 is deliberate: with a single HTTP/2 session, one dead connection would stall all requests.
+ * @throws Error if the kubeconfig has no current cluster or its proxy is not an HTTP proxy.
  */
 export function createConnection(config: KubeConfig): Connection {
   const cluster = config.getCurrentCluster();
@@ -49,7 +52,7 @@ export function createConnection(config: KubeConfig): Connection {
     return pool.agent;
   };
   const { protocol, port, hostname: bare } = urlToHttpOptions(server);
-  // A proxy is told an IPv6 address in brackets.
+  // A proxy expects an IPv6 address in brackets.
   const hostname = proxy === undefined ? bare : server.hostname;
   const readRoute = async (): Promise<Route> => {
     const options: RequestOptions = {};
@@ -89,7 +92,7 @@ function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): A
   const { ca, cert, key, rejectUnauthorized, servername } = tls;
   const options = {
     ...kept,
-    // Else certificates and key are parsed for each connection.
+    // Without a shared context, the certificates and key are parsed for every connection.
     secureContext: createSecureContext({ ca, cert, key }),
     ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
     ...(servername !== undefined && { servername }),
@@ -103,7 +106,7 @@ function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): A
   });
 }
 
-/** hpagent dials a URL's host as it stands, also an IPv6 address in brackets. */
+/** Removes the brackets from the proxy's IPv6 hostname, because hpagent dials the hostname verbatim. */
 function dialled(proxy: string): URL {
   const url = new URL(proxy);
   return Object.defineProperty(url, "hostname", { value: urlToHttpOptions(url).hostname });
@@ -121,6 +124,6 @@ function headersOf({ headers, auth }: RequestOptions): Record<string, string> {
     String(value),
   ]);
   if (auth) given.push(["Authorization", `Basic ${Buffer.from(auth).toString("base64")}`]);
-  // A token file often ends with a newline, which no header may contain.
+  // A token file often ends with a newline, which is not allowed in a header.
   return Object.fromEntries(given.map(([name, value]) => [name, value?.trim()]));
 }

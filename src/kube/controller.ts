@@ -12,13 +12,16 @@ import {
 } from "./workqueue.ts";
 
 export interface ReconcileResult {
-  /** Look again after this time even if nothing happens. */
+  /** Requeues the key after this time even if nothing changes. */
   readonly requeueAfterMillis?: number | undefined;
-  /** Of that look. Default: behind all else. */
+  /** The priority of the requeue. The default is the background priority. */
   readonly priority?: Priority;
 }
 
-/** @throws anything: the key comes again after a back-off. The signal aborts at the deadline and at shutdown. */
+/**
+ * Reconciles one key. If it throws, the key is requeued with backoff. The signal aborts at the deadline and at
+ * shutdown.
+ */
 export type Reconcile = (key: string, signal: AbortSignal) => Promise<ReconcileResult>;
 
 /** For the conventional `controller_runtime_*` metrics. */
@@ -29,26 +32,29 @@ export interface ControllerObserver extends WorkqueueObserver {
 
 export interface Controller {
   enqueue(key: string, options?: AddOptions): void;
-  /** Works until the signal aborts, then lets the passes in work end (their signal aborts too). */
+  /** Processes keys until the signal aborts, then waits for the running reconciles, whose signals also abort. */
   run(signal: AbortSignal): Promise<void>;
-  /** How long the keys in work have been so, in seconds. */
+  /** Returns how long the running reconciles have taken so far, in seconds. */
   unfinished(): { readonly sum: number; readonly longest: number };
 }
 
 export interface ControllerOptions {
   readonly reconcile: Reconcile;
-  /** How many keys at the same time. */
+  /** The number of keys that are reconciled concurrently. */
   readonly workers: number;
-  /** A pass that takes longer is aborted. */
+  /** A reconcile that takes longer than this is aborted. */
   readonly deadlineMillis: number;
-  /** Told of every failed pass; conflicts and lost leadership are no failures. */
+  /** Called for every failed reconcile. Conflicts and lost leadership do not count as failures. */
   readonly onError: (key: string, error: unknown) => void;
   readonly observer?: ControllerObserver | undefined;
   readonly limiter?: RateLimiter | undefined;
   readonly clock?: Clock | undefined;
 }
 
-/** Brings keys from the queue to `reconcile`, one pass of a key at a time, `workers` keys at a time. */
+/**
+ * Creates a controller that passes keys from its work queue to `reconcile`. Up to `workers` keys are reconciled
+ * concurrently, but never the same key twice at once.
+ */
 export function createController(options: ControllerOptions): Controller {
   const clock = options.clock ?? systemClock;
   const { observer, limiter } = options;
@@ -83,7 +89,7 @@ export function createController(options: ControllerOptions): Controller {
 
 type PassResult = Parameters<ControllerObserver["reconciled"]>[0];
 
-/** Never throws: what a pass throws brings the key back later. */
+/** Reconciles one key. It never throws: an error requeues the key with backoff. */
 async function pass(
   options: ControllerOptions,
   clock: Clock,
@@ -96,12 +102,13 @@ async function pass(
     const { requeueAfterMillis, priority = backgroundPriority } = await options.reconcile(key, deadline.signal);
     queue.forget(key);
     if (requeueAfterMillis === undefined) return "success";
-    // Behind the first looks after a start: a few clusters whose members do not answer would keep all others from theirs.
+    // By default, requeues rank no higher than the initial reconciles after startup. Otherwise a few clusters with
+    // unresponsive members would starve all the others.
     queue.add(key, { afterMillis: requeueAfterMillis, priority });
     return "requeue_after";
   } catch (error) {
     queue.addRateLimited(key);
-    // Another client wrote first: look again. Nothing is wrong.
+    // Another client wrote first. This is not a failure, and the key is simply retried.
     if (error instanceof ConflictError || error instanceof NotLeaderError) return "conflict";
     if (!signal.aborted) options.onError(key, error);
     return "error";

@@ -1,12 +1,12 @@
 import type { Clock } from "./clock.ts";
 import { DeadlineError } from "./errors.ts";
 
-/** A signal that aborts with its parent or, with a DeadlineError, after some time. */
+/** A signal that aborts when its parent does, or with a DeadlineError after a timeout. */
 export interface Deadline {
   readonly signal: AbortSignal;
-  /** Milliseconds that are left. */
+  /** Returns the remaining milliseconds. */
   remaining(): number;
-  /** Lets go of the timer and the parent. */
+  /** Cancels the timer and stops listening to the parent signal. */
   clear(): void;
 }
 

@@ -1,4 +1,4 @@
-/** The API server's answer to a request that failed: `kind: Status`. */
+/** The body of the API server's response to a failed request (`kind: Status`). */
 export interface Status {
   readonly kind?: string;
   readonly code?: number;
@@ -17,18 +17,18 @@ export interface ErrorOptions {
   readonly cause?: unknown;
 }
 
-/** The API server said no. Subclasses name the meanings that callers act on. */
+/** An error response from the API server. Subclasses identify the cases that callers handle. */
 export class ApiError extends Error {
-  /** Method and path. */
+  /** The method and path of the request. */
   readonly request: string;
-  /** HTTP status. */
+  /** The HTTP status code. */
   readonly status: number;
-  /** Machine-readable reason of the Status, e.g. `NotFound`; empty when the answer was no Status. */
+  /** The machine-readable reason of the Status, such as `NotFound`. It is empty if the response was not a Status. */
   readonly reason: string;
   readonly details: Status["details"];
-  /** The server's own sentence, cut to a thousand characters. */
+  /** The server's message, truncated to 1,000 characters. */
   readonly said: string;
-  /** What the server asked to wait. */
+  /** The retry delay that the server requested. */
   readonly retryAfterMillis: number | undefined;
 
   constructor(request: string, status: number, body: Status, options: ErrorOptions = {}) {
@@ -45,7 +45,7 @@ export class ApiError extends Error {
     this.retryAfterMillis = options.retryAfterMillis;
   }
 
-  /** The same request may succeed later without any change. */
+  /** Whether the same request may succeed later without any change. */
   get retryable(): boolean {
     return this.status === 429 || this.status >= 500;
   }
@@ -55,20 +55,24 @@ const messageLimit = 1_000;
 
 export class NotFoundError extends ApiError {}
 export class AlreadyExistsError extends ApiError {}
-/** The object is not the one, or not the version, that the request was made from. */
+/** The object's UID or version is not the one that the request was based on. */
 export class ConflictError extends ApiError {}
-/** The object as it would be is refused: schema, CEL, immutable fields, or a failed `test` of a JSON patch. */
+/**
+ * The resulting object was rejected because of the schema, a CEL rule, an immutable field or a failed `test` in a JSON
+ * patch.
+ */
 export class InvalidError extends ApiError {}
 export class ForbiddenError extends ApiError {}
 export class UnauthorizedError extends ApiError {}
-/** The version to go on from is no longer kept: list again. */
+/** The resourceVersion to resume from has expired, so the client must list again. */
 export class GoneError extends ApiError {}
 export class TooManyRequestsError extends ApiError {}
 
 /**
- * The server will not have what it was asked to write, and asking again helps only once something has changed: a
- * missing right, a quota, an admission policy or webhook (also one that does not answer), a schema. Conflicts, failed
- * `test`s of a patch (seen on 1.34: 422 whose details name no kind) and "try later" are none.
+ * Returns whether the server rejected a write in a way that a retry cannot fix until something changes. Causes are a
+ * missing permission, a quota, the schema, or an admission policy or webhook, including a webhook that does not
+ * respond. Conflicts, requests to retry later and failed patch `test`s (on 1.34, a 422 whose details name no kind) are
+ * not rejections.
  */
 export function isRefusal(error: unknown): error is ApiError {
   if (!(error instanceof ApiError) || error instanceof ConflictError) return false;
@@ -77,12 +81,15 @@ export function isRefusal(error: unknown): error is ApiError {
   return [400, 403, 413].includes(error.status);
 }
 
-/** Seen on 1.34. The second: an apply with a field that the installed CustomResourceDefinition does not have. */
+/**
+ * Messages of 500 responses that are rejections, observed on 1.34. The second is caused by applying a field that the
+ * installed CustomResourceDefinition does not have.
+ */
 const said500 = ["failed calling webhook", "field not declared in schema"];
 
-/** No answer, or only part of one. Whether a write was carried out is unknown. */
+/** There was no response, or only part of one. It is unknown whether a write was executed. */
 export class TransportError extends Error {
-  /** Code of the operating system or of undici, e.g. `ECONNREFUSED`. */
+  /** The error code from the operating system or the HTTP client, such as `ECONNREFUSED`. */
   readonly code: string;
   /** True when the request cannot have reached the server. */
   readonly notSent: boolean;
@@ -97,7 +104,7 @@ export class TransportError extends Error {
   }
 }
 
-/** The answer did not come within the time given for it. Whether a write was carried out is unknown. */
+/** The response did not arrive before the deadline. It is unknown whether a write was executed. */
 export class DeadlineError extends TransportError {
   constructor(request: string, millis: number) {
     super(request, Object.assign(new Error(`no answer within ${millis / 1000} s`), { code: "DEADLINE" }));
@@ -105,7 +112,7 @@ export class DeadlineError extends TransportError {
   }
 }
 
-/** The lease may be another's: the write was not sent. */
+/** The write was not sent, because another replica may hold the lease. */
 export class NotLeaderError extends Error {
   constructor(request: string) {
     super(`${request}: not sent, this process does not lead`);
@@ -114,12 +121,12 @@ export class NotLeaderError extends Error {
 }
 
 /**
- * A patch that gives a field an unknown name or a wrong type is answered like a failed `test`, with the whole object before the cause. A
- * creation with the same mistake is a bad request.
+ * Matches the response to a patch with an unknown field or a wrong type. It looks like a failed `test`, and the message
+ * has the whole object before the cause. A create with the same mistake gets a 400 Bad Request.
  */
 const ofDecoding = /^ ?"" is invalid: patch: Invalid value: "(?:[^"\\]|\\.)*": (.+)$/s;
 
-/** The class that an answer's meaning asks for. */
+/** Creates the ApiError subclass that matches a response. */
 export function apiError(request: string, status: number, body: Status, options: ErrorOptions = {}): ApiError {
   const undecodable = status === 422 ? ofDecoding.exec(body.message ?? "")?.[1] : undefined;
   if (undecodable) return new ApiError(request, 400, { reason: "BadRequest", message: undecodable }, options);
@@ -128,8 +135,9 @@ export function apiError(request: string, status: number, body: Status, options:
 }
 
 /**
- * An apply that names another uid than the live object's is answered with 422 "metadata.uid: field is immutable" (seen
- * on 1.34; 409 when there is no object at all). Both mean: not the object that the request was made from.
+ * Detects an apply whose UID differs from the live object's. On 1.34 the server responds with 422 "metadata.uid: field
+ * is immutable", or with 409 if the object does not exist. Both mean that it is not the object that the request was
+ * based on.
  */
 function isAboutAnotherObject(status: number, { details }: Status): boolean {
   const causes = details?.causes ?? [];

@@ -1,22 +1,25 @@
 import type { Clock } from "./clock.ts";
 import type { EventRecord } from "./events.ts";
 
-/** What to do with an event: nothing, write a new one, or count up one that is there. */
+/** What to do with an event: drop it, create a new Event, or increment the count of an existing one. */
 export type SeriesDecision =
   | { readonly kind: "drop" }
   | { readonly kind: "create"; readonly message: string; readonly series: Series }
   | { readonly kind: "count"; readonly message: string; readonly series: Series; readonly name: string };
 
 interface Series {
-  /** How often it happened, this time included. */
+  /** The number of occurrences, including this one. */
   readonly count: number;
-  /** Remembers under which name the event was written, to be counted up next time. */
+  /** Records the name of the written Event, so that the next occurrence increments its count. */
   written(name: string): void;
-  /** The event is gone from the API server (they live for an hour): the next one is new. */
+  /** Resets the series because the Event no longer exists. The API server keeps events for an hour. */
   forgotten(): void;
 }
 
-/** A roll of 30 members, job by job, is to be read as a whole: client-go's numbers (25, 5 minutes, 10) would drop most of it. */
+/**
+ * These limits keep all events of a rolling update of 30 members, job by job. client-go's limits (25, 5 minutes, 10)
+ * would drop most of them.
+ */
 const burst = 100;
 const refillMillis = 30_000;
 const similarAtMost = 40;
@@ -39,9 +42,9 @@ interface Counted {
 }
 
 /**
- * Keeps a busy object from flooding people and the API server, in the way of client-go: an object may cause 100 events
- * at once and then one each half minute; the same event again is counted; more than 40 messages of one reason within
- * 10 minutes become one combined event.
+ * Keeps a busy object from flooding users and the API server with events, as client-go does. An object may emit a burst
+ * of 100 events and then one every 30 seconds. A repeated event increments a count. More than 40 messages with one
+ * reason within 10 minutes are combined into one event.
  */
 export function createEventSeries(clock: Clock): (event: EventRecord) => SeriesDecision {
   const buckets = new Map<string, Bucket>();
@@ -94,7 +97,7 @@ function takeToken(buckets: Map<string, Bucket>, key: string, now: number): bool
   return allowed;
 }
 
-/** Keeps the most recently used. */
+/** Stores a value and evicts the least recently used entry if the map is full. */
 function remember<V>(map: Map<string, V>, key: string, value: V): void {
   map.delete(key);
   map.set(key, value);

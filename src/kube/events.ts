@@ -7,45 +7,45 @@ import { type KubeObject, resources } from "./objects.ts";
 export interface EventRecord {
   readonly involved: KubeObject;
   readonly type: "Normal" | "Warning";
-  /** CamelCase word for machines. */
+  /** A machine-readable reason in CamelCase. */
   readonly reason: string;
-  /** What was done, in the program's own terms. */
+  /** The action that was taken, in the program's own terms. */
   readonly action?: string;
   readonly message: string;
 }
 
-/** Tells people what happened, as events of the object. Never awaited and never an error: events are best effort. */
+/** Records Kubernetes events for an object. Events are best effort, so recording never blocks and never throws. */
 export interface EventRecorder {
   record(event: EventRecord): void;
-  /** Waits until what is queued is written or given up, at most until the signal aborts. Never throws. */
+  /** Waits until all queued events are written or dropped, or until the signal aborts. Never throws. */
   drain(signal: AbortSignal): Promise<void>;
 }
 
 export interface EventRecorderOptions {
   readonly client: KubeClient;
-  /** Name of the program: `source.component` and `reportingComponent` of the events. */
+  /** The program's name, used as `source.component` and `reportingComponent` of the events. */
   readonly component: string;
-  /** Name of the process, e.g. its pod. */
+  /** The name of this process, such as its pod name. */
   readonly instance: string;
   readonly clock?: Clock | undefined;
-  /** Told of events that were given up. */
+  /** Called for each event that is dropped. */
   readonly onDropped?: ((event: EventRecord, why: string) => void) | undefined;
 }
 
 interface Parts {
   readonly options: EventRecorderOptions;
   readonly clock: Clock;
-  /** A part of a name that no other event has. */
+  /** Returns a unique suffix for an event name. */
   readonly unique: () => string;
 }
 
 type Planned = Exclude<SeriesDecision, { kind: "drop" }>;
 
 const queueAtMost = 1_000;
-/** As client-go: an API server that is away is tried for two minutes. */
+/** As in client-go, an unreachable API server is retried for two minutes. */
 const tries = 12;
 const retryMillis = 10_000;
-/** The API server refuses longer ones. */
+/** The API server rejects longer messages. */
 const messageLimit = 1_024;
 
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
@@ -56,7 +56,8 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   let writing: Promise<void> | undefined;
   const dropped = (event: EventRecord, why: string) => options.onDropped?.(event, why);
   const writeAll = async () => {
-    // Never over before `writing` has it: an event that is dropped waits for nothing.
+    // Yield first, so that this function cannot finish before its promise is assigned to `writing`. Dropping an event
+    // awaits nothing.
     await null;
     for (let event = queue.shift(); event; event = queue.shift()) {
       const decision = decide(event);
@@ -82,7 +83,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   };
 }
 
-/** @throws what the API server refused, or the last TransportError. */
+/** @throws the API server's error, or the last TransportError. */
 async function writeOne(parts: Parts, event: EventRecord, planned: Planned): Promise<void> {
   for (let tried = 1; ; tried += 1) {
     try {
@@ -151,7 +152,10 @@ function newEvent({ options, clock, unique }: Parts, event: EventRecord, { serie
   };
 }
 
-/** The time tells one process from another, the number one event from the next of the same millisecond. */
+/**
+ * Generates event name suffixes. The time distinguishes processes, and the counter distinguishes events within one
+ * millisecond.
+ */
 function uniqueParts(clock: Clock): () => string {
   let written = Math.floor(clock.random() * 0xffff);
   return () => {
@@ -160,7 +164,7 @@ function uniqueParts(clock: Clock): () => string {
   };
 }
 
-/** Seconds, as metav1.Time wants it. */
+/** Formats the current time in whole seconds, as metav1.Time requires. */
 function timestamp(clock: Clock): string {
   return new Date(clock.wall()).toISOString().replace(/\.\d+Z$/, "Z");
 }

@@ -1,23 +1,23 @@
 import type { KubeObject } from "./objects.ts";
 
-/** The cache that answers for objects of one kind; an informer is one. */
+/** The cache for objects of one kind, such as an informer. */
 export interface ExpectationCache {
   get(namespace: string | undefined, name: string): KubeObject | undefined;
-  /** The resourceVersion up to which the cache has seen everything; undefined before the first list. */
+  /** Returns the resourceVersion up to which the cache has seen all changes, or undefined before the first list. */
   reachedVersion(namespace: string | undefined): string | undefined;
 }
 
 /**
- * Our own last writes, by reconcile key. While the cache is older than one of them, nothing may be decided from it: no
- * destructive step from a cache older than our own last write. In memory only: after a restart the caches start from a
- * list of their own.
+ * Tracks the operator's latest writes by reconcile key. No decision may be made from a cache that has not seen them
+ * yet, because a stale cache could lead to a destructive step. Expectations are held in memory only, since the caches
+ * start from a fresh list after a restart.
  */
 export interface Expectations {
-  /** Remembers an object as the API server returned it from a write of ours. */
+  /** Expects the cache to see this object, as the API server returned it from a write. */
   expect(key: string, written: KubeObject): void;
-  /** The object with this uid must be gone from the cache, or be seen terminating: what we deleted. */
+  /** Expects a deleted object, identified by its UID, to leave the cache or to appear as terminating. */
   expectGone(key: string, deleted: KubeObject): void;
-  /** True when the cache has seen every remembered write, or something newer. */
+  /** Returns true if the cache has seen every expected write or something newer. */
   satisfied(key: string): boolean;
   forget(key: string): void;
 }
@@ -27,14 +27,12 @@ interface Expected {
   readonly gone: boolean;
 }
 
-/**
- * @param cacheOf the cache for an object's kind. The answers of the API server name it (`apiVersion`, `kind`).
- */
+/** @param cacheFor returns the cache for an object's kind. API server responses include `apiVersion` and `kind`. */
 export function createExpectations(cacheOf: (written: KubeObject) => ExpectationCache): Expectations {
   const expected = new Map<string, Map<string, Expected>>();
   const remember = (key: string, object: KubeObject, gone: boolean) => {
     const { name, namespace, uid, resourceVersion } = object.metadata;
-    // Only what is compared later: the object itself may be large.
+    // Keep only the fields that are compared later, because the object may be large.
     const small = {
       ...(object.apiVersion !== undefined && { apiVersion: object.apiVersion }),
       ...(object.kind !== undefined && { kind: object.kind }),
@@ -68,7 +66,7 @@ export function createExpectations(cacheOf: (written: KubeObject) => Expectation
 function seenWritten(cache: ExpectationCache, { metadata }: KubeObject): boolean {
   const cached = cache.get(metadata.namespace, metadata.name);
   if (atLeast(cached?.metadata.resourceVersion, metadata.resourceVersion)) return true;
-  // The cache went past the write without keeping the object: another client deleted it meanwhile.
+  // The cache may be past the write without holding the object, if another client has deleted it since.
   return atLeast(cache.reachedVersion(metadata.namespace), metadata.resourceVersion);
 }
 
@@ -78,8 +76,8 @@ function seenGone(cache: ExpectationCache, { metadata }: KubeObject): boolean {
 }
 
 /**
- * Compares resourceVersions of one resource: decimal numbers that grow, as Kubernetes promises from 1.35 and etcd has
- * always done. Anything else counts only when equal.
+ * Compares two resourceVersions of one resource. They are increasing decimal numbers, which Kubernetes guarantees from
+ * 1.35 and etcd has always provided. Any other values match only if they are equal.
  */
 export function atLeast(version: string | undefined, wanted: string | undefined): boolean {
   if (version === undefined || wanted === undefined) return false;

@@ -1,8 +1,9 @@
 import type { CallOptions, KubeClient } from "./client.ts";
 
 /**
- * The same client, whose writes are sent only while `mayWrite` says yes: asked again right before the bytes leave, at
- * every try. @throws NotLeaderError instead of sending.
+ * Wraps a client so that writes are sent only while `mayWrite` returns true. It is checked immediately before each
+ * attempt is sent.
+ * @throws NotLeaderError instead of sending the write.
  */
 export function guardWrites(client: KubeClient, mayWrite: () => boolean): KubeClient {
   const guarded = (call: CallOptions = {}): CallOptions => ({ ...call, mayWrite });

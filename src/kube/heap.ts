@@ -1,4 +1,4 @@
-/** Smallest first by the given order. */
+/** A binary heap that returns the smallest item first, by the given order. */
 export interface Heap<T> {
   push(item: T): void;
   peek(): T | undefined;

@@ -3,10 +3,10 @@ import { type IncomingMessage, type RequestOptions, request } from "node:http";
 const connectMillis = 10_000;
 
 /**
- * Sends one request; its agent decides whether by TLS.
- * @param signal also ends the answer's body, for as long as that flows
- * @returns the answer, as soon as its head is there
- * @throws what the connection failed with; the signal's reason
+ * Sends one request. The agent in `options` determines whether TLS is used.
+ * @param signal also aborts the response body while it is streaming.
+ * @returns the response, as soon as its headers have arrived.
+ * @throws the connection error, or the signal's reason.
  */
 export function sendRequest(
   options: RequestOptions,
@@ -16,7 +16,7 @@ export function sendRequest(
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const sent = request(options, resolve);
-    // A request that has no connection yet tells of its end only when it gets one.
+    // Reject directly, because a request that has no socket yet emits its error only once it gets one.
     const fail = (error: Error) => {
       reject(error);
       sent.destroy(error);
@@ -30,7 +30,7 @@ export function sendRequest(
       signal.removeEventListener("abort", abort);
     });
     if (connecting) sent.on("finish", () => clearTimeout(connecting));
-    // Node announces the length by itself for most methods, and not for DELETE.
+    // Node sets the content length automatically for most methods, but not for DELETE.
     if (body !== undefined) sent.setHeader("content-length", Buffer.byteLength(body));
     sent.end(body);
   });
@@ -40,7 +40,7 @@ function noConnection(): Error {
   return Object.assign(new Error(`no connection within ${connectMillis / 1_000} s`), { code: "ETIMEDOUT" });
 }
 
-/** @throws Error when it breaks off, or is larger than `limitBytes` */
+/** @throws Error if the response is cut off or larger than `limitBytes`. */
 export function readText(answer: IncomingMessage, limitBytes: number): Promise<string> {
   return new Promise((resolve, reject) => {
     if (answer.destroyed) return reject(answer.errored ?? new Error("the answer broke off"));
@@ -54,7 +54,8 @@ export function readText(answer: IncomingMessage, limitBytes: number): Promise<s
     answer.on("error", reject);
     answer.on("end", () => {
       resolve(Buffer.concat(chunks).toString("utf8"));
-      // A connection holds its first request for as long as it lives, and by the listeners all of the text.
+      // A connection references its first request for its whole lifetime, so the listeners would keep the whole body in
+      // memory.
       answer.removeAllListeners("data").removeAllListeners("end").off("error", reject);
     });
   });

@@ -9,14 +9,17 @@ import { createStore, type Lister, type StoreChange, sameVersion } from "./store
 export interface InformerOptions<T> {
   readonly client: KubeClient;
   readonly resource: Resource;
-  /** Absent: the whole cluster, by one watch. Else one watch for each. */
+  /** The namespaces to watch, with one watch each. When omitted, a single watch covers all namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   readonly labelSelector?: string | undefined;
-  /** Nobody waits for the right to read it. */
+  /** If true, the informer counts as synced even if the operator is not permitted to read the resource anywhere. */
   readonly optional?: boolean | undefined;
   /** See ReflectorOptions. */
   readonly drop?: Drop | undefined;
-  /** Called after the store has changed. An exception ends the process: a change must not get lost silently. */
+  /**
+   * Called after the store has changed. An exception terminates the process, because a change must not be lost
+   * silently.
+   */
   readonly onChange?: ((change: StoreChange<T>) => void) | undefined;
   readonly observer?: ReflectorObserver | undefined;
   readonly clock?: Clock | undefined;
@@ -24,24 +27,28 @@ export interface InformerOptions<T> {
   readonly silenceMillis?: number | undefined;
 }
 
-/** A cache of one resource that follows the API server until its signal aborts. */
+/** A cache of one resource that stays in sync with the API server until its signal aborts. */
 export interface Informer<T> extends Lister<T>, ExpectationCache {
   get(namespace: string | undefined, name: string): (T & KubeObject) | undefined;
-  /** Ends only when the signal aborts: every failure is tried again. It may run again after that. */
+  /** Runs until the signal aborts, and retries every failure. It can be started again afterward. */
   run(signal: AbortSignal): Promise<void>;
   /**
-   * The first list has arrived: of each namespace but those that may not be read, which are tried again and again. A namespace that
-   * is deleted takes our rights along, and must not keep us from all others. `reachedVersion` tells them apart.
+   * True once the initial list has arrived for every namespace that is not forbidden. Forbidden namespaces are retried
+   * indefinitely. Deleting a namespace also deletes the operator's permissions in it, which must not block the other
+   * namespaces. Use `reachedVersion` to check a single namespace.
    */
   readonly hasSynced: boolean;
-  /** @throws the signal's reason. */
+  /**
+   * Waits until `hasSynced` is true.
+   * @throws the signal's reason.
+   */
   synced(signal: AbortSignal): Promise<void>;
 }
 
-/** Key of the one watch over all namespaces. */
+/** The scope key of the single watch across all namespaces. */
 const everywhere = "";
 
-/** @throws RangeError for an empty list of namespaces. */
+/** @throws RangeError if the list of namespaces is empty. */
 export function createInformer<T = KubeObject>(options: InformerOptions<T>): Informer<T> {
   if (options.namespaces?.length === 0) {
     throw new RangeError("namespaces: [] watches nothing; accepted are one or more names, or none given for all");
@@ -90,7 +97,7 @@ export function createInformer<T = KubeObject>(options: InformerOptions<T>): Inf
     },
     synced: (signal) => (hasSynced() ? Promise.resolve() : whenWoken(waiting, signal)),
     async run(signal) {
-      // Each run begins with a list of its own: until it is there nothing counts as seen.
+      // Each run starts with a fresh list, and nothing counts as seen until that has arrived.
       reached.clear();
       forbidden.clear();
       const { client, resource, drop, labelSelector, clock, silenceMillis } = options;

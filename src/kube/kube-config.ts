@@ -1,8 +1,9 @@
 import { KubeConfig } from "@kubernetes/client-node";
 
 /**
- * The way to the API server: the file, else the ones that KUBECONFIG names, else ~/.kube/config, else the service account of the pod.
- * @throws Error naming the file that cannot be read, or the context that is missing.
+ * Loads the API server configuration from the first available source: the given file, the files in KUBECONFIG,
+ * ~/.kube/config, or the pod's service account.
+ * @throws Error that names the unreadable file or the missing context.
  */
 export function loadKubeConfig(file?: string): KubeConfig {
   const config = new KubeConfig();

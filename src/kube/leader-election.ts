@@ -4,53 +4,67 @@ import { createLeaseHolder, type LeaseHolder } from "./lease-holder.ts";
 
 export interface LeaderElectionOptions {
   readonly namespace: string;
-  /** Name of the Lease. */
+  /** The name of the Lease. */
   readonly name: string;
-  /** Who we are: unique for each process, readable for people (pod name and a random part). */
+  /**
+   * The identity of this process. It must be unique and should be readable, such as the pod name with a random suffix.
+   */
   readonly identity: string;
-  /** Others may take the lease this long after its last renewal that they saw. */
+  /** Other candidates may take the lease this long after the last renewal that they observed. */
   readonly leaseMillis?: number | undefined;
-  /** Without a renewal for this long we stop. Shorter than the lease: the difference is the safety gap. */
+  /**
+   * The leader stops after this long without a renewal. It is shorter than the lease duration, and the difference is
+   * the safety margin.
+   */
   readonly renewDeadlineMillis?: number | undefined;
   readonly retryMillis?: number | undefined;
   readonly clock?: Clock | undefined;
-  /** Told of each try that failed; it is tried again. */
+  /** Called for each failed attempt. The attempt is then retried. */
   readonly onFailed?: ((error: unknown) => void) | undefined;
 }
 
 /**
- * One writer among several processes, by a Lease. Not fencing by itself: what protects is that `mayWrite` turns false
- * before another replica may lead, that it is asked before every write, and that destructive writes have preconditions.
+ * Elects one writer among several processes by using a Lease. This alone is not fencing. Safety depends on three
+ * things: `mayWrite` turns false before another replica can lead, it is checked before every write, and destructive
+ * writes have preconditions.
  */
 export interface LeaderElection {
-  /** Reads the lease, for `followsAnother`. Never throws. */
+  /** Reads the lease to establish the baseline for `followsAnother`. Never throws. */
   look(signal: AbortSignal): Promise<void>;
-  /** After `lead`: another replica may have written since `look`. */
+  /** Whether another replica may have written since `look` was called. It is valid after `lead` resolves. */
   readonly followsAnother: boolean;
-  /** Resolves once this process leads; failures are tried again. @throws the signal's reason. */
+  /**
+   * Resolves once this process is the leader. Failures are retried.
+   * @throws the signal's reason.
+   */
   lead(signal: AbortSignal): Promise<void>;
-  /** Aborted with a LeaseLostError when the lease is lost; the process should end then. */
+  /** Aborted with a LeaseLostError when the lease is lost. The process should then exit. */
   readonly lost: AbortSignal;
-  /** True while the last renewal is younger than the renew deadline, by the monotonic clock. Ask before every write. */
+  /**
+   * Returns true while the last renewal is within the renew deadline, by the monotonic clock. Check it before every
+   * write.
+   */
   mayWrite(): boolean;
-  /** Gives the lease back, after the last write: a successor need not wait for it to run out. Never throws. */
+  /**
+   * Releases the lease so that a successor need not wait for it to expire. Call it after the last write. Never throws.
+   */
   release(): Promise<void>;
 }
 
 export class LeaseLostError extends Error {
-  /** @param cause of the last renewal that failed, if it did. */
+  /** @param cause the error of the last renewal, if it failed. */
   constructor(why: string, cause?: unknown) {
     super(`the lease is lost: ${why}`, { cause });
     this.name = "LeaseLostError";
   }
 }
 
-/** client-go's usual times. */
+/** The usual client-go timings. */
 const defaults = { leaseMillis: 15_000, renewDeadlineMillis: 10_000, retryMillis: 2_000 };
-/** Retries are up to this much longer, so that candidates do not try in step. */
+/** Retry delays are extended by up to this fraction, so that candidates do not retry in lockstep. */
 const jitter = 0.2;
 
-/** @throws RangeError when the times do not leave a safety gap. */
+/** @throws RangeError if the timings leave no safety margin. */
 export function createLeaderElection(client: KubeClient, options: LeaderElectionOptions): LeaderElection {
   const times = timesOf(options);
   return new LeaseElection(createLeaseHolder(client, options, times.leaseMillis), times, options);
@@ -105,14 +119,14 @@ class LeaseElection implements LeaderElection {
 
   async release(): Promise<void> {
     this.#released.abort(new Error("released"));
-    // A renewal on its way would make the release a conflict.
+    // Wait for a renewal in flight, which would make the release fail with a conflict.
     await this.#renewing;
     if (!this.#holder.holds || this.#remaining() <= 0) return;
     const timeoutMillis = this.#times.renewDeadlineMillis / 2;
     await this.#holder.giveBack({ timeoutMillis, urgent: true }).catch(() => undefined);
   }
 
-  /** Milliseconds until we may no longer write. */
+  /** Returns the milliseconds until this process may no longer write. */
   #remaining(): number {
     return this.#holder.renewedAt + this.#times.renewDeadlineMillis - this.#clock.monotonic();
   }
@@ -133,7 +147,7 @@ class LeaseElection implements LeaderElection {
         failure = undefined;
       } catch (error) {
         failure = error;
-        // Tried again until the renew deadline.
+        // The renewal is retried until the renew deadline.
         this.#onFailed(error);
       }
     }

@@ -11,23 +11,38 @@ export interface LeaseHolderOptions {
   readonly clock?: Clock | undefined;
 }
 
-/** Takes, renews and gives back one Lease; knows nothing of when to. */
+/** Acquires, renews and releases one Lease. The caller decides when. */
 export interface LeaseHolder {
-  /** Our last write was accepted, and we have not seen another holder since. */
+  /** True if the last write was accepted and no other holder has been seen since. */
   readonly holds: boolean;
-  /** Monotonic time at which the last accepted write was sent: no other replica counts the lease's time from earlier. */
+  /**
+   * The monotonic time at which the last accepted write was sent. No other replica can start counting the lease
+   * duration earlier than this.
+   */
   readonly renewedAt: number;
-  /** Who the lease named when we last saw it; empty for none. */
+  /** The holder that the lease named when it was last seen, or an empty string if there was none. */
   readonly seenHolder: string;
-  /** We took it as `look` had found it, given back by its last holder: nobody has led in between. */
+  /**
+   * True if the lease was released when `look` read it and was unchanged when it was acquired. No other replica has led
+   * in between.
+   */
   readonly wasVacant: boolean;
-  /** @throws when the API server does not say. */
+  /**
+   * Reads the lease and records whether it is vacant.
+   * @throws if the request fails.
+   */
   look(call: CallOptions): Promise<void>;
-  /** @returns false when another replica has the lease, or was faster. @throws when the API server does not say. */
+  /**
+   * @returns false if another replica holds the lease or acquired it first.
+   * @throws if a request fails.
+   */
   acquire(call: CallOptions): Promise<boolean>;
-  /** As `acquire`, but by one write when nothing has happened in between. */
+  /** Like `acquire`, but needs only one write if the lease has not changed. */
   renew(call: CallOptions): Promise<boolean>;
-  /** @throws as any write. */
+  /**
+   * Releases the lease.
+   * @throws the same errors as any write.
+   */
   giveBack(call: CallOptions): Promise<void>;
 }
 
@@ -45,10 +60,10 @@ class Holder implements LeaseHolder {
   readonly #ref: ObjectRef;
   readonly #changes: ReturnType<typeof leaseChanges>;
   readonly #record: ReturnType<typeof createLeaseRecord>;
-  /** As the API server returned it: its version is what the next renewal replaces. */
+  /** The lease as the API server returned it. The next renewal is conditional on its resourceVersion. */
   #held: Lease | undefined;
   #renewedAt = Number.NEGATIVE_INFINITY;
-  /** Version of the lease that `look` found without a holder. */
+  /** The resourceVersion at which `look` found the lease without a holder. */
   #vacantAt: string | undefined;
   wasVacant = false;
 
@@ -85,7 +100,7 @@ class Holder implements LeaseHolder {
 
   async acquire(call: CallOptions): Promise<boolean> {
     const lease = await this.#read(call);
-    // The write that follows succeeds on this version alone.
+    // The following write succeeds only on this resourceVersion.
     this.wasVacant = this.#vacantAt !== undefined && lease?.metadata.resourceVersion === this.#vacantAt;
     if (!lease) return this.#tryWrite(this.#changes.first(), call);
     this.#record.saw(lease);
@@ -98,7 +113,8 @@ class Holder implements LeaseHolder {
 
   async renew(call: CallOptions): Promise<boolean> {
     if (this.#held && (await this.#tryWrite(this.#changes.renewed(this.#held), call))) return true;
-    // Our own renewal whose answer was lost, or another replica's: look.
+    // The lease changed, either through another replica or through an own renewal whose response was lost. Read it
+    // again.
     return this.acquire(call);
   }
 
@@ -117,7 +133,7 @@ class Holder implements LeaseHolder {
     }
   }
 
-  /** @returns false when the lease is not, or no longer, as we saw it. */
+  /** @returns false if the lease has changed since it was last seen. */
   async #tryWrite(lease: Lease, call: CallOptions): Promise<boolean> {
     const sentAt = this.#clock.monotonic();
     try {

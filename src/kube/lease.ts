@@ -13,15 +13,20 @@ export interface Lease extends KubeObject {
   spec?: LeaseSpec;
 }
 
-/** What a candidate knows of the lease: what it says, and since when, by its own clock, it has said so. */
+/** A candidate's record of the lease: its content, and when the candidate first saw that content by its own clock. */
 export interface LeaseRecord {
   saw(lease: Lease): void;
   holder(): string;
-  /** Another replica holds it, and its time since the last change that we saw has not run out. */
+  /**
+   * Returns whether another replica holds the lease and its duration has not elapsed since the last observed change.
+   */
   heldByOther(identity: string): boolean;
 }
 
-/** Never compares the lease's timestamps with our time: clocks of two machines may differ by days. */
+/**
+ * The record never compares the lease's timestamps with local time, because the clocks of two machines may differ by
+ * days.
+ */
 export function createLeaseRecord(clock: Clock): LeaseRecord {
   let spec: LeaseSpec = {};
   let text = "";
@@ -43,7 +48,7 @@ export function createLeaseRecord(clock: Clock): LeaseRecord {
   };
 }
 
-/** The lease as we would write it. */
+/** Builds the Lease objects to write for creating, acquiring, renewing and releasing the lease. */
 export function leaseChanges(
   { namespace, name, identity }: { readonly namespace: string; readonly name: string; readonly identity: string },
   leaseMillis: number,

@@ -1,16 +1,20 @@
-/** The list has no lists in it: it ends with the first bracket outside of a string. */
+/**
+ * Matches a `managedFields` array. It contains no nested arrays, so it ends at the first closing bracket outside a
+ * string.
+ */
 const managedFields = /"managedFields":\[[^"\]]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"\]]*)*\]/g;
 
 interface Answer {
   readonly metadata?: { managedFields?: unknown };
-  /** Of a watch's event. */
+  /** Present in a watch event. */
   readonly object?: Answer;
   readonly items?: readonly Answer[];
 }
 
 /**
- * Parses an object, a list or a watch's event, and passes over `metadata.managedFields` where it can. They are half of the text and most of the
- * work: each of their keys is a name, and many a shape, that V8 keeps until it collects everything.
+ * Parses an object, a list or a watch event, and skips `metadata.managedFields` where possible. Managed fields are half
+ * of the text and most of the parsing work. V8 also retains each of their keys, and many object shapes, until a full
+ * garbage collection.
  * @throws SyntaxError
  */
 export function parseWithoutManagedFields(text: string): unknown {
@@ -25,9 +29,9 @@ export function parseWithoutManagedFields(text: string): unknown {
     for (const metadata of marked) if (metadata) metadata.managedFields = undefined;
     if (marked.length === cut) return answer;
   } catch {
-    // The text itself says what is wrong with it, if anything.
+    // Parsing the original text below reports the real error, if there is one.
   }
-  // A user's own field has the name.
+  // A user's own field is also named `managedFields`, so parse the original text.
   return JSON.parse(text);
 }
 

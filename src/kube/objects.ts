@@ -1,4 +1,4 @@
-/** Metadata of any object as the API server sends it; times are RFC 3339 text. */
+/** Object metadata as the API server sends it. Timestamps are RFC 3339 strings. */
 interface ObjectMeta {
   name: string;
   namespace?: string;
@@ -23,7 +23,7 @@ export interface OwnerReference {
   blockOwnerDeletion?: boolean;
 }
 
-/** What every object has. The rest is raw JSON: nothing is dropped that our types do not know. */
+/** The fields that every object has. The rest is raw JSON, so fields that the types do not declare are preserved. */
 export interface KubeObject {
   apiVersion?: string;
   kind?: string;
@@ -37,7 +37,7 @@ export interface KubeList<T> {
   items: T[];
 }
 
-/** One kind of object as the API server serves it. */
+/** A resource type that the API server serves. */
 export interface Resource {
   /** Empty for the core group. */
   readonly group: string;
@@ -55,7 +55,7 @@ const namespaced = (group: string, version: string, plural: string, kind: string
   namespaced: true,
 });
 
-/** Every resource that the operator or its tests speak of. */
+/** Every resource that the operator or its tests use. */
 export const resources = {
   jetClusters: namespaced("jet-operator.io", "v1beta1", "jetclusters", "JetCluster"),
   statefulSets: namespaced("apps", "v1", "statefulsets", "StatefulSet"),
@@ -99,14 +99,14 @@ export const resources = {
   },
 } as const satisfies Record<string, Resource>;
 
-/** `apps/v1`, or `v1` for the core group. */
+/** Returns the apiVersion, such as `apps/v1`, or `v1` for the core group. */
 export function apiVersionOf(resource: Resource): string {
   return resource.group === "" ? resource.version : `${resource.group}/${resource.version}`;
 }
 
 /**
- * Path of a collection (without a name) or of one object.
- * @throws RangeError when the name or namespace could change the meaning of the path.
+ * Returns the URL path of one object, or of the collection if no name is given.
+ * @throws RangeError if the name or namespace could change the meaning of the path.
  */
 export function resourcePath(resource: Resource, namespace?: string, name?: string, subresource?: string): string {
   const root = resource.group === "" ? `/api/${resource.version}` : `/apis/${resource.group}/${resource.version}`;
@@ -115,7 +115,10 @@ export function resourcePath(resource: Resource, namespace?: string, name?: stri
   return `${root}${inside}/${resource.plural}${object}${subresource ? `/${subresource}` : ""}`;
 }
 
-/** Kubernetes forbids these in names; a path built from them would address another object. */
+/**
+ * Encodes a path segment. It rejects values that Kubernetes forbids in names, because the path would address another
+ * object.
+ */
 function segment(field: string, value: string): string {
   if (value === "" || value === "." || value === ".." || /[/%?#]/.test(value)) {
     throw new RangeError(`${field} "${value}": accepted is a non-empty name without / % ? #`);
@@ -123,7 +126,7 @@ function segment(field: string, value: string): string {
   return encodeURIComponent(value);
 }
 
-/** `namespace/name`, or only the name of an object outside namespaces: the key of stores and queues. */
+/** Returns the key used by stores and queues: `namespace/name`, or only the name for a cluster-scoped object. */
 export function keyOf(object: KubeObject): string {
   return objectKey(object.metadata.namespace, object.metadata.name);
 }
@@ -132,7 +135,7 @@ export function objectKey(namespace: string | undefined, name: string): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
-/** The owner that controls the object: at most one. */
+/** Returns the controller owner reference. An object has at most one. */
 export function controllerOf(object: KubeObject): OwnerReference | undefined {
   return object.metadata.ownerReferences?.find((owner) => owner.controller === true);
 }

@@ -1,11 +1,16 @@
-/** Paths, e.g. `["spec", "selector"]`, of maps and lists that are ours as a whole: an extra entry there is a difference. */
+/**
+ * Paths, such as `["spec", "selector"]`, of maps and lists that the operator owns entirely. An extra entry there counts
+ * as a difference.
+ */
 export type WholePaths = readonly (readonly string[])[];
 
 /**
- * Would applying `desired` change `live`? Walks only what `desired` says: fields that others or defaults have added do
- * not count. Below the paths in `whole` they do, so there defaults have to be spelt out. Lists whose entries have a
- * name (or a port) are compared by it, other lists by place and length. Quantities are compared by value, and an empty
- * map or list counts as an absent one: the API server rewrites the former and drops the latter.
+ * Returns whether applying `desired` would change `live`. Only the fields in `desired` are compared, so fields added by
+ * defaulting or by other managers are ignored. Below the paths in `whole` they do count, so `desired` must spell out
+ * the defaults there.
+ * Lists whose entries have a name or a port are matched by that key, and other lists by position and length. Quantities
+ * are compared by value, because the API server normalizes them. An empty map or list equals an absent one, because the
+ * API server drops it.
  */
 export function ownedFieldsDiffer(desired: object, live: object, whole: WholePaths = []): boolean {
   return differ(desired, live, [], whole);
@@ -50,7 +55,10 @@ function listsDiffer(desired: readonly unknown[], live: unknown, path: Path, who
   });
 }
 
-/** What tells the entries of a list apart in server-side apply; undefined for a list that is replaced as one. */
+/**
+ * Returns the function that computes a list entry's server-side apply merge key, or undefined if the list is replaced
+ * atomically.
+ */
 function identityOf(items: readonly unknown[]): ((item: unknown) => string | undefined) | undefined {
   const candidates = [
     (item: unknown) => textOf(item, "name"),
@@ -66,12 +74,12 @@ function textOf(item: unknown, field: string): string | undefined {
   return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
 }
 
-/** The path itself, or something below it, is ours as a whole. */
+/** Returns whether the path is at or below a fully owned path. */
 function isWhole(path: Path, whole: WholePaths): boolean {
   return whole.some((above) => above.every((part, at) => part === path[at]));
 }
 
-/** Only where the API has quantities: elsewhere `1000m` and `1` are two texts. */
+/** Returns whether the API has a quantity at this path. Elsewhere, `1000m` and `1` are different strings. */
 function isQuantity(path: Path): boolean {
   return path.some((part) => ["requests", "limits", "capacity", "sizeLimit"].includes(part));
 }

@@ -10,18 +10,21 @@ import { lines } from "./watch-lines.ts";
 
 export interface LogQuery {
   readonly container?: string | undefined;
-  /** Of the container's run before the present one. */
+  /** Reads the log of the container's previous run. */
   readonly previous?: boolean | undefined;
   readonly follow?: boolean | undefined;
-  /** Each line begins with its time. */
+  /** Prefixes each line with its timestamp. */
   readonly timestamps?: boolean | undefined;
   readonly tailLines?: number | undefined;
   readonly sinceSeconds?: number | undefined;
 }
 
-/** What containers write, line by line, as the kubelet has it. */
+/** Reads container logs from the kubelet, line by line. */
 export interface PodLogs {
-  /** Ends with the log; one that is followed ends with the container. @throws the errors of `errors.ts`; the signal's reason. */
+  /**
+   * Yields lines until the log ends or, with `follow`, until the container exits.
+   * @throws the errors of src/kube/errors.ts, or the signal's reason.
+   */
   lines(
     pod: { readonly namespace: string; readonly name: string },
     query: LogQuery,
@@ -30,7 +33,7 @@ export interface PodLogs {
   close(): Promise<void>;
 }
 
-/** A line that is longer than this is no line of a log. */
+/** Anything longer than this is not a plausible log line. */
 const lineLimitBytes = 16 * 1024 * 1024;
 
 export function createPodLogs({
@@ -70,7 +73,7 @@ export function createPodLogs({
   };
 }
 
-/** A container that ended in the middle of a line may have said there why. */
+/** Terminates an unfinished last line so that it is not dropped. It may explain why the container exited. */
 async function* withLastLine(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let last: number | undefined;
   for await (const chunk of bytes) {

@@ -1,6 +1,6 @@
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** The query part of a path, or nothing; undefined and empty values are left out. */
+/** Returns the query string including `?`, or an empty string. Undefined and empty values are omitted. */
 export function queryOf(query: Query): string {
   const pairs = Object.entries(query).filter(([, value]) => value !== undefined && value !== "");
   if (pairs.length === 0) return "";

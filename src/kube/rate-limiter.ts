@@ -1,8 +1,11 @@
 import type { Clock } from "./clock.ts";
 
-/** How long a key waits after its failures in a row. */
+/** Computes how long a key waits after consecutive failures. */
 export interface RateLimiter {
-  /** Counts a failure. @returns milliseconds to wait. */
+  /**
+   * Records a failure.
+   * @returns the delay in milliseconds.
+   */
   failed(key: string): number;
   forget(key: string): void;
 }
@@ -15,7 +18,7 @@ export interface RateLimiterOptions {
 
 const defaults = { baseMillis: 50, maxMillis: 120_000 };
 
-/** Doubles from `baseMillis` up to `maxMillis`, each with up to a quarter of jitter, so that keys that failed together part. */
+/** The delay doubles from `baseMillis` up to `maxMillis`. Up to 25% jitter spreads out keys that failed together. */
 export function createRateLimiter(options: RateLimiterOptions = {}): RateLimiter {
   const { baseMillis, maxMillis } = { ...defaults, ...options };
   const random = options.clock?.random ?? Math.random;
@@ -24,7 +27,7 @@ export function createRateLimiter(options: RateLimiterOptions = {}): RateLimiter
     failed(key) {
       const before = failures.get(key) ?? 0;
       failures.set(key, before + 1);
-      // 2^30 is far above any maximum; the power must not become Infinity times 0.
+      // Cap the exponent so that the product cannot become Infinity times 0. 2^30 is far above any maximum.
       const wait = Math.min(maxMillis, baseMillis * 2 ** Math.min(before, 30));
       return wait * (1 - 0.25 * random());
     },

@@ -7,68 +7,78 @@ import { atLeast } from "./expectations.ts";
 import { apiVersionOf, type KubeObject, type Resource } from "./objects.ts";
 import { shareParts } from "./shared-parts.ts";
 
-/** Where a reflector puts what it sees. Must not throw. */
+/** Receives the objects that a reflector sees. Its methods must not throw. */
 export interface ReflectorSink {
   replace(objects: KubeObject[], resourceVersion: string): void;
-  /** This very version of it, where it has that already: else a second list would hold everything twice. */
+  /**
+   * Returns the stored object if it has the same version. Reusing it keeps a relist from holding every object twice.
+   */
   known?(object: KubeObject): KubeObject | undefined;
   put(object: KubeObject): void;
   remove(object: KubeObject): void;
-  /** Everything up to this version has been seen. */
+  /** Reports that all changes up to this version have been seen. */
   progressed(resourceVersion: string): void;
 }
 
-/** For metrics and logs. `namespace`: undefined for the whole cluster. */
+/** Hooks for metrics and logs. `namespace` is undefined for a watch across all namespaces. */
 export interface ReflectorObserver {
   listed?(resource: string, objects: number): void;
   watchStarted?(resource: string, namespace?: string): void;
   watchEnded?(resource: string, why: string): void;
-  /** A list or watch failed and will be tried again after this time. */
+  /** A list or watch failed and will be retried after `retryMillis`. */
   failed?(resource: string, error: unknown, retryMillis: number, namespace?: string): void;
 }
 
-/** Drops the fields of an object that are never read. Changes the object given. */
+/** Removes fields that are never read. It mutates the object. */
 export type Drop = (object: KubeObject) => void;
 
 export interface ReflectorOptions {
   readonly client: KubeClient;
   readonly resource: Resource;
-  /** Beside managed fields and what kubectl applied last: as soon as an object arrives, as a list is many at once. */
+  /**
+   * Removes further fields, in addition to managed fields and kubectl's last-applied annotation. It runs as each object
+   * arrives, because a list holds many objects at once.
+   */
   readonly drop?: Drop | undefined;
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly sink: ReflectorSink;
   readonly observer?: ReflectorObserver | undefined;
   readonly clock?: Clock | undefined;
-  /** A watch without a byte for this long is given up: the server sends a bookmark about every 60 s. */
+  /** A watch is abandoned after this long without data. The server sends a bookmark about every 60 s. */
   readonly silenceMillis?: number | undefined;
 }
 
 const silenceMillis = 100_000;
-/** As client-go: each watch ends after 5 to 10 minutes, so that connections spread over the API servers again. */
+/** As in client-go, each watch ends after 5 to 10 minutes, so that connections are rebalanced across API servers. */
 const watchSeconds = { least: 300, spread: 300 };
-/** After this and the time agreed the server should have ended the watch; it has not, so the connection is dead. */
+/** If the server has not ended the watch this long after the requested timeout, the connection is considered dead. */
 const graceMillis = 5_000;
-/** client-go's limit is 30 s; with a dozen watches a shorter one costs the API server nothing and we see sooner again. */
+/**
+ * client-go's maximum is 30 s. With only a dozen watches, a shorter one adds no real load on the API server and
+ * recovers sooner.
+ */
 const backoffLimits = { firstMillis: 800, maxMillis: 10_000 };
-/** A watch that lived this long was healthy. */
+/** A watch that lasted this long was healthy and resets the backoff. */
 const healthyMillis = 30_000;
 const shortMillis = 1_000;
 const pageSize = 250;
 
-/** Refused so often in a row from one version, it is not worth another try: what lies behind it would never be seen. */
+/**
+ * After this many consecutive rejections of a watch from the same version, the reflector relists. Otherwise it would
+ * never see later changes.
+ */
 const refusalsAtMost = 5;
 
 interface Position {
-  /** Undefined: list first. */
+  /** The resourceVersion to watch from. If it is undefined, the reflector lists first. */
   version: string | undefined;
 }
 
 /**
- * Follows one resource: lists it, then watches from there, and resumes where a broken watch ended. Lists again only
- * when the server no longer knows that place. Every list is a consistent read: an older state than our own last write
- * (also of the process before this one) is never seen, whichever API server answers.
- * Ends only when the signal aborts.
+ * Lists one resource, watches it from that version, and resumes where a broken watch ended. It relists only if it
+ * cannot resume from that version. Every list is a consistent read, so it is never older than the last write of this
+ * process or its predecessor, whichever API server responds. It runs until the signal aborts.
  */
 export async function reflect(options: ReflectorOptions, signal: AbortSignal): Promise<void> {
   const clock = options.clock ?? systemClock;
@@ -119,16 +129,22 @@ async function listAll(options: ReflectorOptions, signal: AbortSignal): Promise<
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
-/** Two for each reflector: Services, and policies, come in two forms by turns. */
+/**
+ * The last two objects of each reflector, for structure sharing. Two are kept because Services and policies alternate
+ * between two shapes.
+ */
 const lastReceived = new WeakMap<ReflectorOptions, readonly KubeObject[]>();
 
-/** Changes the object given. Managed fields are most of what a cache would take. */
+/**
+ * Prepares a received object for the cache by mutating it. Managed fields are removed because they would take most of
+ * the cache's memory.
+ */
 function received(object: KubeObject, options: ReflectorOptions): KubeObject {
   const { resource, drop } = options;
-  // Items of a list carry no kind of their own, events of a watch do.
+  // List items have no kind of their own, unlike the objects in watch events.
   object.apiVersion ??= apiVersionOf(resource);
   object.kind ??= resource.kind;
-  // Not by `delete`, after which V8 holds an object as a hash table of several times the size.
+  // Avoid `delete`, after which V8 stores the object as a hash table of several times the size.
   const { managedFields: _, ...metadata } = object.metadata as KubeObject["metadata"] & { managedFields?: unknown };
   Object.assign(object, { metadata });
   if (object.metadata.annotations?.[lastApplied] !== undefined) delete object.metadata.annotations[lastApplied];
@@ -181,7 +197,7 @@ function take(options: ReflectorOptions, at: Position, event: WatchEvent<KubeObj
   }
   const version = event.object?.metadata?.resourceVersion;
   if (!version) throw new TransportError(`watch ${resource.plural}`, new SyntaxError("an event without a version"));
-  // Duplicates and events from the past: what came after them is known already.
+  // Skip duplicate and outdated events, because the cache already has later changes.
   if (atLeast(at.version, version)) return;
   received(event.object, options);
   switch (event.type) {
@@ -201,7 +217,7 @@ function take(options: ReflectorOptions, at: Position, event: WatchEvent<KubeObj
   sink.progressed(version);
 }
 
-/** The place to resume from is lost, or what came from there could not be read. */
+/** Returns whether the version to resume from has expired or the events from it could not be parsed. */
 function needsList(error: unknown): boolean {
   if (error instanceof GoneError) return true;
   if (error instanceof ApiError) {

@@ -1,6 +1,9 @@
-/** At most so many at the same time; the others wait in order. */
+/** Limits concurrency. Waiting callers are served in order. */
 export interface Semaphore {
-  /** @returns what gives the place back; to be called once. @throws the signal's reason while waiting. */
+  /**
+   * @returns a function that releases the permit. Call it exactly once.
+   * @throws the signal's reason if it aborts while waiting.
+   */
   acquire(signal: AbortSignal): Promise<() => void>;
 }
 

@@ -1,14 +1,15 @@
 type Fields = Record<string, unknown>;
 
 /**
- * Lets an object use the parts of another that are equal to its own, down to single strings: objects of one kind differ in little more
- * than names. Its top-level fields stay its own, as readers remember things by a spec. Changes what `object` is made of, never what it says.
+ * Saves memory by replacing parts of `object` with equal parts of `similar`, down to single strings. Objects of one
+ * kind differ in little more than their names. Top-level fields are not shared, because readers use the spec object as
+ * a cache key. This mutates `object` but never changes its value.
  */
 export function shareParts(object: object, like: object): void {
   for (const [key, value] of Object.entries(object)) share(value, (like as Fields)[key]);
 }
 
-/** @returns whether both are equal, the order of their keys included */
+/** @returns whether both values are equal, including the order of their keys. */
 function share(value: unknown, like: unknown): boolean {
   if (value === like) return true;
   if (typeof value !== "object" || typeof like !== "object" || value === null || like === null) return false;

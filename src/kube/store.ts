@@ -1,36 +1,47 @@
 import { controllerOf, type KubeObject, keyOf, objectKey } from "./objects.ts";
 
-/** A change of a store. After a relist several changes in between may have become one. */
+/** A change to a store. After a relist, several intermediate changes may appear as one. */
 export type StoreChange<T> =
   | { readonly type: "added"; readonly object: T; readonly previous?: undefined; readonly initial: boolean }
   | { readonly type: "updated"; readonly object: T; readonly previous: T; readonly initial: boolean }
   | { readonly type: "deleted"; readonly object?: undefined; readonly previous: T; readonly initial: boolean };
 
-/** What readers see. Objects are shared: never change them. */
+/** The read-only view of a store. The returned objects are shared and must never be mutated. */
 export interface Lister<T> {
   get(namespace: string | undefined, name: string): T | undefined;
-  /** Objects whose controller is the owner with this uid, and Jobs that a person has made from this CronJob. */
+  /**
+   * Returns the objects controlled by the owner with this UID. For a CronJob, this includes Jobs that a user created
+   * from it.
+   */
   ownedBy(uid: string): T[];
   list(namespace?: string): T[];
   readonly size: number;
-  /** No name ends in a dash and a higher number of one or two digits, as those of a StatefulSet's pods and claims do. */
+  /**
+   * An upper bound for the ordinals in object names. An ordinal is a suffix of a dash and one or two digits, as on a
+   * StatefulSet's pods and PVCs.
+   */
   readonly highestOrdinal?: number | undefined;
 }
 
 export interface Store<T> extends Lister<T> {
-  /** @returns undefined when the store already has this very version. */
+  /** @returns undefined if the store already has this version of the object. */
   put(object: KubeObject, initial?: boolean): StoreChange<T> | undefined;
   remove(object: KubeObject): StoreChange<T> | undefined;
-  /** Takes a full list of `namespace` (all, when undefined) and says what it changes. */
+  /**
+   * Replaces the contents of `namespace`, or of all namespaces if it is undefined, and returns the resulting changes.
+   */
   replace(objects: readonly KubeObject[], namespace?: string): StoreChange<T>[];
 }
 
-/** `kubectl create job --from=cronjob/NAME` of most versions names the CronJob as an owner that controls nothing. */
+/**
+ * Returns the owner to index an object by. In most kubectl versions, `kubectl create job --from=cronjob/NAME` sets the
+ * CronJob as an owner but not as the controller.
+ */
 function makerOf(object: KubeObject) {
   return controllerOf(object) ?? object.metadata.ownerReferences?.find(({ kind }) => kind === "CronJob");
 }
 
-/** Objects by key and by controller. */
+/** Creates a store that indexes objects by key and by controller. */
 export function createStore<T = KubeObject>(): Store<T> {
   const objects = new Map<string, KubeObject>();
   const owned = new Map<string, Set<string>>();
@@ -95,11 +106,11 @@ export function createStore<T = KubeObject>(): Store<T> {
 }
 
 /**
- * An object comes anew with each change of its status. Where its generation says that the spec has not changed, it has the one before:
- * what readers remember by it stays true, and memory has it once. Changes the object given.
+ * Reuses the previous spec object if the generation is unchanged, by mutating `next`. Every status update delivers a
+ * new object. Sharing the spec keeps caches that are keyed by it valid and stores it only once.
  */
 function shareSpec(previous: KubeObject, next: KubeObject & { spec?: unknown }): void {
-  // A pod is given its node without a new generation.
+  // A pod is assigned its node without a new generation.
   if (next.kind === "Pod") return;
   const { uid, generation } = next.metadata;
   if (generation === undefined || generation !== previous.metadata.generation || uid !== previous.metadata.uid) return;

@@ -10,9 +10,9 @@ import type { Semaphore } from "./semaphore.ts";
 
 export interface HttpRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-  /** With its query. */
+  /** The path, including the query string. */
   readonly path: string;
-  /** Label of metrics. */
+  /** The resource label for metrics. */
   readonly resource: string;
   readonly contentType?: string;
   readonly body?: string;
@@ -25,24 +25,24 @@ export interface TransportParts {
   readonly timeoutMillis: number;
   readonly observer: RequestObserver | undefined;
   readonly clock: Clock;
-  /** Of answers and events. */
+  /** Parses responses and watch events. */
   readonly parse: (text: string) => unknown;
 }
 
-/** As client-go: ten tries in all. */
+/** Ten attempts in total, as in client-go. */
 const triesAtMost = 10;
-/** Pause before a read is tried again that got no answer; doubles. */
+/** The first delay before retrying a read that got no response. It doubles with each retry. */
 const rereadMillis = 100;
 const rereadsAtMost = 3;
-/** A list of this size would not fit in our memory anyway. */
+/** A list of this size would not fit in the operator's memory anyway. */
 const bodyLimitBytes = 256 * 1024 * 1024;
 const errorBodyLimitBytes = 64 * 1024;
 
 /**
- * Sends a request and parses the answer. Tries again what the server asked to try later (429 or 5xx with Retry-After:
- * it has not been carried out), and reads that got no answer. A write without an answer is never sent again: it may
- * have been carried out.
- * @throws the errors of `errors.ts`; the reason of `call.signal`.
+ * Sends a request and parses the response. It retries reads that got no response, and any request that the server asked
+ * to retry (429 or 5xx with Retry-After, which means that it was not executed). A write without a response is never
+ * resent, because it may have been executed.
+ * @throws the errors of src/kube/errors.ts, or the reason of `call.signal`.
  */
 export async function sendJson<T>(parts: TransportParts, request: HttpRequest, call: CallOptions): Promise<T> {
   const what = `${request.method} ${request.path}`;
@@ -82,7 +82,7 @@ async function attempt<T>(
     return await observed(parts, request, signal, async () => {
       const answer = await open(parts, request, { signal, mayWrite });
       const text = await readText(answer, bodyLimitBytes);
-      // An answer that is given up ends as if it were empty.
+      // An aborted response ends as if it were empty.
       signal.throwIfAborted();
       return { code: answer.statusCode, value: (text === "" ? undefined : parts.parse(text)) as T };
     });
@@ -97,11 +97,14 @@ interface OpenOptions {
 }
 
 interface StreamOptions extends OpenOptions {
-  /** Without a byte for this long the body fails; 0: only the signal ends it. */
+  /** The body fails after this long without data. With 0, only the signal ends it. */
   readonly silenceMillis: number;
 }
 
-/** Opens a watch. @returns its body, as bytes come. */
+/**
+ * Opens a streaming request, such as a watch.
+ * @returns the response body as a stream.
+ */
 export async function openStream(
   parts: TransportParts,
   request: HttpRequest,
@@ -118,7 +121,8 @@ export async function openStream(
 async function open(parts: TransportParts, request: HttpRequest, options: OpenOptions): Promise<IncomingMessage> {
   const what = `${request.method} ${request.path}`;
   const route = await parts.connection.route();
-  // The last look before the bytes leave: waiting for a place or for a retry may have outlived the lease.
+  // Check leadership immediately before sending, because the lease may have expired while waiting for a permit or a
+  // retry.
   if (options.mayWrite && !options.mayWrite()) throw new NotLeaderError(what);
   const headers = {
     ...route.headers,
@@ -140,7 +144,7 @@ async function open(parts: TransportParts, request: HttpRequest, options: OpenOp
   throw apiError(what, statusCode, statusOf(text), { retryAfterMillis: retryAfterOf(answer.headers) });
 }
 
-/** Reports the request's end, and turns what HTTP, TLS and JSON throw into a TransportError. */
+/** Reports the finished request to the observer, and wraps HTTP, TLS and JSON errors in a TransportError. */
 async function observed<T>(
   parts: TransportParts,
   request: HttpRequest,
@@ -172,7 +176,7 @@ function statusOf(text: string): Status {
     const parsed = JSON.parse(text) as Status | null;
     if (parsed !== null && typeof parsed === "object" && parsed.kind === "Status") return parsed;
   } catch {
-    // A proxy's page or a plain sentence of the server.
+    // The body is a proxy's error page or plain text from the server.
   }
   return { message: text.trim() };
 }

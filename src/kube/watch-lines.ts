@@ -1,8 +1,8 @@
 const newline = 0x0a;
 
 /**
- * Cuts a stream of bytes into lines of text. A last line without an end is dropped: it is half an event.
- * @throws RangeError for a line longer than `limitBytes`, so that a server gone mad cannot fill our memory.
+ * Splits a byte stream into lines of text. An unterminated last line is dropped, because it is an incomplete event.
+ * @throws RangeError if a line is longer than `limitBytes`, so that a misbehaving server cannot exhaust memory.
  */
 export async function* lines(bytes: AsyncIterable<Uint8Array>, limitBytes: number): AsyncGenerator<string> {
   let parts: Uint8Array[] = [];

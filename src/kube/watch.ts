@@ -7,12 +7,13 @@ import { queryOf } from "./query.ts";
 import { openStream, type TransportParts } from "./transport.ts";
 import { lines } from "./watch-lines.ts";
 
-/** Above the largest object that etcd takes (1.5 MB by default) in its longest JSON form. */
+/** Larger than the longest JSON form of the largest object that etcd accepts (1.5 MB by default). */
 const lineLimitBytes = 16 * 1024 * 1024;
 
 /**
- * Events of one watch until the server ends it.
- * @throws the errors of `errors.ts`, a TransportError for a malformed or too long line; the reason of the signal.
+ * Yields the events of one watch until the server ends it.
+ * @throws the errors of src/kube/errors.ts, including TransportError for a malformed or oversized line, or the signal's
+ * reason.
  */
 export async function* watchEvents<T>(
   parts: TransportParts,

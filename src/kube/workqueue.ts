@@ -2,18 +2,24 @@ import { type Clock, systemClock } from "./clock.ts";
 import { createHeap } from "./heap.ts";
 import { createRateLimiter, type RateLimiter } from "./rate-limiter.ts";
 
-/** Higher first. Live events overtake the initial list, looks that repeat and retries, so that none of these delays a user's change. */
+/**
+ * Higher values run first. Live events rank above the initial list, periodic requeues and retries, so that none of
+ * these delays a user's change.
+ */
 export type Priority = number;
 export const livePriority: Priority = 0;
 export const backgroundPriority: Priority = -100;
 
 export interface AddOptions {
   readonly priority?: Priority;
-  /** Earliest time of the work, from now. An earlier time, and a higher priority, already asked for stay. */
+  /**
+   * The delay before the key becomes ready. If the key is already queued, the earlier time and the higher priority are
+   * kept.
+   */
   readonly afterMillis?: number;
 }
 
-/** For the conventional `workqueue_*` metrics; times in seconds. */
+/** Hooks for the conventional `workqueue_*` metrics. Times are in seconds. */
 export interface WorkqueueObserver {
   added(): void;
   depth(keys: number): void;
@@ -23,22 +29,23 @@ export interface WorkqueueObserver {
 }
 
 /**
- * Keys to work on, with client-go's guarantees: a key that waits is there once; a key in work is given to no other worker;
- * a key added while in work comes again after `done`: no wake-up is lost.
+ * A queue of keys with client-go's guarantees. A waiting key is queued only once. A key that is being processed is not
+ * given to another worker. A key that is added while it is being processed is queued again after `done`, so no wake-up
+ * is lost.
  */
 export interface Workqueue {
   add(key: string, options?: AddOptions): void;
-  /** Adds after the back-off of the key's failures in a row. */
+  /** Adds the key after a backoff that depends on its consecutive failures. */
   addRateLimited(key: string): void;
-  /** The key succeeded: its next failure waits shortly again. */
+  /** Resets the key's backoff after a success. */
   forget(key: string): void;
-  /** The next key, or undefined once the queue is shut down. */
+  /** Returns the next key, or undefined once the queue is shut down. */
   next(): Promise<string | undefined>;
   done(key: string): void;
-  /** Nothing new is given out; waiting `next` calls end. */
+  /** Stops handing out keys and resolves the pending `next` calls. */
   shutDown(): void;
   readonly depth: number;
-  /** How long the keys in work have been so: seconds, sum and longest. */
+  /** Returns the total and the longest time, in seconds, that the keys in progress have taken so far. */
   unfinished(): { readonly sum: number; readonly longest: number };
 }
 
@@ -48,7 +55,7 @@ export interface WorkqueueOptions {
   readonly clock?: Clock;
 }
 
-/** A key that waits: for its turn, or for its time. */
+/** A key that is waiting for a worker or for its delay to expire. */
 interface Entry {
   readonly key: string;
   readonly priority: Priority;
@@ -65,14 +72,14 @@ class PriorityWorkqueue implements Workqueue {
   readonly #clock: Clock;
   readonly #limiter: RateLimiter;
   readonly #observer: WorkqueueObserver | undefined;
-  // An entry in a heap counts only while the map has this very entry: replacing one is cheap that way.
+  // A heap entry is valid only while the matching map holds the same instance, which makes replacing an entry cheap.
   readonly #ready = createHeap<Entry>(comesFirst);
   readonly #waiting = new Map<string, Entry>();
   readonly #later = createHeap<Entry>((a, b) => a.readyAt < b.readyAt);
   readonly #delayed = new Map<string, Entry>();
-  /** Keys in work, and when they were given out. */
+  /** The keys in progress, and when each was handed out. */
   readonly #working = new Map<string, number>();
-  /** Keys that were added while in work. */
+  /** The keys that were added while they were in progress. */
   readonly #again = new Map<string, Priority>();
   readonly #idle: ((key: string | undefined) => void)[] = [];
   #order = 0;
@@ -196,7 +203,8 @@ class PriorityWorkqueue implements Workqueue {
       if (!first || this.#waiting.get(first.key) !== first) continue;
       const now = this.#clock.monotonic();
       this.#waiting.delete(first.key);
-      // The pass that begins now sees everything and says itself when to look again.
+      // Drop a delayed entry, because the reconcile that starts now sees the latest state and schedules its own
+      // requeue.
       this.#delayed.delete(first.key);
       this.#working.set(first.key, now);
       this.#observer?.depth(this.#waiting.size);

@@ -3,8 +3,9 @@ import type { RequestObserver } from "../kube/client.ts";
 import type { ReflectorObserver } from "../kube/reflector.ts";
 
 /**
- * Requests to the API server under client-go's names; without an answer the code is `<error>`.
- * @param host `host:port` of the API server.
+ * Registers the metrics for API server requests under client-go's names. The code is `<error>` if there was no
+ * response.
+ * @param host The `host:port` of the API server.
  */
 export function createRequestMetrics(registry: Registry, host: string): RequestObserver {
   const total = new Counter({
@@ -28,7 +29,10 @@ export function createRequestMetrics(registry: Registry, host: string): RequestO
   };
 }
 
-/** Lists and watches by resource, under the names that client-go's reflector had. A list at rest is a fault. */
+/**
+ * Registers counters of lists and watches by resource, under the names that client-go's reflector used. A list in a
+ * steady state indicates a fault.
+ */
 export function createReflectorMetrics(
   registry: Registry,
 ): Required<Pick<ReflectorObserver, "listed" | "watchStarted" | "failed">> {
@@ -50,7 +54,7 @@ export function createReflectorMetrics(
   };
 }
 
-/** Call the answer whenever leadership changes. */
+/** Registers the leader election gauge. Call the returned function whenever leadership changes. */
 export function createLeaderMetrics(registry: Registry, name: string): (leading: boolean) => void {
   const gauge = new Gauge({
     name: "leader_election_master_status",

@@ -1,51 +1,57 @@
 import type { JetCluster, JetClusterStatus } from "../api/jet-cluster.ts";
 
-/** What is exported about one JetCluster: plain facts, told by the controller after each pass. */
+/** The data from which the metrics of one JetCluster are computed. The controller records it after each reconcile. */
 export interface ClusterFacts {
   readonly namespace: string;
   readonly name: string;
   readonly version: string;
-  /** Pods asked of the StatefulSet. */
+  /** The replica count of the StatefulSet. */
   readonly membersWanted: number;
   readonly membersReady: number;
-  /** Distinct member lists that members hold: 0 = no member answered, 1 = as it should be. */
+  /**
+   * The number of distinct member lists that members report. It is 1 in a healthy cluster, and 0 if no member
+   * responded.
+   */
   readonly views: number;
   readonly clusterState: string | undefined;
   readonly quorum: { readonly base: number; readonly needed: number; readonly live: number } | undefined;
   readonly operation:
     | { readonly kind: string; readonly startedAtMillis: number; readonly stepStartedAtMillis: number }
     | undefined;
-  /** Of an archive that is saved or restored. */
+  /** The progress of a running save or restore. */
   readonly progress: { readonly step: string; readonly entries: number; readonly entriesTotal: number } | undefined;
-  /** The newest verified one. */
+  /** The newest verified archive or backup. */
   readonly archive:
     | { readonly bytes: number; readonly verifiedAtMillis: number; readonly seconds: number | undefined }
     | undefined;
-  /** The time that the newest good copy of the state is of, in milliseconds, by where it is. */
+  /**
+   * For each location, the time of the data in the newest successful backup or archive, in milliseconds since the
+   * epoch.
+   */
   readonly backups: readonly { readonly place: "volume" | "bucket"; readonly atMillis: number }[];
   readonly conditions: readonly { readonly type: string; readonly status: "True" | "False" | "Unknown" }[];
-  /** How many things of each kind a stop of all members would lose, without what the spec accepts. */
+  /** The number of items of each kind that a stop would lose, excluding those that `mayLose` lists. */
   readonly notKept: Readonly<Record<string, number>>;
   /** Set while a loss of state has not been acknowledged. */
   readonly loss?: "certain" | "possible";
   readonly blockedBy: readonly string[];
   readonly jobs: Readonly<Record<string, number>>;
-  /** Jobs with large state by whether their snapshots hold all of it. */
+  /** The number of jobs with large state, by snapshot completeness. */
   readonly snapshots: Readonly<Record<string, number>>;
-  /** Jobs whose snapshots do not. */
+  /** The jobs whose snapshots are incomplete. */
   readonly incomplete: readonly IncompleteSnapshot[];
 }
 
 type JobStatus = NonNullable<JetClusterStatus["jobs"]>[number];
 
 interface IncompleteSnapshot {
-  /** Its name, or its id where it has none. */
+  /** The job's name, or its ID if it has no name. */
   readonly job: string;
   readonly emitted: number;
   readonly stored: number;
 }
 
-/** The facts that a status tells. */
+/** Extracts the data for metrics from a status. */
 export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus): ClusterFacts {
   const { operation, archive } = status;
   return {

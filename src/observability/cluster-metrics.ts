@@ -3,13 +3,16 @@ import type { ClusterFacts } from "./cluster-facts.ts";
 import { type Sample, WideGauge } from "./wide-gauge.ts";
 
 export interface ClusterMetrics {
-  /** Replaces what is exported about this cluster. */
+  /** Replaces the exported metrics of this cluster. */
   record(facts: ClusterFacts): void;
-  /** The cluster is gone, and all its series with it. */
+  /** Removes all series of a deleted cluster. */
   forget(namespace: string, name: string): void;
 }
 
-/** One exported metric: its own labels beside namespace and name, and its samples of one cluster. */
+/**
+ * Defines one exported metric: its labels in addition to namespace and name, and how to compute its samples for a
+ * cluster.
+ */
 interface Measure {
   readonly name: string;
   readonly help: string;
@@ -17,7 +20,10 @@ interface Measure {
   readonly samples: (facts: ClusterFacts, nowMillis: number) => readonly Sample[];
 }
 
-/** States of the engine (`com.hazelcast.cluster.ClusterState`); members that disagree, or say another one, are `Other`. */
+/**
+ * The values of `com.hazelcast.cluster.ClusterState`. The metric reports `Other` if members disagree or report an
+ * unknown state.
+ */
 const states = ["ACTIVE", "NO_MIGRATION", "FROZEN", "PASSIVE", "IN_TRANSITION"];
 const statuses = ["True", "False", "Unknown"];
 
@@ -25,7 +31,7 @@ const one = (value: number | undefined): readonly Sample[] => (value === undefin
 const oneHot = (label: string, values: readonly string[], chosen: string, more: Record<string, string> = {}) =>
   values.map((value): Sample => [{ ...more, [label]: value }, value === chosen ? 1 : 0]);
 
-/** Their help texts are also the table in docs/metric-names.md. */
+/** The table in docs/metric-names.md contains the same help texts. */
 const measures: readonly Measure[] = [
   measure("info", "Always 1. The label has the Hazelcast version.", (c) => [[{ version: c.version }, 1]], ["version"]),
   measure("members_wanted", "Replica count of the StatefulSet.", (c) => one(c.membersWanted)),
@@ -133,9 +139,9 @@ const measures: readonly Measure[] = [
 ];
 
 /**
- * `jetcluster_*`, labels namespace and name. Each scrape is computed from the latest facts, so that nothing of a former
- * state or of a deleted cluster stays behind.
- * @param now milliseconds since the epoch, for ages.
+ * Registers the `jetcluster_*` metrics, which have the labels namespace and name. Each scrape is computed from the
+ * latest facts, so no series of an earlier state or a deleted cluster remains.
+ * @param now Returns milliseconds since the epoch. It is used to compute ages.
  */
 export function createClusterMetrics(registry: Registry, now: () => number): ClusterMetrics {
   const clusters = new Map<string, ClusterFacts>();

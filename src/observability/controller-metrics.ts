@@ -5,15 +5,15 @@ import { createWorkqueueMetrics, type Unfinished } from "./workqueue-metrics.ts"
 const results = ["success", "requeue_after", "error", "conflict"] as const;
 
 export interface ControllerMetricsOptions {
-  /** Value of the label `controller`, and of `name` of its queue. */
+  /** The value of the `controller` label, and of the `name` label of the controller's workqueue. */
   readonly controller: string;
   readonly workers: number;
   readonly unfinished: Unfinished;
 }
 
 /**
- * Passes over objects under controller-runtime's names, and the queue before them. A conflict is a result of its own: it
- * is no failure, the next pass has the newer object.
+ * Registers the reconcile metrics under controller-runtime's names, and the metrics of the controller's workqueue. A
+ * conflict is a separate result and not an error, because the next reconcile sees the newer object.
  */
 export function createControllerMetrics(registry: Registry): (options: ControllerMetricsOptions) => ControllerObserver {
   const common = { labelNames: ["controller"] as const, registers: [registry] };

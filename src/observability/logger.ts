@@ -5,24 +5,27 @@ import { redact, redactText } from "./redaction.ts";
 type Level = "error" | "warn" | "info" | "debug";
 type Fields = Readonly<Record<string, unknown>>;
 
-/** One line for each call; never throws. Secrets and long values are taken out (redaction.ts). */
+/**
+ * Writes one line for each call and never throws. Secrets are masked and long values are truncated
+ * (src/observability/redaction.ts).
+ */
 export interface Logger {
   error(message: string, fields?: Fields): void;
   warn(message: string, fields?: Fields): void;
   info(message: string, fields?: Fields): void;
   debug(message: string, fields?: Fields): void;
-  /** A logger that puts `fields` on each line. */
+  /** Returns a logger that adds `fields` to every line. */
   child(fields: Fields): Logger;
 }
 
 export interface LoggerOptions {
   readonly level: Level;
   readonly format: "json" | "text";
-  /** Where lines go; standard error by default. */
+  /** The output stream. Defaults to standard error. */
   readonly stream?: NodeJS.WritableStream;
 }
 
-/** JSON lines for machines; for people `12:00:00.000 INFO message key=value …`. */
+/** Creates a logger that writes either JSON lines or text such as `12:00:00.000 INFO message key=value …`. */
 export function createLogger(options: LoggerOptions): Logger {
   const winston = createWinston({
     level: options.level,
@@ -53,7 +56,7 @@ function wrap(winston: Winston, bound: Fields): Logger {
   };
 }
 
-/** A getter of a logged object may throw; the line must come all the same. */
+/** A getter of a logged object may throw. The line must still be logged. */
 function safely(fields: Fields): Fields {
   try {
     return redact(fields) as Fields;

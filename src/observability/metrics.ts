@@ -9,7 +9,7 @@ export interface Metrics {
   readonly forController: (options: ControllerMetricsOptions) => ControllerObserver;
   readonly requests: RequestObserver;
   readonly reflectors: ReflectorObserver;
-  /** To be called whenever leadership changes. */
+  /** Call this whenever leadership changes. */
   readonly leading: (isLeader: boolean) => void;
 }
 
@@ -17,13 +17,14 @@ export interface MetricsOptions {
   readonly leaseName: string;
   /** `host:port` of the API server. */
   readonly apiServer: string;
-  /** The operator's own. */
+  /** The operator's version. */
   readonly version: string;
 }
 
 /** Registers the metrics that all controllers share. Call it once per registry. docs/metric-names.md lists all metrics. */
 export function createMetrics(registry: Registry, options: MetricsOptions): Metrics {
-  // By default the process is woken every 10 ms, which costs as much as a hundred clusters at rest.
+  // By default, event loop monitoring wakes the process every 10 ms, which costs as much CPU as a hundred idle
+  // clusters.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 200 });
   new Gauge({
     name: "jet_operator_build_info",

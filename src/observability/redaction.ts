@@ -9,7 +9,8 @@ export function redactText(text: string): string {
 }
 
 /**
- * Plain data that is safe to log: secrets replaced, errors with their causes, long and deep values cut, cycles ended.
+ * Converts a value to plain data that is safe to log. It masks secrets, expands errors with their causes, and truncates
+ * long, deep and cyclic values.
  */
 export function redact(value: unknown, depth = 0): unknown {
   if (typeof value === "string") return redactText(value);
@@ -26,7 +27,10 @@ export function redact(value: unknown, depth = 0): unknown {
   );
 }
 
-/** No stack for the errors that say what they are; `cause` tells what was underneath. */
+/**
+ * Returns the loggable fields of an error, including its `cause`. The stack is omitted for errors whose class already
+ * identifies the problem.
+ */
 function errorFields(error: Error, depth: number): Record<string, unknown> {
   const own = Object.fromEntries(
     Object.entries(error).filter(([name]) => !["name", "message", "stack"].includes(name)),
@@ -40,7 +44,7 @@ function errorFields(error: Error, depth: number): Record<string, unknown> {
   };
 }
 
-/** Faults of the program rather than of the world: only for these does the stack help. */
+/** Whether the error indicates a bug rather than an external failure. A stack trace helps only with bugs. */
 function isUnexpected(error: Error): boolean {
   return ["Error", "TypeError", "ReferenceError", "RangeError", "SyntaxError", "AssertionError"].includes(error.name);
 }

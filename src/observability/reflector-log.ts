@@ -3,8 +3,8 @@ import type { ReflectorObserver } from "../kube/reflector.ts";
 import type { Logger } from "./logger.ts";
 
 /**
- * Says once what cannot be read, with what helps, and once that it can be again. Without it an operator that may not list, or
- * whose CustomResourceDefinition is missing, would wait without a word.
+ * Logs once, with a remedy, when a resource cannot be listed or watched, and once more when it recovers. Without this,
+ * an operator that lacks list permission or its CustomResourceDefinition would wait silently.
  */
 export function logReflectors(logger: Logger): Required<Pick<ReflectorObserver, "watchStarted" | "failed">> {
   const failing = new Map<string, string>();

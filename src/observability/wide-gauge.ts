@@ -7,11 +7,17 @@ export interface WideGaugeOptions {
   readonly name: string;
   readonly help: string;
   readonly labelNames: readonly string[];
-  /** Asked at each scrape: samples by the labels that they have in common, which no other group has. */
+  /**
+   * Called on each scrape. Returns the samples, grouped by the labels that they share. Each group must have a unique
+   * set of shared labels.
+   */
   readonly groups: () => Iterable<readonly [common: Labels, samples: readonly Sample[]]>;
 }
 
-/** A gauge of tens of thousands of series. prom-client keeps several objects for each, more than all else that the operator knows of a cluster. */
+/**
+ * A gauge for tens of thousands of series, which can render its own text. prom-client keeps several objects per series,
+ * which takes more memory than everything else that the operator holds for a cluster.
+ */
 export class WideGauge extends Gauge {
   readonly #options: WideGaugeOptions;
 
@@ -30,14 +36,14 @@ export class WideGauge extends Gauge {
     this.#options = options;
   }
 
-  /** What prom-client would write, piece by piece. */
+  /** Yields the same text as prom-client would write, in pieces. */
   *texts(): Generator<string> {
     const { name, help, groups } = this.#options;
     yield `# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}\n# TYPE ${name} gauge\n`;
     for (const [common, samples] of groups()) {
       if (samples.length === 0) continue;
       const start = `${name}{${labelsText(common).slice(1)}`;
-      // Of samples with the same labels the last counts.
+      // If several samples have the same labels, the last one wins.
       const lines = new Map<string, string>();
       for (const [own, value] of samples) {
         const labels = labelsText(own);
@@ -48,16 +54,22 @@ export class WideGauge extends Gauge {
   }
 }
 
-/** Small enough to die young: as one string a scrape of thousands of clusters would take a third of the heap. */
+/**
+ * Chunks of this size are collected in the young generation. As a single string, a scrape of thousands of clusters
+ * would take a third of the heap.
+ */
 const partCharacters = 32 * 1024;
 
-/** Lets wide gauges write their own text. For Prometheus' format, without default labels. */
+/**
+ * A registry that lets each `HighCardinalityGauge` render its own text. It supports only the Prometheus text format,
+ * without default labels.
+ */
 export class WideRegistry extends Registry {
   override async metrics(): Promise<string> {
     return Buffer.concat(await this.parts()).toString();
   }
 
-  /** The same text, outside of the heap. */
+  /** Returns the same text as `metrics`, in buffers outside the JavaScript heap. */
   async parts(): Promise<Buffer[]> {
     const parts: Buffer[] = [];
     let text = "";
@@ -79,7 +91,7 @@ export class WideRegistry extends Registry {
 const special = /[\\\n"]/g;
 const escaped = (character: string) => (character === "\n" ? "\\n" : `\\${character}`);
 
-/** Each with a comma before it. */
+/** Formats the labels, each preceded by a comma. */
 function labelsText(labels: Labels): string {
   let text = "";
   for (const name in labels) text += `,${name}="${labels[name]?.replace(special, escaped)}"`;

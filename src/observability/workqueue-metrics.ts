@@ -1,10 +1,13 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { WorkqueueObserver } from "../kube/workqueue.ts";
 
-/** From 1 ms to about 17 minutes, ×4: client-go's range in fewer steps. */
+/**
+ * From 1 ms to about 17 minutes, each about four times the previous one. This covers client-go's range with fewer
+ * buckets.
+ */
 const buckets = [0.001, 0.004, 0.016, 0.064, 0.25, 1, 4, 16, 64, 256, 1_024];
 
-/** How long the keys in work have been so: seconds, sum and longest. */
+/** Returns how long the items in progress have been running, in seconds: the sum and the longest time. */
 export type Unfinished = () => { readonly sum: number; readonly longest: number };
 
 /**

@@ -1,19 +1,27 @@
-/** A user's name, which may hold anything: what a terminal would obey is shown as JSON writes it. */
+/**
+ * Makes a user-supplied name safe to print. A name with control characters or surrounding whitespace is shown as an
+ * escaped JSON string.
+ */
 export function printableName(name: string): string {
   return /^[^\p{C}\p{Z}]([^\p{C}\u2028\u2029]*[^\p{C}\p{Z}])?$/u.test(name) ? name : escaped(JSON.stringify(name));
 }
 
-/** A sentence with users' text in it, on one line: what a terminal would obey is escaped. */
+/**
+ * Makes text that contains user input safe to print. It joins the text into one line and escapes control characters.
+ */
 export function printableText(text: string): string {
   return escaped(text.replace(/\s+/g, " ").trim());
 }
 
-/** One line of a log, tabs included. */
+/** Escapes the control characters in a log line, except for tabs. */
 export function printableLine(line: string): string {
   return line.replace(/[^\P{C}\t]|[\u2028\u2029]/gu, escapeOf);
 }
 
-/** JSON for programs that a terminal may show as well: the same value, with more of it escaped than JSON asks for. */
+/**
+ * Formats a value as JSON that is also safe to print in a terminal. It parses to the same value, but escapes more
+ * characters than JSON requires.
+ */
 export function printableJson(value: unknown): string {
   const text = JSON.stringify(value, undefined, 2);
   return text.replace(/[^\P{C}\n]|[\u2028\u2029]/gu, (character) =>

@@ -1,17 +1,17 @@
 import stringWidth from "string-width";
 import { wrap } from "./wrap.ts";
 
-/** Text, or text in a colour: the colour's own characters take no room. */
+/** Plain or colored text. Color codes do not count toward the column width. */
 export type Cell = string | { readonly text: string; paint(text: string): string };
 
 const gap = "  ";
-/** A column that gives way keeps this many places. */
+/** A column is never shrunk below this width. */
 const narrowest = 8;
 
 /**
- * Columns as wide as they need to be.
- * @param width of the terminal: where the rows are longer, the widest columns give way, and what does not fit goes on below.
- * Without it nothing is broken.
+ * Renders a table whose columns are as wide as their content.
+ * @param width The width of the terminal. If the rows are longer, the widest columns are shrunk and their text wraps.
+ * If it is omitted, nothing wraps.
  */
 export function table(rows: readonly (readonly Cell[])[], width = Number.POSITIVE_INFINITY): string {
   const widths = fitted(naturalWidths(rows), width);
@@ -35,7 +35,8 @@ function fitted(natural: readonly number[], width: number): number[] {
   for (let excess = excessOf(); excess > 0; excess = excessOf()) {
     const widest = Math.max(...widths);
     if (widest <= narrowest) break;
-    // Down to the next widest column at once, so that a very long cell costs no time; equally wide ones take turns.
+    // Shrink to the next widest column in one step, so that a very long cell does not need many iterations. Columns of
+    // equal width shrink in turn.
     const next = Math.max(0, ...widths.filter((each) => each < widest));
     const isAlone = widths.filter((each) => each === widest).length === 1;
     widths[widths.indexOf(widest)] = Math.max(narrowest, isAlone ? Math.max(next, widest - excess) : widest - 1);

@@ -1,6 +1,9 @@
 import stringWidth from "string-width";
 
-/** Lines of at most `width` columns, broken between words; a word that is longer is broken inside. Always one line at least. */
+/**
+ * Wraps text at word boundaries into lines of at most `width` columns. A longer word is split. The result always has at
+ * least one line.
+ */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = "";

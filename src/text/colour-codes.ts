@@ -1,7 +1,10 @@
 // biome-ignore lint/suspicious/noControlCharactersInRegex: an ANSI colour code starts with the escape character
 const colourCode = /\u001b\[[\d;:]*m/g;
 
-/** Removes the ANSI colour codes that the engine writes to its log. Other escape sequences are left for the caller to escape. */
+/**
+ * Removes the ANSI color codes that the engine writes to its log. Other escape sequences are left for the caller to
+ * escape.
+ */
 export function withoutColourCodes(text: string): string {
   return text.replace(colourCode, "");
 }

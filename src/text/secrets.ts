@@ -57,7 +57,10 @@ export function withoutSecrets(text: string): string {
     });
 }
 
-/** Tells keys and tokens from the names of pods, classes and files, UUIDs and JVM options, which can be just as long. */
+/**
+ * Distinguishes keys and tokens from UUIDs, JVM options and the names of pods, classes and files, which can be just as
+ * long.
+ */
 function looksRandom(run: string): boolean {
   const pieces = run.split(/[_+/=-]/).filter((piece) => piece.length >= shortestKey);
   const isHexOrBase32 = (piece: string) => hasDigit(piece) && /[a-z]/i.test(piece) && !hasBothCases(piece);

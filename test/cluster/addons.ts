@@ -3,7 +3,7 @@ import { ApiError, type KubeApi } from "./kube-watch.ts";
 const rbac = "/apis/rbac.authorization.k8s.io/v1";
 const read = ["list", "watch"];
 
-/** What CoreDNS reads, as in its own deployment. */
+/** The permissions of CoreDNS, as in its upstream deployment. */
 const coreDnsRole = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRole",
@@ -22,7 +22,7 @@ const coreDnsBinding = {
   subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name: "system:coredns" }],
 };
 
-/** Objects that the cluster's own parts need; the storage class comes from the provisioner. */
+/** Creates the objects that the cluster's own components need. The provisioner creates the StorageClass. */
 export async function applyAddons(api: KubeApi): Promise<void> {
   await createOnce(api, `${rbac}/clusterroles`, coreDnsRole);
   await createOnce(api, `${rbac}/clusterrolebindings`, coreDnsBinding);

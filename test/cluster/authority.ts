@@ -5,17 +5,19 @@ import { run } from "./run.ts";
 
 export interface Identity {
   readonly name: string;
-  /** Common name and organisations: who it is, and which groups it is in. */
+  /** The common name identifies the user, and the organizations are the user's groups. */
   readonly subject: string;
   readonly alternatives?: readonly string[];
 }
 
-/** A certificate authority for tests in a directory of its own; what is there already is kept. */
+/** A CA for tests, stored in its own directory. Existing keys and certificates are reused. */
 export interface Authority {
-  /** Path of a file of the authority: `ca.crt`, `<identity>.crt`, `<identity>.key`, `service-accounts.key`. */
+  /**
+   * Returns the path of one of the CA's files: `ca.crt`, `<identity>.crt`, `<identity>.key` or `service-accounts.key`.
+   */
   path(file: string): string;
   issue(identity: Identity): Promise<void>;
-  /** Text of a kubeconfig for an identity that has been issued. */
+  /** Returns the content of a kubeconfig for an identity whose certificate has been issued. */
   kubeconfig(identity: string, server: string): string;
 }
 
@@ -55,11 +57,11 @@ async function issue(path: Authority["path"], { name, subject, alternatives }: I
     ...["-set_serial", `0x${randomBytes(16).toString("hex")}`, "-days", "3650", "-extfile", extensions],
     ...["-out", path(`${name}.crt.new`)],
   );
-  // In one step: a half-written certificate would be kept for ever.
+  // Rename atomically, because a partially written certificate would be reused forever.
   renameSync(path(`${name}.crt.new`), path(`${name}.crt`));
 }
 
-/** Text of a kubeconfig whose credentials are the files that `path` names. */
+/** Returns the content of a kubeconfig that refers to the credential files located by `path`. */
 export function kubeconfigOf(path: Authority["path"], identity: string, server: string): string {
   return `apiVersion: v1
 kind: Config

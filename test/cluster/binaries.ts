@@ -37,7 +37,7 @@ const programs = {
     target: ".",
     version: usualKubernetes,
     links: ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"],
-    // Without these flags the version is a placeholder, and the kubelet refuses to talk to it.
+    // Without these flags, the binary reports a placeholder version, which the kubelet rejects.
     linkerFlags: `-X ${versionPackage}.gitVersion=v${usualKubernetes} -X ${versionPackage}.gitMajor=${kubernetesMajor} -X ${versionPackage}.gitMinor=${kubernetesMinor}`,
     minutes: "8 to 20",
   },
@@ -78,7 +78,7 @@ export async function ensureBinaries(
   }
 }
 
-/** Where the program is that is called by this name. */
+/** Maps a program name to the path of its executable. */
 type FileOf = (link: string) => string;
 
 async function kubernetesFiles(version: string, progress: Progress): Promise<FileOf> {

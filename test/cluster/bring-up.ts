@@ -21,7 +21,10 @@ import { className } from "./volumes.ts";
 
 const [firstNode] = nodePlans;
 
-/** Starts what does not run yet. @throws Error naming what is missing on this machine, or what did not start. */
+/**
+ * Starts every component that is not running yet.
+ * @throws Error that names the missing prerequisite or the component that failed to start
+ */
 export async function bringUp(
   nodes: readonly NodePlan[],
   families: readonly IpFamily[],
@@ -43,7 +46,9 @@ export async function bringUp(
   await waitForServices(api, progress);
 }
 
-/** A node of the last time that is not wanted now: without its object its pods move to the others. */
+/**
+ * Deletes the Node objects of an earlier run that are no longer needed, so that their pods move to the remaining nodes.
+ */
 async function forgetOtherNodes(nodes: readonly NodePlan[], api: KubeApi): Promise<void> {
   const { items } = (await api.request("GET", "/api/v1/nodes")) as { items: { metadata: { name: string } }[] };
   for (const { metadata } of items) {
@@ -52,7 +57,7 @@ async function forgetOtherNodes(nodes: readonly NodePlan[], api: KubeApi): Promi
   }
 }
 
-/** After an unclean end: what is left of the last run goes, unless all of it can still be used. */
+/** Removes what an unclean shutdown left behind, unless all of it is still usable. */
 async function clearRemains(progress: Progress): Promise<void> {
   if (machineRestarted()) {
     progress("the machine was restarted while the cluster ran: starting from nothing");
@@ -70,7 +75,9 @@ async function clearRemains(progress: Progress): Promise<void> {
   }
 }
 
-/** True when the holder is complete and lives in the network namespace that the name leads to. */
+/**
+ * Whether the node's holder process has all its mounts and runs in the network namespace that is named after the node.
+ */
 async function baseIsWhole(node: NodePlan): Promise<boolean> {
   const holder = nodeProcesses(node).running("holder");
   if (!holder || !mountsAreComplete(holder) || !(await hasNetwork(node))) return false;
@@ -110,7 +117,7 @@ async function startNode(node: NodePlan, pauseTar: string, api: KubeApi, progres
   if (began > 0) progress(`node ${node.name} is Ready`);
 }
 
-/** Ends containerd and the kubelet and starts them again, as an upgrade of the node does; pods go on meanwhile. */
+/** Restarts containerd and the kubelet, as a node upgrade does. Pods keep running. */
 export async function restartDaemons(node: NodePlan = firstNode, progress: Progress = () => {}): Promise<void> {
   await restartComponent("containerd", node);
   await waitForRuntime(node, progress);
@@ -135,16 +142,19 @@ interface NodeObject {
   readonly status: { readonly conditions?: readonly { type: string; status: string; lastHeartbeatTime: string }[] };
 }
 
-/** Ready as the kubelet reported it after `sinceMillis`: an older report may be from before the last end. */
+/** Whether the kubelet reported Ready after `sinceMillis`. An older report may date from before the last shutdown. */
 async function nodeReady(api: KubeApi, node: NodePlan, sinceMillis: number): Promise<true | undefined> {
   const { status } = (await api.request("GET", `/api/v1/nodes/${node.name}`)) as NodeObject;
   const ready = status.conditions?.find(({ type }) => type === "Ready");
-  // The API's times have no fractions of a second.
+  // API timestamps have a resolution of one second.
   const isNew = ready !== undefined && Date.parse(ready.lastHeartbeatTime) >= sinceMillis - 1_000;
   return isNew && ready.status === "True" ? true : undefined;
 }
 
-/** What pods need beside a node: cluster DNS, storage, and the account of the namespace `default`. */
+/**
+ * Waits for what pods need in addition to a node: cluster DNS, storage, and the ServiceAccount of the namespace
+ * `default`.
+ */
 async function waitForServices(api: KubeApi, progress: Progress): Promise<void> {
   const resolver = new Resolver({ timeout: 1_000, tries: 1 });
   resolver.setServers([addresses.master]);

@@ -35,15 +35,16 @@ const identities: readonly Identity[] = [
   })),
 ];
 
-/** A certificate authority, one certificate for each component, and the key that signs service account tokens. */
+/** Creates the CA, a certificate for each component, and the key that signs ServiceAccount tokens. */
 export async function makeCertificates(): Promise<void> {
   const authority = await createAuthority(certificateDirectory);
   for (const identity of identities) await authority.issue(identity);
 }
 
 /**
- * A kubeconfig for a user of the cluster who may do only what RBAC allows the user or the groups.
- * @returns the path of the file. @throws Error for a name that cannot be one.
+ * Writes a kubeconfig for a user who has only the RBAC permissions of that user and the given groups.
+ * @returns the path of the file
+ * @throws Error for an invalid user or group name
  */
 export async function userKubeconfig(user: string, groups: readonly string[] = []): Promise<string> {
   for (const name of [user, ...groups]) {

@@ -4,18 +4,22 @@ import { nodeProcesses } from "./holder.ts";
 import { hasNetwork } from "./network.ts";
 import { clusterId, nodePlans, stateDirectory } from "./paths.ts";
 
-/** Names of namespaces, links and cgroups are the whole machine's: this file says whose they are. */
+/**
+ * The names of network namespaces, links and cgroups are global to the machine. A file in this directory records which
+ * cluster owns them.
+ */
 const directory = "/run/jet-operator";
 const file = join(directory, clusterId);
 
-/** The state directory of the cluster that uses the machine-wide names; undefined when none does. */
+/** Returns the state directory of the cluster that owns the machine-wide names, or undefined if there is none. */
 function claimant(): string | undefined {
   return existsSync(file) ? readFileSync(file, "utf8").trim() : undefined;
 }
 
 /**
- * Takes the machine-wide names for this cache's cluster, before anything is made under them.
- * @throws Error when they are somebody else's.
+ * Reserves the machine-wide names for the cluster of this cache directory. Call it before creating anything with those
+ * names.
+ * @throws Error if another cluster or program uses them
  */
 export async function claimNames(): Promise<void> {
   const other = claimant();
@@ -32,7 +36,7 @@ export async function claimNames(): Promise<void> {
   writeFileSync(file, `${stateDirectory}\n`);
 }
 
-/** True when the machine-wide names are this cluster's to remove. */
+/** Whether this cluster owns the machine-wide names, and may therefore remove the resources that have them. */
 export function namesAreOurs(): boolean {
   return claimant() === stateDirectory || nodePlans.some((node) => nodeProcesses(node).running("holder") !== undefined);
 }
@@ -42,11 +46,11 @@ export function releaseNames(): void {
   try {
     rmdirSync(directory);
   } catch {
-    // Another cluster's claim is in it.
+    // The directory still contains the reservation of another cluster.
   }
 }
 
-/** True when this machine was started again since the cluster ran, so that its data may be incomplete. */
+/** Whether the machine has rebooted since the cluster was started, in which case its data may be incomplete. */
 export function machineRestarted(): boolean {
   return nodePlans.some((node) => nodeProcesses(node).outlivedByMachine());
 }

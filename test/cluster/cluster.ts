@@ -13,15 +13,24 @@ import { run } from "./run.ts";
 import { tearDown } from "./tear-down.ts";
 
 export interface UpOptions {
-  /** Default 1. Further nodes that already run stay. Their zones are a, b and c. */
+  /**
+   * The number of nodes, 1 by default. Additional nodes that are already running are kept. The nodes are in zones a, b
+   * and c.
+   */
   readonly nodes?: NodePlan["index"];
-  /** Default IPv4 alone; the primary one first. IPv6 needs a single node. A cluster with other families is purged first. */
+  /**
+   * The IP families, primary first. The default is IPv4 only. IPv6 requires a single node. An existing cluster with
+   * other families is purged first.
+   */
   readonly ipFamilies?: readonly IpFamily[];
 }
 
 const lockName = `${clusterId}-cluster`;
 
-/** Brings the cluster up, or what of it does not run; its state of the last time is kept. Under a second when it is up. */
+/**
+ * Starts the cluster, or the components that are not running, and keeps the state of the previous run. Takes less than
+ * a second if the cluster is already up.
+ */
 export async function up(options: UpOptions, progress: Progress): Promise<void> {
   const { nodes = 1, ipFamilies: families = ["IPv4"] } = options;
   if (nodes > 1 && families.includes("IPv6")) throw new Error(`nodes is ${nodes}; with IPv6 only 1 is accepted`);
@@ -32,15 +41,15 @@ export async function up(options: UpOptions, progress: Progress): Promise<void> 
   });
 }
 
-/** A node that was up when the cluster ended uncleanly comes back with it. */
+/** A node that was running when the cluster shut down uncleanly is started again with it. */
 const wasStarted = (node: NodePlan) => nodeProcesses(node).names().length > 0;
 
 export interface DownOptions {
-  /** Also removes the state: certificates, etcd, volumes, imported images. */
+  /** Also removes the state: certificates, etcd data, volumes and imported images. */
   readonly purge?: boolean;
 }
 
-/** Ends the cluster and removes everything that it put on this machine outside its state directory. */
+/** Stops the cluster and removes everything that it created on this machine outside its state directory. */
 export async function down(options: DownOptions, progress: Progress): Promise<void> {
   await withLock(lockName, async () => {
     await tearDown(progress);
@@ -54,7 +63,7 @@ export interface ComponentStatus {
   readonly pid: number | undefined;
 }
 
-/** What should run and whether it does; a further node is listed only when it was started. */
+/** Lists the expected components and whether each is running. Additional nodes are listed only if they were started. */
 export function status(): ComponentStatus[] {
   const nodes = nodePlans.filter((node) => node.index === 1 || wasStarted(node));
   return nodes.flatMap((node) =>
@@ -68,18 +77,22 @@ export function status(): ComponentStatus[] {
 
 const runningNodes = () => nodePlans.filter((node) => nodeProcesses(node).running("holder"));
 
-/** The cluster, for tests; the functions fail with an Error while it is down. */
+/** Gives tests access to the cluster. The functions throw an Error while the cluster is down. */
 export const clusterHost = {
   kubeconfigPath: adminKubeconfig,
 
-  /** Makes the image in this file known to every node, under the name that it carries. */
+  /** Imports the image from a tar file into every node, under the name recorded in the file. */
   async importImage(tar: string): Promise<void> {
     const nodes = runningNodes();
     if (nodes.length === 0) throw new Error("the cluster is down: no image can be imported");
     for (const node of nodes) await importImageInto(node, resolve(tar));
   },
 
-  /** Runs the cluster's own kubectl as its administrator. @returns its output. @throws CommandFailed. */
+  /**
+   * Runs the cluster's kubectl as administrator.
+   * @returns its output
+   * @throws CommandFailed
+   */
   async kubectl(
     args: readonly string[],
     options: { readonly input?: string; readonly timeoutMillis?: number } = {},
@@ -88,13 +101,14 @@ export const clusterHost = {
     try {
       return await run(argv, options);
     } catch (error) {
-      // On a busy machine a new API server may need longer for its schema than kubectl waits: nothing was sent by then.
+      // On a busy machine, kubectl can time out while fetching the schema from a new API server. Nothing has been sent
+      // at that point, so a retry is safe.
       if (!/error validating data: Get .*Client\.Timeout exceeded/.test(String(error))) throw error;
       return await run(argv, options);
     }
   },
 
-  /** The command line that runs a program in a node's namespaces: its addresses, its mounts. Paths must be absolute. */
+  /** Returns a command line that runs a program in a node's network and mount namespaces. Paths must be absolute. */
   enter(argv: readonly string[], node: NodePlan = nodePlans[0]): string[] {
     const holder = nodeProcesses(node).running("holder");
     if (!holder) throw new Error(`${node.name} does not run`);

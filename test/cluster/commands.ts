@@ -10,7 +10,7 @@ npm run cluster -- down [--purge]      stop it; --purge also removes its state
 npm run cluster -- status              what of it runs
 npm run cluster -- kubectl ARGUMENTS   kubectl as its administrator`;
 
-/** Bad input: only the message is for the reader. */
+/** Invalid command-line input. Only the message is shown to the user. */
 class UsageError extends Error {
   override readonly name = "UsageError";
 }
@@ -63,8 +63,9 @@ function secondsSinceNow(): Progress {
 }
 
 /**
- * Runs one command line of `npm run cluster --`. @returns the exit code. @throws UsageError for one that is not known,
- * before anything is done.
+ * Runs one subcommand of `npm run cluster --`.
+ * @returns the exit code
+ * @throws UsageError for an unknown command line, before doing anything
  */
 export async function runCommand([name = "", ...args]: readonly string[]): Promise<number> {
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;

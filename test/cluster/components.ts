@@ -4,13 +4,16 @@ import { nodeComponents, provisioner } from "./node.ts";
 import { type NodePlan, nodePlans } from "./paths.ts";
 import { Hopeless, until } from "./run.ts";
 
-/** The first node carries the control plane too. */
+/** Returns the names of a node's components. The first node also runs the control plane. */
 export function componentsOf(node: NodePlan): string[] {
   const own = Object.keys(nodeComponents);
   return node.index === 1 ? [...Object.keys(controlPlane), "provisioner", ...own] : own;
 }
 
-/** Starts what does not run yet, in the node's namespaces. @throws Error when the node has no holder. */
+/**
+ * Starts the named components that are not running yet, in the node's namespaces.
+ * @throws Error if the node has no holder process
+ */
 export function startComponents(node: NodePlan, names: readonly string[]): void {
   const processes = nodeProcesses(node);
   const holder = processes.running("holder");
@@ -27,24 +30,27 @@ function commandLine(node: NodePlan, name: string): string[] {
   return command;
 }
 
-/** Ends a component and starts it again, as a crash or an upgrade would. */
+/** Stops a component and starts it again, as after a crash or an upgrade. */
 export async function restartComponent(name: string, node: NodePlan = nodePlans[0]): Promise<void> {
   await nodeProcesses(node).stop(name);
   startComponents(node, [name]);
 }
 
 export interface Waiting {
-  /** What is awaited, for the error and the progress lines. */
+  /** Describes what is awaited, for error and progress messages. */
   readonly what: string;
   readonly node: NodePlan;
-  /** Components without which waiting is pointless. */
+  /** The wait fails immediately if one of these components exits. */
   readonly components: readonly string[];
   readonly progress: (line: string) => void;
 }
 
 const limitMillis = 300_000;
 
-/** Tries until `probe` gives something. @throws Error with the last words of a component that ended meanwhile. */
+/**
+ * Polls until `probe` returns a value.
+ * @throws Error with the end of the log of a component that exited in the meantime
+ */
 export async function waitFor<T>(waiting: Waiting, probe: () => Promise<T | undefined>): Promise<T> {
   const { what, node, components, progress } = waiting;
   const processes = nodeProcesses(node);

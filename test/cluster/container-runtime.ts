@@ -3,14 +3,15 @@ import { createConnection } from "node:net";
 import type { ProcessRecord } from "./processes.ts";
 
 const answerMillis = 5_000;
-/** A gRPC message without a field: not compressed, 0 bytes. */
+/** An empty gRPC message: uncompressed, with a length of 0. */
 const emptyMessage = Buffer.alloc(5);
 
 /**
- * What the kubelet asks containerd first, and ends at once when that says "server is not initialized yet": it does while it looks
- * for its containers, when `ctr` has its answers already.
- * @param holder whose mounts have containerd's socket
- * @throws Error with what containerd says instead, or that it says nothing
+ * Sends the CRI Version request, which is the kubelet's first request to containerd. The kubelet exits immediately if
+ * the response is "server is not initialized yet". containerd responds that way while it recovers its containers, even
+ * though `ctr` already works.
+ * @param holder the process whose mount namespace contains containerd's socket
+ * @throws Error if containerd returns an error or does not respond
  */
 export function askRuntimeVersion(holder: ProcessRecord): Promise<true> {
   const socket = `/proc/${holder.pid}/root/run/containerd/containerd.sock`;
@@ -28,7 +29,7 @@ export function askRuntimeVersion(holder: ProcessRecord): Promise<true> {
     if (headers["grpc-status"] === "0") resolve(true);
     else reject(new Error(`containerd: ${headers["grpc-message"]}`));
   };
-  // An answer without a message has its status in front.
+  // A response without a message has its status in the headers instead of the trailers.
   stream.on("response", onStatus);
   stream.on("trailers", onStatus);
   stream.on("error", reject);

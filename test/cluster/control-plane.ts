@@ -8,8 +8,9 @@ import { addresses, adminKubeconfig, apiServer, auditLog, binaryDirectory, state
 export const binary = (name: string) => join(binaryDirectory, name);
 
 /**
- * Everything but what the control plane and nodes do among themselves: the operator, its tests' users, pods. Of nodes when
- * a pod was gone for good; of a StatefulSet what it was changed to.
+ * Logs the requests of the operator, test users and pods, but not the internal traffic of the control plane and nodes.
+ * It also logs pod deletions by nodes, which show when a pod was finally removed, and the bodies of StatefulSet
+ * patches.
  */
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -43,7 +44,7 @@ const coreDnsConfig = `cluster.local:53 in-addr.arpa:53 {
 }
 `;
 
-/** Configuration files of the control plane, in the state directory. */
+/** Writes the control plane's configuration files to the state directory. */
 export function writeControlPlaneFiles(): void {
   writeIfChanged(adminKubeconfig, kubeconfig("admin", apiServer));
   for (const name of ["controller-manager", "scheduler", "kube-proxy", "coredns"]) {
@@ -54,7 +55,7 @@ export function writeControlPlaneFiles(): void {
   mkdirSync(join(stateDirectory, "etcd"), { recursive: true, mode: 0o700 });
 }
 
-/** Command lines of the control plane by component name, in the order of their start. */
+/** The command lines of the control plane by component name, in start order. */
 export const controlPlane: Record<string, () => string[]> = {
   etcd: () => [
     binary("etcd"),

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { dirname } from "node:path";
 
 /**
- * Writes only what differs, and in one step: kube-proxy exits when its file is rewritten, and containerd reads a
- * half-written CNI file.
+ * Writes a file atomically, and only if its content differs. kube-proxy exits when its configuration file is rewritten,
+ * and containerd would read a partially written CNI file.
  */
 export function writeIfChanged(file: string, content: string): void {
   if (existsSync(file) && readFileSync(file, "utf8") === content) return;

@@ -9,9 +9,10 @@ import { run } from "./run.ts";
 export const chart = join(import.meta.dirname, "../../charts/jet-operator");
 
 /**
- * Runs the real Helm without anything of this machine's own Helm configuration.
- * @param kubeconfig without one it cannot reach any cluster.
- * @returns its standard output. @throws CommandFailed with what it said.
+ * Runs Helm, isolated from this machine's Helm configuration.
+ * @param kubeconfig without it, Helm cannot reach any cluster
+ * @returns the standard output
+ * @throws CommandFailed with Helm's error output
  */
 export async function helm(args: readonly string[], kubeconfig = "/dev/null"): Promise<string> {
   const program = await helmProgram();

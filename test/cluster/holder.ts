@@ -5,8 +5,9 @@ import { type Processes, type ProcessRecord, processesIn } from "./processes.ts"
 import { run, succeeds, until } from "./run.ts";
 
 /**
- * One sleeping process whose mount namespace all components of a node share, so that containerd sees the volumes that
- * the kubelet mounts; all mounts vanish with it. State directories are bound over the paths that programs expect.
+ * Starts the node's holder: a sleeping process that keeps a mount namespace alive. All components of the node share
+ * that namespace, so that containerd sees the volumes that the kubelet mounts, and all mounts disappear when the holder
+ * exits. State directories are bind-mounted over the paths that the programs expect.
  */
 export async function startHolder(node: NodePlan): Promise<ProcessRecord> {
   const processes = nodeProcesses(node);
@@ -30,12 +31,12 @@ export async function startHolder(node: NodePlan): Promise<ProcessRecord> {
   return holder;
 }
 
-/** The records of a node's components; the first node's are also those of the control plane. */
+/** Returns the process records of a node's components. Those of the first node include the control plane. */
 export function nodeProcesses(node: NodePlan): Processes {
   return processesIn(nodeState(node), nodeState(node));
 }
 
-/** Runs a program where the node's components live. */
+/** Returns a command line that runs a program in the holder's mount and network namespaces. */
 export function enter(holder: ProcessRecord, ...argv: string[]): string[] {
   return ["nsenter", "-t", String(holder.pid), "-m", "-n", "--", ...argv];
 }
@@ -46,10 +47,10 @@ async function ownMounts(holder: ProcessRecord): Promise<boolean> {
   return command === "sleep" && (await mounts(holder.pid)) !== (await mounts("self"));
 }
 
-/** Made last, in the holder's own mounts: an `up` that was killed half-way leaves a holder without it. */
+/** A marker file that is created last, inside the holder's mounts. It is missing if `up` was killed halfway. */
 const mountsComplete = "/run/containerd/mounts-complete";
 
-/** True when the holder sees all that the node's components need. */
+/** Whether the holder has all the mounts that the node's components need. */
 export function mountsAreComplete(holder: ProcessRecord): boolean {
   return existsSync(`/proc/${holder.pid}/root${mountsComplete}`);
 }
@@ -57,7 +58,10 @@ export function mountsAreComplete(holder: ProcessRecord): boolean {
 const bound = ["/var/lib/kubelet", "/var/lib/containerd", "/var/log/pods", "/etc/cni/net.d"];
 const empty = ["/run/containerd", "/run/netns", "/var/log/containers", "/var/lib/cni"];
 
-/** Values of machine-wide settings as the kubelet wants them: it would write them for the whole machine otherwise. */
+/**
+ * The sysctl values that the kubelet expects. They are bind-mounted over /proc/sys, because the kubelet would otherwise
+ * set them for the whole machine.
+ */
 const wanted: Record<string, string> = {
   "vm/overcommit_memory": "1",
   "vm/panic_on_oom": "0",
@@ -71,7 +75,7 @@ async function mountAll(node: NodePlan, holder: ProcessRecord): Promise<void> {
   const state = nodeState(node);
   const volumes = join(state, "..", "volumes");
   mkdirSync(volumes, { recursive: true });
-  // A copy of another namespace's mount in here would keep that namespace alive after its removal.
+  // Unmount inherited network namespace mounts. A copy here would keep that namespace alive after it is removed.
   const lines = [
     "mount --make-rshared /",
     "grep -E ' (/var)?/run/netns' /proc/self/mounts | cut -d' ' -f2 | sort -r | while read -r at; do umount -l \"$at\"; done",
@@ -102,7 +106,7 @@ function isCgroupV2(): boolean {
   return existsSync(join(controllersV1, "cgroup.controllers"));
 }
 
-/** A cgroup root of our own in every hierarchy: what runs in it are our pods and nothing else. */
+/** Creates the node's own cgroup root in every hierarchy. Only the node's pods run in it. */
 export function makeCgroups(node: NodePlan): void {
   for (const directory of cgroupParents()) {
     const own = join(directory, node.id);
@@ -119,9 +123,9 @@ export function makeCgroups(node: NodePlan): void {
 }
 
 /**
- * As much of the processors as three busy threads outside have. By default all pods together have as much as one, and three
- * members that formed in 30 s took eight minutes beside a test that computed. With eight times as much an operator outside, or the
- * API server, lost its lease beside busy members.
+ * Gives the pods the CPU weight of three busy threads outside the cluster. With the default weight of one thread, three
+ * members that normally form a cluster in 30 s take eight minutes next to a CPU-bound test. With eight times the
+ * weight, busy members cause the API server or an operator outside the cluster to lose its lease.
  */
 const cpuWeights = { "cpu.shares": "3072", "cpu.weight": "300" };
 
@@ -136,7 +140,7 @@ function cgroupHierarchies(): string[] {
     .filter((path) => existsSync(join(path, "cgroup.procs")));
 }
 
-/** Ends what still runs in our cgroup root (only pods do) and removes the directories. */
+/** Kills the processes that remain in the node's cgroup root, which can only be pods, and removes the directories. */
 export async function removeCgroups(node: NodePlan): Promise<void> {
   for (const parent of cgroupHierarchies()) {
     const own = join(parent, node.id);

@@ -1,3 +1,5 @@
+/** A minimal Kubernetes client with list and watch, for the test rig and its helper processes. */
+
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { Agent, request as httpsRequest, type RequestOptions } from "node:https";
@@ -28,9 +30,13 @@ export class ApiError extends Error {
 }
 
 export interface KubeApi {
-  /** A text is sent as it is. @returns the answer's object, or its text when it is none. @throws ApiError for an answer that is not 2xx; Error when there is none. */
+  /**
+   * Sends a request. A string body is sent unchanged.
+   * @returns the parsed response, or its text if it is not JSON
+   * @throws ApiError if the status is not 2xx; Error if there is no response
+   */
   request(method: string, path: string, body?: unknown, contentType?: string): Promise<unknown>;
-  /** Opens a watch; the caller reads lines from it and destroys it. */
+  /** Opens a watch. The caller reads lines from the stream and must destroy it. */
   stream(path: string): Promise<IncomingMessage>;
 }
 
@@ -42,8 +48,8 @@ interface Kubeconfig {
 }
 
 /**
- * A client for the kubeconfigs of the throw-away cluster: one cluster, one user, certificates. The official client
- * would do too, at twice the memory of these always running helpers (125 MB against 59).
+ * Creates a client from a kubeconfig of the test cluster, which has one cluster, one user and client certificates. The
+ * official client would double the memory of the long-running helpers (125 MB instead of 59 MB).
  */
 export function connect(kubeconfigPath: string): KubeApi {
   const config = parse(readFileSync(kubeconfigPath, "utf8")) as Kubeconfig;
@@ -93,7 +99,9 @@ function required(section: Section, name: string): string {
 
 const beginningTries = 30;
 
-/** A resource's first requests may come before its storage is there, also after its definition is Established. */
+/**
+ * The first requests for a resource can arrive before its storage is initialized, even after its CRD is Established.
+ */
 function isBeginning({ statusCode }: IncomingMessage, text: string): boolean {
   return statusCode === 429 && text.includes("storage is (re)initializing");
 }
@@ -116,9 +124,9 @@ async function readAll(answer: IncomingMessage): Promise<string> {
 }
 
 export interface Watch<T extends KubeObject> {
-  /** The objects as last seen, in no order; empty before the first list. */
+  /** Returns the most recently observed objects in no particular order. Empty before the first list. */
   items(): T[];
-  /** True from the first complete list on. */
+  /** Whether the first list has completed. */
   synced(): boolean;
   stop(): void;
 }
@@ -131,8 +139,8 @@ interface Event {
 }
 
 /**
- * Lists `path` and follows it for ever: a watch that ended is resumed, one that failed begins with a new list. Never
- * throws; errors go to standard error. `onChange` is called after the list and after each event.
+ * Lists `path` and then watches it until stopped. A watch that ends is resumed, and one that fails starts over with a
+ * new list. Errors are logged to stderr and never thrown. `onChange` is called after each list and each event.
  */
 export function watch<T extends KubeObject>(api: KubeApi, path: string, onChange: () => void): Watch<T> {
   const objects = new Map<string, T>();
@@ -155,7 +163,7 @@ export function watch<T extends KubeObject>(api: KubeApi, path: string, onChange
     const stream = await api.stream(`${path}?${query}`);
     open = stream;
     if (stopped) stream.destroy();
-    // readline's iterator would swallow an error of the stream, so it is looked at afterwards.
+    // readline's iterator would swallow a stream error, so the error is checked after the loop.
     stream.on("error", () => undefined);
     for await (const line of createInterface({ input: stream, crlfDelay: Number.POSITIVE_INFINITY })) {
       if (line === "") continue;
@@ -199,8 +207,8 @@ export function watch<T extends KubeObject>(api: KubeApi, path: string, onChange
 }
 
 /**
- * Calls `action` 30 ms after the first of a burst of triggers, never twice at once; a trigger during a run, or a failed
- * run, runs it again. Errors go to standard error.
+ * Returns a trigger that calls `action` 30 ms after the first call of a burst, and never concurrently. The action runs
+ * again if it fails or is triggered while running. Errors are logged to stderr.
  */
 export function debounced(action: () => Promise<void>): () => void {
   let scheduled = false;
@@ -225,7 +233,10 @@ export function debounced(action: () => Promise<void>): () => void {
   return trigger;
 }
 
-/** `--name value` from the command line. @throws Error naming a missing one. */
+/**
+ * Returns the value of `--name value` from the command line.
+ * @throws Error if the option is missing
+ */
 export function requiredOption(name: string): string {
   const index = process.argv.indexOf(`--${name}`);
   const value = index < 0 ? undefined : process.argv[index + 1];

@@ -8,9 +8,10 @@ const pool = Array.from({ length: 126 }, (_, index) => addresses.loadBalancers.r
 const addressOf = (service: V1Service) => service.status?.loadBalancer?.ingress?.[0]?.ip;
 
 /**
- * Does what a cloud's controller does for a Service of type LoadBalancer: writes a free address into its status. kube-proxy
- * then serves that address, to pods and to the outside host. A Service that has an address keeps it.
- * @returns the address. @throws ApiError when the Service does not exist or is of another type.
+ * Writes a free address into the status of a LoadBalancer Service, as a cloud controller would. kube-proxy then serves
+ * that address to pods and to the outside host. A Service that already has an address keeps it.
+ * @returns the address
+ * @throws ApiError if the Service does not exist or has another type
  */
 export function provisionLoadBalancer(namespace: string, name: string): Promise<string> {
   return withLock(`${clusterId}-load-balancers`, async () => {

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { cacheDirectory } from "./paths.ts";
 
 /**
- * Runs `work` alone among all processes of this machine that use the same cache. The kernel frees the lock of a process
- * that ended, however it ended. @throws Error when the lock is not free within an hour.
+ * Runs `work` under a lock that is shared by all processes on this machine that use the same cache. The kernel releases
+ * the lock when its process exits for any reason.
+ * @throws Error if the lock cannot be acquired within an hour
  */
 export async function withLock<T>(name: string, work: () => Promise<T>): Promise<T> {
   const directory = join(cacheDirectory, "locks");
@@ -21,12 +22,15 @@ export async function withLock<T>(name: string, work: () => Promise<T>): Promise
 
 const limitSeconds = 3_600;
 
-/** The lock belongs to a child that lives as long as its input is open: until the release, or until we are gone. */
+/**
+ * A child process holds the lock for as long as its stdin is open, that is, until the lock is released or this process
+ * exits.
+ */
 async function hold(file: string): Promise<() => Promise<void>> {
   const script = "echo held; exec cat > /dev/null";
   const child = spawn("flock", ["--timeout", String(limitSeconds), file, "sh", "-c", script], {
     stdio: ["pipe", "pipe", "inherit"],
-    // A Ctrl-C is for us: what is locked may still be cleaned up.
+    // Keep Ctrl-C from reaching the child, so that this process still holds the lock while it cleans up.
     detached: true,
   });
   await held(child, file);

@@ -1,6 +1,6 @@
 /** `npm run cluster -- up [--nodes 2] | down [--purge] | status | kubectl …` */
 try {
-  // Here and not above: already the choice of the cluster by JET_CLUSTER can be refused.
+  // Import inside the try block, because loading the module throws if JET_CLUSTER is invalid.
   const { runCommand } = await import("./commands.ts");
   process.exitCode = await runCommand(process.argv.slice(2));
 } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * Enforces NetworkPolicies on the node in whose network namespace it runs, by one nft table for each IP family.
- * `node network-policy-enforcer.ts --kubeconfig FILE --dns-address ADDRESS`
+ * Enforces NetworkPolicies on the node in whose network namespace it runs, using one nftables table per IP family.
+ * Usage: `node network-policy-enforcer.ts --kubeconfig FILE --dns-address ADDRESS`
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -10,7 +10,10 @@ import { run } from "./run.ts";
 
 const bridgeSetting = "/proc/sys/net/bridge/bridge-nf-call-iptables";
 
-/** Without it packets between pods of one node pass the bridge unseen, and every policy would seem to allow them. */
+/**
+ * Without bridge filtering, packets between pods on the same node bypass the rules, and every policy would appear to
+ * allow them.
+ */
 function requireBridgeFiltering(): void {
   let value: string;
   try {

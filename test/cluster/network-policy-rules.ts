@@ -1,3 +1,5 @@
+/** Translates NetworkPolicies into an nftables ruleset for the test cluster. */
+
 import type { KubeObject } from "./kube-watch.ts";
 import { type LabelSelector, selects } from "./selectors.ts";
 
@@ -46,22 +48,25 @@ export interface PolicyWorld {
   readonly policies: readonly NetworkPolicy[];
   readonly pods: readonly Pod[];
   readonly namespaces: readonly KubeObject[];
-  /** Where the cluster's DNS answers: a process on the node, counted as the pod that it is in other clusters. */
+  /**
+   * The address of the cluster DNS. It is a process on the node, but policies treat it as the kube-dns pod of a normal
+   * cluster.
+   */
   readonly dnsAddress: string;
 }
 
-/** A pod, or the DNS server, as far as the rules care. */
+/** A pod or the DNS server, reduced to what the rules need. */
 interface Endpoint {
   readonly address: string;
   readonly namespace: string;
   readonly pod: Pod;
-  /** The only port that counts; the rest of the node is not the DNS pod. */
+  /** If set, only this port belongs to the endpoint. The node's other ports are not part of the DNS pod. */
   readonly onlyPort?: number;
 }
 
 type Direction = "ingress" | "egress";
 
-/** As nft calls IPv4 and IPv6; each has a table of its own. */
+/** The nftables names for IPv4 and IPv6. Each family has its own table. */
 export const families = ["ip", "ip6"] as const;
 type Family = (typeof families)[number];
 
@@ -76,8 +81,9 @@ interface Cluster {
 }
 
 /**
- * The ruleset for `nft -f -` that replaces the table in one transaction; without an isolated pod it only removes it.
- * Both hooks judge each packet of a connection's original direction, so a new policy also ends open connections.
+ * Returns a ruleset for `nft -f -` that replaces the table in one transaction. If no pod is isolated, it only removes
+ * the table. Both hooks check every packet in a connection's original direction, so a new policy also cuts open
+ * connections.
  */
 export function rulesetFor(world: PolicyWorld, family: Family = "ip"): string {
   const endpoints = endpointsOf(world).filter(({ address }) => familyOf(address) === family);
@@ -98,7 +104,10 @@ export function rulesetFor(world: PolicyWorld, family: Family = "ip"): string {
   return `${removal}table ${family} ${tableName} {\n${chains.join("")}${judge(isolated, family)}${hook("forward")}${hook("input")}}\n`;
 }
 
-/** Connections from the node leave by the output hook, which nothing judges: probes, logs, exec and port-forward work. */
+/**
+ * Connections from the node pass through the output hook, which is not filtered. Probes, logs, exec and port-forward
+ * therefore always work.
+ */
 const hook = (name: string) => `  chain on_${name} {
     type filter hook ${name} priority -5; policy accept;
     ct direction reply return
@@ -108,7 +117,7 @@ const hook = (name: string) => `  chain on_${name} {
 
 function judge({ ingress, egress }: Record<Direction, string[]>, family: Family): string {
   const lines = [
-    // What ARP is to IPv4, which no policy judges either.
+    // Neighbor discovery is the IPv6 equivalent of ARP, which policies do not filter either.
     ...(family === "ip6" ? ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } return"] : []),
     ...(egress.length > 0 ? [`${family} saddr vmap { ${egress.join(", ")} }`] : []),
     ...(ingress.length > 0 ? [`${family} daddr vmap { ${ingress.join(", ")} }`] : []),
@@ -163,7 +172,7 @@ function chainOf(
       return peers.flatMap((peer) => peerRules(peer, ports, { policy, subject, direction, cluster }));
     }),
   ]);
-  // A pod may always talk to itself, also through a Service.
+  // A pod may always connect to itself, including through a Service.
   const lines = [`${other} ${subject.address} return`, ...rules, "drop"];
   return `  chain ${name} {\n${lines.map((line) => `    ${line.trim()}\n`).join("")}  }\n`;
 }
@@ -174,7 +183,7 @@ function allowed({ spec }: NetworkPolicy, direction: Direction) {
   return (spec.egress ?? []).map(({ to, ports }) => ({ peers: to, ports: some(ports) }));
 }
 
-/** In a policy an empty list of ports means every port; here only undefined does. */
+/** In a policy, an empty port list means all ports. This module represents that as undefined. */
 const some = (ports: readonly PolicyPort[] = []) => (ports.length > 0 ? ports : undefined);
 
 interface Context {
@@ -200,7 +209,7 @@ function peerRules(peer: Peer, ports: readonly PolicyPort[] | undefined, context
     if (sources.length === 0) return [];
     return portMatches(ports, subject.pod).map((port) => `${other} { ${sources.join(", ")} } ${port} return`);
   }
-  // Named ports are the receiving pod's: each peer has its own numbers.
+  // A named port refers to the receiving pod, so it can have a different number for each peer.
   return peers.flatMap((endpoint) =>
     portMatches(within(ports, endpoint), endpoint.pod).map((port) => `${other} ${endpoint.address} ${port} return`),
   );
@@ -213,7 +222,7 @@ function isPeer(peer: Peer, endpoint: Endpoint, { policy, cluster }: Context): b
   return namespace !== undefined && selects(peer.namespaceSelector, namespace.metadata.labels);
 }
 
-/** What a rule's ports leave when the endpoint has only one that counts. */
+/** Restricts a rule's ports to the endpoint's `onlyPort`, if it has one. */
 function within(ports: readonly PolicyPort[] | undefined, { onlyPort }: Endpoint): readonly PolicyPort[] | undefined {
   if (onlyPort === undefined) return ports;
   if (!ports) return ["TCP", "UDP"].map((protocol) => ({ protocol, port: onlyPort }));
@@ -224,7 +233,10 @@ function within(ports: readonly PolicyPort[] | undefined, { onlyPort }: Endpoint
   });
 }
 
-/** One nft match for each port; a single empty one when every port is meant. A name that `target` lacks matches nothing. */
+/**
+ * Returns one nftables match per port, or a single empty match for all ports. A named port that `target` does not
+ * declare matches nothing.
+ */
 function portMatches(ports: readonly PolicyPort[] | undefined, target: Pod | undefined): string[] {
   if (!ports) return [""];
   return ports.flatMap(({ protocol = "TCP", port, endPort }) => {

@@ -5,29 +5,30 @@ import { type NodePlan, nodePlans, type WorkerPlan } from "./paths.ts";
 import { run } from "./run.ts";
 
 /**
- * A network that fails between pods, and between nobody else: the kubelet's probes, the API server and the operator reach
- * every pod as before. One table on each node, which goes with the node's network namespace.
+ * The nftables table that simulates a network partition between pods. The kubelet's probes, the API server and the
+ * operator still reach every pod. Each node has one such table, which disappears with the node's network namespace.
  */
 const tableName = "split";
 
 const removal = removalOf("ip", tableName);
 
 /**
- * From now on packets of this TCP port, open connections included, pass only within each side.
- * @param sides addresses of pods. Replaces a split that is there.
+ * Drops packets on this TCP port between different sides, including those of open connections. Replaces any existing
+ * split.
+ * @param sides groups of pod addresses
  */
 export async function splitNetwork(sides: readonly (readonly string[])[], port: number): Promise<void> {
   await onEveryNode(rulesetFor(sides, port));
 }
 
-/** Harmless where nothing is split: an earlier run may have been killed. */
+/** Removes the split. It is safe to call when there is none, for example to clean up after a run that was killed. */
 export async function healNetwork(): Promise<void> {
   await onEveryNode(removal);
 }
 
 /**
- * The ruleset for `nft -f -`. Packets between pods of one node come by the forward hook because the nodes' bridges hand
- * them to it (bridge-nf-call-iptables).
+ * Returns the ruleset for `nft -f -`. Packets between pods on the same node also reach the forward hook, because the
+ * node's bridge passes them to it (bridge-nf-call-iptables).
  */
 export function rulesetFor(sides: readonly (readonly string[])[], port: number): string {
   const rules = sides.flatMap((from) =>
@@ -44,8 +45,8 @@ export function rulesetFor(sides: readonly (readonly string[])[], port: number):
 }
 
 /**
- * Nothing passes to or from this node any more: its kubelet and pods run on, and nobody hears of them. Not by
- * taking the link down, which would take its routes along.
+ * Drops all traffic to and from the node, while its kubelet and pods keep running. The link stays up, because taking it
+ * down would remove its routes.
  */
 export async function cutNode(node: WorkerPlan): Promise<void> {
   const chain = (name: string, hook: string, rule: string) =>
@@ -58,12 +59,14 @@ export async function cutNode(node: WorkerPlan): Promise<void> {
   );
 }
 
-/** Harmless where nothing is cut. */
+/** Reconnects the node. It is safe to call when the node is not disconnected. */
 export async function reconnectNode(node: WorkerPlan): Promise<void> {
   await onNode(nodePlans[0], removalOf("inet", `cut${node.index}`));
 }
 
-/** As a power failure: the node's pods and its kubelet end at once, and no peer is told that a connection has closed. */
+/**
+ * Simulates a power failure. The node's pods and kubelet are killed at once, and no peer sees its connections close.
+ */
 export async function loseNode(node: WorkerPlan): Promise<void> {
   await cutNode(node);
   await nodeProcesses(node).stop("kubelet", 0);

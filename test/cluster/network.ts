@@ -3,9 +3,9 @@ import { hasIpv6, ipv6 } from "./ip-families.ts";
 import { addresses, clusterId, isWorker, type NodePlan, nodePlans, type WorkerPlan } from "./paths.ts";
 import { run, succeeds } from "./run.ts";
 
-/** Ends of the link from this machine to the first node. */
+/** The names of the two ends of the veth pair between the host and the first node. */
 const links = { host: `${clusterId}0`, node: `${clusterId}1` };
-/** The first node's end of its link to another node. */
+/** Returns the name of the first node's end of its link to a worker node. */
 export const linkTo = (node: WorkerPlan) => `to-node${node.index}`;
 const uplink = "to-node1";
 const firstNode = nodePlans[0];
@@ -14,10 +14,13 @@ const ip = (...args: string[]) => run(["ip", ...args]);
 const inside = (node: NodePlan, ...args: string[]) => run(["ip", "-n", node.id, ...args]);
 const namespaceFile = (node: NodePlan) => `/run/netns/${node.id}`;
 
-/** The node's own network: a link to this machine, none to anywhere else. No default route exists in it. */
+/**
+ * Creates the node's network namespace. It is connected only to the host or to the first node, and has no default
+ * route.
+ */
 export async function makeNetwork(node: NodePlan): Promise<void> {
   if (!(await hasNetwork(node))) {
-    // After a restart of the machine the name may be left, as an empty file.
+    // After a reboot, the namespace's name may remain as an empty file.
     rmSync(namespaceFile(node), { force: true });
     await ip("netns", "add", node.id);
   }
@@ -28,7 +31,7 @@ export async function makeNetwork(node: NodePlan): Promise<void> {
   if (hasIpv6()) await addIpv6(node);
 }
 
-/** On a link without a peer: no IPv6 packet reaches this machine. */
+/** Adds the IPv6 address on a link without a peer, so that no IPv6 packet reaches the host. */
 async function addIpv6(node: NodePlan): Promise<void> {
   const link = "ipv6";
   if (!(await succeeds(["ip", "-n", node.id, "link", "show", link])))
@@ -38,7 +41,7 @@ async function addIpv6(node: NodePlan): Promise<void> {
   await inside(node, "route", "replace", ipv6.services, "dev", link);
 }
 
-/** True when the namespace exists and can be entered. */
+/** Whether the node's network namespace exists and can be entered. */
 export async function hasNetwork(node: NodePlan): Promise<boolean> {
   return existsSync(namespaceFile(node)) && (await succeeds(["ip", "-n", node.id, "link", "show", "lo"]));
 }
@@ -51,12 +54,13 @@ async function linkToHost(node: NodePlan): Promise<void> {
   await ip("link", "set", links.host, "up");
   await inside(node, "addr", "replace", `${node.address}/30`, "dev", links.node);
   await inside(node, "link", "set", links.node, "up");
-  // A connect to a service address needs some route, or it fails before kube-proxy can rewrite it.
+  // Connecting to a Service address requires some route, or it fails before kube-proxy can rewrite the address.
   await inside(node, "route", "replace", addresses.services, "dev", links.node, "src", node.address);
   for (const range of [addresses.services, addresses.pods, addresses.nodeLinks]) {
     await ip("route", "replace", range, "via", node.address);
   }
-  // Guard: while parts of the cluster are down nothing addressed to it may leave by the machine's default route.
+  // While parts of the cluster are down, these routes keep traffic for it from leaving through the host's default
+  // route.
   for (const range of guarded) await ip("route", "replace", "unreachable", range, "metric", "4000");
 }
 
@@ -74,12 +78,15 @@ async function linkToFirst(node: WorkerPlan): Promise<void> {
   for (const range of [addresses.nodes, addresses.pods]) {
     await inside(node, "route", "replace", range, "via", node.gateway);
   }
-  // Until the first pod brings the bridge, the two nodes would hand these packets back and forth.
+  // Without this route, the two nodes would bounce these packets back and forth until the first pod creates the bridge.
   await inside(node, "route", "replace", "unreachable", node.podRange, "metric", "4000");
   await inside(node, "route", "replace", addresses.services, "dev", uplink, "src", node.address);
 }
 
-/** Per-namespace settings: forwarding between pods, and bridged packets seen by the policy rules. */
+/**
+ * Enables forwarding between pods and the filtering of bridged packets in the node's namespace, and writes its
+ * resolv.conf.
+ */
 async function sysctls(node: NodePlan): Promise<void> {
   const ofIpv6 = hasIpv6() ? ["net/ipv6/conf/all/forwarding", "net/bridge/bridge-nf-call-ip6tables"] : [];
   for (const setting of ["net/ipv4/ip_forward", "net/bridge/bridge-nf-call-iptables", ...ofIpv6]) {
@@ -92,11 +99,11 @@ async function sysctls(node: NodePlan): Promise<void> {
   );
 }
 
-/** Removes the namespace with all rules in it, its links, and this machine's routes to it. */
+/** Removes the namespace with its rules and links, and the host's routes to it. */
 export async function removeNetwork(node: NodePlan): Promise<void> {
   if (!isWorker(node)) {
     for (const range of guarded) await succeeds(["ip", "route", "del", "unreachable", range, "metric", "4000"]);
-    // The other routes go with the link.
+    // Deleting the link also removes the other routes.
     await succeeds(["ip", "link", "del", links.host]);
   } else {
     await succeeds(["ip", "-n", firstNode.id, "link", "del", linkTo(node)]);

@@ -7,8 +7,9 @@ interface ImageIndex {
 }
 
 /**
- * Makes the image in an OCI or Docker archive known to the node under the name that it carries; nothing is done when
- * the node has the same image by that name. @throws Error when the node does not run, CommandFailed for a bad file.
+ * Imports the image from an OCI or Docker archive into the node, under the name recorded in the archive. Does nothing
+ * if the node already has the same image under that name.
+ * @throws Error if the node is not running; CommandFailed for an invalid file
  */
 export async function importImageInto(node: NodePlan, tar: string): Promise<void> {
   const holder = nodeProcesses(node).running("holder");
@@ -22,7 +23,7 @@ export async function importImageInto(node: NodePlan, tar: string): Promise<void
   await run(ctr("import", tar), { timeoutMillis: 600_000 });
 }
 
-/** Name and digest of the image in an OCI archive; undefined for another kind. */
+/** Returns the name and digest of the image in an OCI archive, or undefined for any other format. */
 async function contentOf(tar: string): Promise<{ name: string; digest: string } | undefined> {
   let index: ImageIndex;
   try {

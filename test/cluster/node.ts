@@ -1,3 +1,5 @@
+/** The configuration files and command lines of a node's components. */
+
 import { join } from "node:path";
 import { kubeconfig, path } from "./certificates.ts";
 import { binary } from "./control-plane.ts";
@@ -7,7 +9,10 @@ import { addresses, adminKubeconfig, apiServer, type NodePlan, nodeState, stateD
 
 const pauseImage = "jet.local/pause:1";
 
-/** Without CAP_SYS_RESOURCE runc cannot lower oom_score_adj, and every sandbox would fail: told to containerd. */
+/**
+ * `restrict_oom_score_adj` is set because runc cannot lower oom_score_adj without CAP_SYS_RESOURCE, which would make
+ * every sandbox fail.
+ */
 const containerdConfig = `version = 2
 root = "/var/lib/containerd"
 state = "/run/containerd"
@@ -29,7 +34,7 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
         SystemdCgroup = false
 `;
 
-/** Pods have routes to the pods, services and nodes of this cluster and to nothing else. */
+/** Pods have routes only to the pods, Services and nodes of this cluster. */
 const cniConfig = (node: NodePlan) =>
   `${JSON.stringify(
     {
@@ -61,8 +66,8 @@ const cniConfig = (node: NodePlan) =>
   )}\n`;
 
 /**
- * A container that ends again and again is started after 0, 10, 10 … seconds. By default it is 0, 10, 20, 40 … and up to 300, and a test that
- * kills the same member a few times would wait for that.
+ * Caps the restart backoff of containers at 10 seconds. By default it is 0, 10, 20, 40 … up to 300 seconds, which would
+ * slow down tests that kill the same member repeatedly.
  */
 const crashLoop = `crashLoopBackOff: {maxContainerRestartPeriod: 10s}
 featureGates: {KubeletCrashLoopBackOffMax: true}`;
@@ -107,7 +112,7 @@ export function writeNodeFiles(node: NodePlan): void {
   writeIfChanged(join(state, "containerd.toml"), containerdConfig);
   writeIfChanged(join(state, "root/etc/cni/net.d/10-jet.conflist"), cniConfig(node));
   writeIfChanged(join(state, "kubelet.yaml"), kubeletConfig(node));
-  // No search domains: the kubelet would add them to every pod's own.
+  // Omit search domains, because the kubelet would append them to those of every pod.
   writeIfChanged(join(state, "resolv.conf"), `nameserver ${controlPlaneAddress()}\n`);
   writeIfChanged(join(state, "kubelet.kubeconfig"), kubeconfig(node.name, apiServer));
   writeIfChanged(join(state, "kube-proxy.yaml"), proxyConfig());
@@ -116,7 +121,7 @@ export function writeNodeFiles(node: NodePlan): void {
 const here = (script: string) => join(import.meta.dirname, script);
 const nodeProgram = process.execPath;
 
-/** Command lines of one node by component name, in the order of their start. */
+/** The command lines of a node's components by name, in start order. */
 export const nodeComponents: Record<string, (node: NodePlan) => string[]> = {
   containerd: (node) => [
     "/usr/bin/containerd",
@@ -145,7 +150,7 @@ export const nodeComponents: Record<string, (node: NodePlan) => string[]> = {
   ],
 };
 
-/** Once a cluster, on the first node. */
+/** The provisioner runs once per cluster, on the first node. */
 export const provisioner = (): string[] => [
   ...[nodeProgram, here("provisioner.ts")],
   ...["--kubeconfig", adminKubeconfig, "--directory", join(stateDirectory, "volumes")],

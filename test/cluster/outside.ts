@@ -4,13 +4,26 @@ import { addresses, clusterId, nodePlans, stateDirectory } from "./paths.ts";
 import { killMarked, marked } from "./processes.ts";
 import { type RunOptions, run, succeeds } from "./run.ts";
 
-/** A machine outside the cluster's network. Its only routes lead to the first node's address and to load balancers. */
+/**
+ * A simulated machine outside the cluster network. It has routes only to the first node's address and to load
+ * balancers.
+ */
 export interface OutsideHost {
-  /** Its source address. Pods see it behind a Service with `externalTrafficPolicy: Local`, and a node's otherwise. */
+  /**
+   * Its source address. Pods see this address behind a Service with `externalTrafficPolicy: Local`, and a node's
+   * address otherwise.
+   */
   readonly address: string;
-  /** The command line that runs a program on it, with this machine's files. `down` ends such a program. */
+  /**
+   * Returns a command line that runs a program on the outside host, with the local file system. `down` kills such
+   * programs.
+   */
   enter(argv: readonly string[]): string[];
-  /** Runs a program on it to its end. @returns its output. @throws CommandFailed. */
+  /**
+   * Runs a program on the outside host to completion.
+   * @returns its output
+   * @throws CommandFailed
+   */
   run(argv: readonly string[], options?: RunOptions): Promise<string>;
 }
 
@@ -21,7 +34,10 @@ const links = { node: "to-outside", host: "to-node1" };
 const onNode = ["ip", "-n", nodePlans[0].id];
 const onHost = ["ip", "-n", namespace];
 
-/** Makes the host unless it exists. @throws CommandFailed while the cluster is down. */
+/**
+ * Creates the outside host if it does not exist.
+ * @throws CommandFailed while the cluster is down
+ */
 export async function outsideHost(): Promise<OutsideHost> {
   if (!(await succeeds([...onHost, "link", "show", links.host]))) await makeLink();
   const address = addresses.outsideHost;
@@ -37,13 +53,13 @@ export async function outsideHost(): Promise<OutsideHost> {
 
 async function makeLink(): Promise<void> {
   await removeOutsideHost();
-  // The link first: without a cluster it fails, and no namespace is left behind.
+  // Create the link first. Without a cluster this fails before a namespace can be left behind.
   await run([...onNode, "link", "add", links.node, "type", "veth", "peer", "name", links.host]);
   await run(["ip", "netns", "add", namespace]);
   await run([...onNode, "link", "set", links.host, "netns", namespace]);
 }
 
-/** Ends the host's programs and removes it. Harmless where there is none. */
+/** Kills the outside host's programs and removes it. It is safe to call when there is no such host. */
 export async function removeOutsideHost(): Promise<void> {
   await killMarked(owner);
   await succeeds([...onNode, "link", "del", links.node]);

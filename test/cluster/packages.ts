@@ -6,17 +6,17 @@ import { run, succeeds } from "./run.ts";
 
 let hasMicromamba: Promise<boolean> | undefined;
 
-/** Whether programs can be installed from conda-forge. Not every machine has its client. */
+/** Whether micromamba is available to install programs from conda-forge. */
 export function canInstallPackages(): Promise<boolean> {
   hasMicromamba ??= succeeds(["micromamba", "--version"]);
   return hasMicromamba;
 }
 
 /**
- * Once; later runs find it in the cache.
- * @param name with the version: `kubernetes-1.30.3`
- * @param packages as conda-forge calls them: `kubernetes-server=1.30.3`
- * @returns the directory of their programs
+ * Installs conda-forge packages into the cache, unless they are already there.
+ * @param name the cache entry, including the version, such as `kubernetes-1.30.3`
+ * @param packages conda-forge package specs, such as `kubernetes-server=1.30.3`
+ * @returns the directory of the installed programs
  */
 export async function installedPackages(
   name: string,

@@ -7,32 +7,37 @@ const {
   XDG_CACHE_HOME: cacheHome = "",
 } = process.env;
 
-/** The one that is built from source where there are no packages. */
+/** The default version, and the only one that is built from source when packages are unavailable. */
 export const usualKubernetes = "1.34.3";
-/** Of the oldest line that the chart accepts. */
+/** A release of the oldest minor version that the chart accepts. */
 export const oldestKubernetes = "1.30.3";
 
-/** `JET_KUBERNETES` chooses another one of conda-forge's. */
+/** `JET_KUBERNETES` selects another version from conda-forge. */
 export const kubernetesVersion = chosenKubernetes || usualKubernetes;
 
-/** Everything that is built or kept between runs lies here; `XDG_CACHE_HOME` moves it. */
+/** Holds everything that is built or kept between runs. `XDG_CACHE_HOME` changes its location. */
 export const cacheDirectory = join(cacheHome || join(homedir(), ".cache"), "jet-operator");
 export const binaryDirectoryOf = (kubernetes: string) =>
   join(cacheDirectory, kubernetes === usualKubernetes ? "bin" : `bin-${kubernetes}`);
 export const binaryDirectory = binaryDirectoryOf(kubernetesVersion);
 
-/** What keeps two clusters on one machine apart: names of namespaces, links and cgroups, state, and addresses. */
+/**
+ * The settings that separate clusters on the same machine: the names of namespaces, links and cgroups, the state
+ * directory, and the addresses.
+ */
 interface Instance {
   readonly id: string;
   readonly state: string;
-  /** First three bytes of the addresses of the nodes. */
+  /** The first three octets of the node addresses. */
   readonly nodes: string;
-  /** First two bytes of the addresses of the pods, and of the services. */
+  /** The first two octets of the pod addresses and of the Service addresses. */
   readonly pods: string;
   readonly services: string;
 }
 
-/** The end-to-end tests run in `a`, `c` and `e`; those that damage or end a cluster have the letter after it. */
+/**
+ * The end-to-end tests run in `a`, `c` and `e`. Tests that damage or stop a cluster use `b`, `d` and `f` respectively.
+ */
 const instances: Readonly<Record<string, Instance>> = {
   a: { id: "jet", state: "cluster", nodes: "10.89.0", pods: "10.244", services: "10.96" },
   b: { id: "jetb", state: "cluster-b", nodes: "10.90.0", pods: "10.245", services: "10.97" },
@@ -50,19 +55,19 @@ function chosenInstance(): Instance {
 
 const instance = chosenInstance();
 
-/** Prefix of all machine-wide names of this cluster; also the first node's network namespace. */
+/** The prefix of all machine-wide names of this cluster. It is also the name of the first node's network namespace. */
 export const clusterId = instance.id;
 
-/** State of the throw-away cluster: certificates, etcd, images, logs, process records. */
+/** Holds the state of the test cluster: certificates, etcd data, images, logs and process records. */
 export const stateDirectory = join(cacheDirectory, instance.state);
 export const adminKubeconfig = join(stateDirectory, "admin.kubeconfig");
 export const auditLog = join(stateDirectory, "audit.log");
 
-/** The first node has no suffix in its names, the others end in their index. */
+/** The names and addresses of a node. The first node's names have no suffix, and the others end in their index. */
 export interface NodePlan {
   readonly index: 1 | 2 | 3;
   readonly name: string;
-  /** Network namespace, cgroup root and prefix of its state. */
+  /** The name of the node's network namespace, cgroup root and state directory. */
   readonly id: string;
   readonly address: string;
   readonly podRange: string;
@@ -78,10 +83,10 @@ const firstNode: NodePlan = {
   zone: "a",
 };
 
-/** A node with a link to the first, which routes for it. */
+/** A node that is linked to the first node, which routes its traffic. */
 export interface WorkerPlan extends NodePlan {
   readonly index: 2 | 3;
-  /** Address of the first node's end of the link. */
+  /** The address of the first node's end of the link. */
   readonly gateway: string;
 }
 
@@ -100,10 +105,10 @@ export const nodePlans: readonly [NodePlan, WorkerPlan, WorkerPlan] = [firstNode
 export const isWorker = (node: NodePlan): node is WorkerPlan => node.index > 1;
 
 export const addresses = {
-  /** This machine's end of the link to the first node. */
+  /** The host's end of the link to the first node. */
   host: `${instance.nodes}.1`,
   master: firstNode.address,
-  /** All links of nodes: to this machine, and between them. */
+  /** The range of all node links, both to the host and between nodes. */
   nodeLinks: `${instance.nodes}.0/28`,
   outsideHost: `${instance.nodes}.66`,
   loadBalancers: `${instance.nodes}.128/25`,

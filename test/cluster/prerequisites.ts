@@ -5,16 +5,18 @@ import { withLock } from "./lock.ts";
 import neededPrograms from "./needed-programs.json" with { type: "json" };
 import { run, succeeds } from "./run.ts";
 
-/** Numbers of a version, the most important first. */
+/** The components of a version number, most significant first. */
 type Version = readonly number[];
 
-/** What a machine must bring itself: Debian packages we install, these we do not. */
+/**
+ * The machine whose prerequisites are checked. Unlike the Debian packages below, these are not installed automatically.
+ */
 export interface Machine {
   /** The operating system and architecture, such as `linux-x64`. */
   readonly platform: string;
   readonly root: boolean;
   has(program: string): Promise<boolean>;
-  /** What it prints; nothing where it fails. */
+  /** Returns the command's output, or an empty string if it fails. */
   says(argv: readonly string[]): Promise<string>;
 }
 
@@ -22,7 +24,8 @@ const thisMachine: Machine = {
   platform: `${process.platform}-${process.arch}`,
   root: process.getuid?.() === 0,
   has: (program) => succeeds(["sh", "-c", `command -v ${program}`]),
-  // There Go tells the version that it builds with: an older one may fetch what a module needs by itself.
+  // Run inside a Go module, so that Go reports the toolchain that it would build with. An older Go may download the
+  // toolchain that a module requires.
   says: (argv) => run(argv, { cwd: join(import.meta.dirname, "go/coredns") }).catch(() => ""),
 };
 
@@ -32,15 +35,15 @@ interface Program {
   readonly how: string;
   /** Another program that makes this one unnecessary. */
   readonly unless?: string;
-  /** The oldest version that will do, and how to ask for it. */
+  /** The minimum version, and the command that prints the installed version. */
   readonly least?: { readonly version: Version; readonly ask: readonly string[] };
 }
 
-/** Read by `scripts/run.mjs`, too, which asks before it installs anything whether they are there at all. */
+/** `scripts/run.mjs` reads the same list to check that the programs exist before it installs anything. */
 const needed: { readonly platform: string; readonly root: string; readonly programs: readonly Program[] } =
   neededPrograms;
 
-/** All that is missing, each with what it is for; empty when the cluster can be started. */
+/** Lists the missing prerequisites and what each is needed for. The list is empty if the cluster can be started. */
 export async function missingPrerequisites(machine = thisMachine): Promise<string[]> {
   if (machine.platform !== "linux-x64") return [needed.platform];
   const missing = machine.root ? [] : [needed.root];
@@ -85,7 +88,10 @@ const packages: Record<string, string> = {
   catatonit: "/usr/bin/catatonit",
 };
 
-/** Installs Debian packages whose program is not there yet, without starting any service. One at a time: apt waits for nobody. */
+/**
+ * Installs the Debian packages whose programs are missing, without starting any service. Calls are serialized, because
+ * apt fails instead of waiting for its lock.
+ */
 export async function ensurePackages(progress: Progress, wanted: Record<string, string> = packages): Promise<void> {
   if (absentOf(wanted).length > 0) await withLock("debian-packages", () => install(absentOf(wanted), progress));
 }

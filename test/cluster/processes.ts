@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { join } from "node:path";
 import { until } from "./run.ts";
 
-/** A process that we started: its id alone could be somebody else's by now, with its start time it cannot. */
+/** Identifies a process that the rig started. The start time is included because the PID alone may have been reused. */
 export interface ProcessRecord {
   readonly name: string;
   readonly pid: number;
@@ -12,25 +12,31 @@ export interface ProcessRecord {
 }
 
 export interface Processes {
-  /** Starts it unless it runs. @throws Error when the program cannot be started at all. */
+  /**
+   * Starts the process unless it is already running.
+   * @throws Error if the program cannot be started
+   */
   start(name: string, argv: readonly string[]): ProcessRecord;
-  /** SIGTERM, and SIGKILL after `graceMillis` (10 s when not given). */
+  /** Sends SIGTERM, then SIGKILL after `graceMillis` (10 s by default). */
   stop(name: string, graceMillis?: number): Promise<void>;
   running(name: string): ProcessRecord | undefined;
   names(): string[];
-  /** The last lines that it wrote. */
+  /** Returns the end of the process's log. */
   lastWords(name: string): string;
-  /** True when a process was recorded before this machine's last start, and nobody stopped it since. */
+  /** Whether a process was recorded before the last reboot and has not been stopped since. */
   outlivedByMachine(): boolean;
 }
 
-/** Also stands in the environment of what our processes start themselves, such as containerd's shims. */
+/** The environment variable that marks the rig's processes. Their children, such as containerd's shims, inherit it. */
 const marker = "JET_OPERATOR_TEST_CLUSTER";
 
-/** A command line whose process `killMarked(owner)` ends. */
+/** Marks a command line so that `killMarked(owner)` kills its process. */
 export const marked = (owner: string, argv: readonly string[]) => ["env", `${marker}=${owner}`, ...argv];
 
-/** Keeps a record file and a log for each process in `directory`; processes outlive the caller. */
+/**
+ * Returns a process manager that keeps a record file and a log for each process in `directory`. The processes outlive
+ * the caller.
+ */
 export function processesIn(directory: string, owner: string): Processes {
   const records = join(directory, "processes");
   mkdirSync(records, { recursive: true });
@@ -63,7 +69,7 @@ export function processesIn(directory: string, owner: string): Processes {
   };
 }
 
-/** A record that was being written when everything ended is none. */
+/** Treats a partially written record as missing. */
 function readRecord(file: string): ProcessRecord | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as ProcessRecord;
@@ -72,7 +78,9 @@ function readRecord(file: string): ProcessRecord | undefined {
   }
 }
 
-/** Nothing of the caller's environment goes along: a proxy setting there would reach the API server's own calls. */
+/**
+ * The caller's environment is not inherited, because a proxy setting in it would affect the API server's own requests.
+ */
 function spawnDetached(argv: readonly string[], logFile: string, owner: string): { pid: number; startTime: string } {
   const log = openSync(logFile, "a");
   const [program = "", ...args] = argv;
@@ -92,8 +100,8 @@ function spawnDetached(argv: readonly string[], logFile: string, owner: string):
 }
 
 /**
- * Kills everything that carries `owner` in its environment: what was started an instant before its starter died and is
- * in no record, and containerd's shims, which outlive it.
+ * Kills every process that is marked with `owner`. This catches processes whose parent died before it could record
+ * them, and containerd's shims, which outlive containerd.
  */
 export async function killMarked(owner: string): Promise<void> {
   const wanted = `${marker}=${owner}`;
@@ -129,13 +137,14 @@ function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {
-    // Gone already.
+    // The process has already exited.
   }
 }
 
 /**
- * Tells a process from any other that has or had the same id: clock ticks since the machine's start (field 22 of
- * /proc/PID/stat), and which start that was. @returns undefined for a process that does not exist or is a zombie.
+ * Returns a value that distinguishes a process from any other with the same PID: its start time in clock ticks since
+ * boot (field 22 of /proc/PID/stat), and the boot ID.
+ * @returns undefined if the process does not exist or is a zombie
  */
 export function startTimeOf(pid: number): string | undefined {
   try {

@@ -4,7 +4,9 @@ import type { KubeApi, KubeObject } from "./kube-watch.ts";
 import type { Pod } from "./network-policy-rules.ts";
 import { type LabelSelector, selects } from "./selectors.ts";
 
-/** The part of prometheus-operator's PodMonitor that our chart may use; anything else is refused, not ignored. */
+/**
+ * The subset of prometheus-operator's PodMonitor that the chart may use. Other fields are rejected rather than ignored.
+ */
 export interface PodMonitor {
   readonly metadata: { readonly name: string; readonly namespace: string };
   readonly spec: {
@@ -19,14 +21,14 @@ interface Endpoint {
   readonly port: string;
   readonly path?: string;
   readonly scheme?: string;
-  /** The scraped labels win over those of the target. */
+  /** Whether scraped labels take precedence over target labels. */
   readonly honorLabels?: boolean;
-  /** Accepted and left out: the tests scrape faster than anybody else would. */
+  /** Accepted but ignored, because the tests scrape more often than a real installation would. */
   readonly interval?: string;
   readonly scrapeTimeout?: string;
 }
 
-/** What Prometheus' HTTP service discovery reads. */
+/** The response format of Prometheus' HTTP service discovery. */
 export interface TargetGroup {
   readonly targets: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
@@ -35,7 +37,7 @@ export interface TargetGroup {
 const monitorFields = ["selector", "namespaceSelector", "podMetricsEndpoints", "podTargetLabels"];
 const endpointFields = ["port", "path", "scheme", "honorLabels", "interval", "scrapeTimeout"];
 
-/** @throws RangeError for a field whose effect the discovery would not show. */
+/** @throws RangeError for a field that this discovery does not implement */
 export function requireUnderstood({ metadata, spec }: PodMonitor): void {
   const understood = (where: string, object: object, fields: readonly string[]) => {
     const unknown = Object.keys(object).filter((field) => !fields.includes(field));
@@ -49,8 +51,8 @@ export function requireUnderstood({ metadata, spec }: PodMonitor): void {
 }
 
 /**
- * The targets and labels that prometheus-operator would configure for these monitors: running pods that match, one
- * target for each endpoint whose port name a container declares.
+ * Returns the targets and labels that prometheus-operator would configure for these monitors. Each matching running pod
+ * has one target per endpoint whose port name one of its containers declares.
  */
 export function targetsFor(monitors: readonly PodMonitor[], pods: readonly Pod[]): TargetGroup[] {
   return monitors.flatMap((monitor) =>
@@ -93,10 +95,10 @@ function targets({ metadata, spec }: PodMonitor, endpoint: Endpoint, pod: Pod): 
   );
 }
 
-/** One scrape configuration of Prometheus: an endpoint of a monitor. */
+/** One Prometheus scrape configuration, for one endpoint of a monitor. */
 export interface ScrapeJob {
   readonly name: string;
-  /** Where its targets are asked for. */
+  /** The service discovery URL that lists the job's targets. */
   readonly url: string;
   readonly honorLabels: boolean;
 }
@@ -106,7 +108,10 @@ export interface Discovery {
   stop(): Promise<void>;
 }
 
-/** Serves the targets as of each request on `address`, any free port. @throws RangeError as requireUnderstood. */
+/**
+ * Starts a service discovery server on a free port of `address`. It computes the targets on each request.
+ * @throws RangeError if `requireUnderstood` rejects a monitor
+ */
 export async function startDiscovery(
   api: KubeApi,
   monitors: readonly PodMonitor[],
@@ -139,7 +144,7 @@ export async function startDiscovery(
   };
 }
 
-/** A monitor for each endpoint of a monitor. */
+/** Splits a monitor into one monitor per endpoint. */
 function eachEndpoint(monitor: PodMonitor): PodMonitor[] {
   return monitor.spec.podMetricsEndpoints.map((endpoint) => ({
     ...monitor,

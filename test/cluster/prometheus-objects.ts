@@ -5,12 +5,12 @@ const namespace = "monitoring";
 const name = "prometheus";
 
 interface ApiObject {
-  /** Where server-side apply sends it. */
+  /** The API path for server-side apply. */
   readonly path: string;
   readonly body: object;
 }
 
-/** Namespace (Pod Security restricted), configuration and pod. */
+/** Returns the Namespace (Pod Security `restricted`), the ConfigMap and the Pod. */
 export function objects(image: string, jobs: readonly ScrapeJob[]): readonly ApiObject[] {
   const inNamespace = `/api/v1/namespaces/${namespace}`;
   return [

@@ -4,13 +4,13 @@ import { cachedImage, cachedPath, type Image } from "../images/image-cache.ts";
 import { contentKey, copyProgram } from "../images/image-writer.ts";
 import { run } from "./run.ts";
 
-/** Programs of Debian's Prometheus. The package is unpacked, not installed: no service starts. */
+/** The programs of Debian's Prometheus package. The package is unpacked rather than installed, so no service starts. */
 export interface PrometheusPrograms {
   readonly prometheus: string;
   readonly promtool: string;
 }
 
-/** Downloaded once; later runs find it in the cache, whatever version Debian has by then. */
+/** Downloads the package once. Later runs use the cached copy, even if Debian has a newer version. */
 export async function prometheusPrograms(): Promise<PrometheusPrograms> {
   const directory = await cachedPath("prometheus-package", packageKey, "", async (target, work) => {
     const file = await downloadPackage(work);

@@ -5,10 +5,10 @@ import { objects } from "./prometheus-objects.ts";
 import { prometheusImage } from "./prometheus-package.ts";
 import { until } from "./run.ts";
 
-/** The part of the throw-away cluster that is needed here. */
+/** The part of the test cluster's interface that this module needs. */
 export interface PrometheusHost {
   readonly kubeconfigPath: string;
-  /** Makes the image in this file known to the node, under the name that it carries. */
+  /** Imports the image from a tar file into the node, under the name recorded in the file. */
   importImage(tar: string): Promise<void>;
 }
 
@@ -26,17 +26,20 @@ interface Target {
 
 export interface Prometheus {
   readonly url: string;
-  /** Evaluates an instant query that gives a vector. @throws Error with Prometheus' message for a bad query. */
+  /**
+   * Evaluates an instant query that returns a vector.
+   * @throws Error with Prometheus' message for an invalid query
+   */
   query(expression: string): Promise<Sample[]>;
   targets(): Promise<Target[]>;
-  /** Removes the namespace and ends discovery. */
+  /** Deletes the namespace and stops the discovery server. */
   stop(): Promise<void>;
 }
 
 /**
- * Runs Debian's Prometheus as the pod that users have: in namespace `monitoring`, restricted, labelled
- * `app.kubernetes.io/name: prometheus`, so that NetworkPolicies judge its scrapes. Debian builds it without Kubernetes
- * discovery: the targets of the given PodMonitors come from a small server in this process.
+ * Runs Debian's Prometheus as a typical user's pod, so that NetworkPolicies apply to its scrapes: in the restricted
+ * namespace `monitoring`, with the label `app.kubernetes.io/name: prometheus`. Debian's build has no Kubernetes
+ * discovery, so a small server in this process provides the targets of the given PodMonitors.
  */
 export async function deployPrometheus(host: PrometheusHost, monitors: readonly PodMonitor[]): Promise<Prometheus> {
   const image = await prometheusImage();

@@ -1,6 +1,7 @@
 /**
- * Dynamic volumes of the throw-away cluster: class `standard` makes local volumes, one directory each.
- * `node provisioner.ts --kubeconfig FILE --directory DIRECTORY`
+ * The dynamic volume provisioner of the test cluster. It creates a local volume, backed by a directory, for each PVC of
+ * the class `standard`.
+ * Usage: `node provisioner.ts --kubeconfig FILE --directory DIRECTORY`
  */
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { ApiError, connect, debounced, type KubeApi, requiredOption, watch } from "./kube-watch.ts";
@@ -45,13 +46,14 @@ async function provision(api: KubeApi, directory: string, claim: PersistentVolum
   const volume = volumeFor(claim, directory);
   if (!volume || known.has(volume.metadata.name)) return;
   mkdirSync(volume.spec.local.path, { recursive: true });
-  // Not left to the umask: the kubelet adds the group's rights to what is there when a pod names an fsGroup.
+  // Set the mode regardless of the umask. For a pod with an fsGroup, the kubelet only adds group permissions to the
+  // existing mode.
   chmodSync(volume.spec.local.path, 0o755);
   await ignoring(409, api.request("POST", volumes, volume));
   console.log(`${claim.metadata.namespace}/${claim.metadata.name}: made ${volume.metadata.name}`);
 }
 
-/** A directory has no size: growing one means writing down the new size on the volume and on the claim. */
+/** A directory has no size limit, so expansion only records the new size on the volume and the PVC. */
 async function expand(api: KubeApi, claim: PersistentVolumeClaim, known: Known): Promise<void> {
   const storage = expansion(claim, known.get(claim.spec.volumeName ?? ""));
   if (storage === undefined) return;
@@ -69,7 +71,7 @@ async function remove(api: KubeApi, directory: string, volume: PersistentVolume)
   console.log(`removed ${volume.metadata.name}`);
 }
 
-/** Somebody else was first: the watch will say so. */
+/** Ignores an error status that means the object was already created or deleted. The watch will deliver that change. */
 async function ignoring(status: number, answer: Promise<unknown>): Promise<void> {
   try {
     await answer;

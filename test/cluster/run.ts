@@ -19,7 +19,11 @@ export interface RunOptions {
   readonly timeoutMillis?: number;
 }
 
-/** Runs a program to its end. @returns its standard output. @throws CommandFailed. */
+/**
+ * Runs a program to completion.
+ * @returns its standard output
+ * @throws CommandFailed
+ */
 export function run(argv: readonly string[], options: RunOptions = {}): Promise<string> {
   const [program = "", ...args] = argv;
   return new Promise((resolve, reject) => {
@@ -44,7 +48,7 @@ export function run(argv: readonly string[], options: RunOptions = {}): Promise<
   });
 }
 
-/** True when the program ends with 0. */
+/** Whether the program exits with code 0. */
 export async function succeeds(argv: readonly string[], options: RunOptions = {}): Promise<boolean> {
   try {
     await run(argv, options);
@@ -55,10 +59,10 @@ export async function succeeds(argv: readonly string[], options: RunOptions = {}
   }
 }
 
-/** Thrown by a probe: waiting longer cannot help. */
+/** A probe throws this to make `until` fail immediately, because retrying cannot help. */
 export class Hopeless extends Error {}
 
-/** Tries until `probe` gives something; the last refusal is part of the error. */
+/** Polls until `probe` returns a value. The timeout error includes the probe's last error. */
 export async function until<T>(
   what: string,
   probe: () => Promise<T | undefined>,

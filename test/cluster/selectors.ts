@@ -10,7 +10,10 @@ export interface LabelSelector {
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** True for every object when the selector is empty. @throws RangeError for an unknown operator. */
+/**
+ * Whether the selector matches the labels. An empty selector matches everything.
+ * @throws RangeError for an unknown operator
+ */
 export function selects(selector: LabelSelector, labels: Labels = {}): boolean {
   const equal = Object.entries(selector.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
   return (

@@ -6,14 +6,17 @@ import { removeOutsideHost } from "./outside.ts";
 import { type NodePlan, nodePlans, nodeState } from "./paths.ts";
 import { killMarked } from "./processes.ts";
 
-/** Ends all that runs of this cluster and removes what it has on the machine, but not its state. Nothing else is touched. */
+/**
+ * Stops all processes of this cluster and removes its resources from the machine. Its state, and everything that
+ * belongs to others, is left alone.
+ */
 export async function tearDown(progress: Progress): Promise<void> {
   const ours = namesAreOurs();
   await clearAway(progress);
   if (ours) releaseNames();
 }
 
-/** As `tearDown`, but the machine-wide names stay claimed: the cluster is about to start anew. */
+/** Like `tearDown`, but keeps the machine-wide names reserved, because the cluster is about to start again. */
 export async function clearAway(progress: Progress): Promise<void> {
   const ours = namesAreOurs();
   for (const node of [...nodePlans].reverse()) await endNode(node, ours, progress);
@@ -22,7 +25,7 @@ export async function clearAway(progress: Progress): Promise<void> {
   for (const node of [...nodePlans].reverse()) await removeNetwork(node);
 }
 
-/** In this order nothing that ends is started again by what still runs. */
+/** Components stop in this order, so that one that is still running cannot restart one that has stopped. */
 const stages: readonly (readonly string[])[] = [
   ["kubelet", "kube-proxy", "network-policies", "provisioner", "coredns", "kube-scheduler", "kube-controller-manager"],
   ["containerd", "kube-apiserver"],
@@ -37,7 +40,7 @@ async function endNode(node: NodePlan, ours: boolean, progress: Progress): Promi
   await Promise.all(first.map((name) => processes.stop(name)));
   if (ours) await removeCgroups(node);
   for (const names of others) await Promise.all(names.map((name) => processes.stop(name)));
-  // A kubelet that was in no record may have started pods meanwhile.
+  // An unrecorded kubelet may have started pods in the meantime.
   await killMarked(nodeState(node));
   if (ours) await removeCgroups(node);
 }

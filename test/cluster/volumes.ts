@@ -38,7 +38,10 @@ export const standardClass = {
   allowVolumeExpansion: true,
 };
 
-/** The volume that a waiting claim needs, on the node that the scheduler chose; undefined when none is due. */
+/**
+ * Returns the volume for a pending PVC on the node that the scheduler selected, or undefined if the PVC does not need
+ * one now.
+ */
 export function volumeFor(claim: PersistentVolumeClaim, directory: string) {
   const node = claim.metadata.annotations?.[selectedNode];
   const { storageClassName, volumeName, volumeMode, accessModes, resources } = claim.spec;
@@ -49,7 +52,7 @@ export function volumeFor(claim: PersistentVolumeClaim, directory: string) {
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
-    // Without this annotation the controller manager would look for a built-in plugin to delete the volume with.
+    // Without this annotation, the controller manager would look for a built-in plugin to delete the volume.
     metadata: { name, annotations: { [provisionedBy]: provisioner } },
     spec: {
       storageClassName,
@@ -72,17 +75,19 @@ export function volumeFor(claim: PersistentVolumeClaim, directory: string) {
 
 const isOurs = (volume: PersistentVolume) => volume.metadata.annotations?.[provisionedBy] === provisioner;
 
-/** True for a volume of ours whose claim is gone and whose data go with it. */
+/** Whether this provisioner should delete the volume, because its PVC is gone and its reclaim policy is Delete. */
 export function isReleased(volume: PersistentVolume): boolean {
   const { persistentVolumeReclaimPolicy } = volume.spec;
   const gone = volume.status?.phase === "Released" && !volume.metadata.deletionTimestamp;
   return isOurs(volume) && gone && persistentVolumeReclaimPolicy === "Delete";
 }
 
-/** Where a volume's data lie; never above `directory`, whatever the object says. */
+/** Returns the volume's data directory. It is always inside `directory`, regardless of the path in the object. */
 export const directoryOf = (volume: PersistentVolume, directory: string) => join(directory, volume.metadata.name);
 
-/** The size that a bound claim asks for, when its volume or its status still says less; undefined otherwise. */
+/**
+ * Returns the size that a bound PVC requests if its volume or its status still reports less, and undefined otherwise.
+ */
 export function expansion(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined): string | undefined {
   if (!volume || !isOurs(volume) || claim.status?.phase !== "Bound") return undefined;
   const wanted = claim.spec.resources.requests.storage;
@@ -102,7 +107,10 @@ const units: Readonly<Record<string, number>> = {
   Ti: 2 ** 40,
 };
 
-/** Size in bytes of a Kubernetes quantity. @throws RangeError for a unit that no volume has. */
+/**
+ * Converts a Kubernetes quantity to bytes.
+ * @throws RangeError for a unit that is not used for volumes
+ */
 export function bytes(quantity: string): number {
   const [, amount = "", unit = ""] = /^(\d+(?:\.\d+)?)([A-Za-z]*)$/.exec(quantity) ?? [];
   const factor = units[unit];

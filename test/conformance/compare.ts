@@ -4,11 +4,11 @@ import { askLeaving, askRestart, askStates } from "./state-questions.ts";
 import type { Behaviour, Target } from "./target.ts";
 
 export interface Choice {
-  /** Also let the last member leave, which is then gone. */
+  /** Whether to also test the last member leaving. That member does not come back. */
   readonly leave: boolean;
 }
 
-/** Asks everything, in one order: each question finds the cluster as the one before it left it. */
+/** Runs all queries in a fixed order, because each one depends on the state that the previous one left. */
 export async function behaviourOf(target: Target, { leave }: Choice): Promise<Behaviour> {
   return {
     ...(await askRest(target)),
@@ -24,7 +24,7 @@ export interface Difference {
   readonly of: readonly [string, string];
 }
 
-/** Questions that both were asked and answered differently. */
+/** Returns the queries that both clusters received and responded to differently. */
 export function differences(one: Behaviour, other: Behaviour): Difference[] {
   return Object.entries(one).flatMap(([question, said]) => {
     const also = other[question];

@@ -12,23 +12,32 @@ import { call, memberAt } from "./target.ts";
 const startMillis = 120_000;
 const endMillis = 60_000;
 
-/** Fake Enterprise members as processes on loopback; they end with this process. */
+/**
+ * A cluster of fake Enterprise members that run as processes on loopback addresses. They exit when this process does.
+ */
 export interface FakeCluster extends AsyncDisposable {
   readonly clusterName: string;
   readonly members: readonly MemberAddress[];
   /** Starts a job. */
   submit(name: string): Promise<void>;
-  /** SIGTERM to all of these, by index; answers when they have ended. @returns their exit codes. */
+  /**
+   * Sends SIGTERM to the members at these indexes and waits for them to exit.
+   * @returns their exit codes
+   */
   stop(indexes: readonly number[]): Promise<(number | null)[]>;
-  /** SIGKILL. */
+  /** Sends SIGKILL to the members at these indexes. */
   kill(indexes: readonly number[]): Promise<void>;
   start(indexes: readonly number[]): void;
-  /** Waits until these have ended by themselves, a minute at most. @returns their exit codes. @throws Error with their logs */
+  /**
+   * Waits up to a minute for these members to exit on their own.
+   * @returns their exit codes
+   * @throws Error with the log of a member that is still running
+   */
   ended(indexes: readonly number[]): Promise<(number | null)[]>;
-  /** Waits until all see this many members. */
+  /** Waits until every member reports this cluster size. */
   formed(size: number): Promise<void>;
   log(index: number): string;
-  /** The member's volume, below its base directory. */
+  /** Returns the member's persistence base directory. */
   volume(index: number): string;
 }
 
@@ -38,14 +47,14 @@ export interface FakeOptions {
   readonly validationSeconds?: number;
 }
 
-/** @throws Error with the members' logs when they do not form in two minutes. */
+/** @throws Error with the members' logs if they do not form a cluster within two minutes */
 export async function startFakeCluster(options: FakeOptions): Promise<FakeCluster> {
   const { size, clusterName, validationSeconds = 120 } = options;
-  // Of its own: another test's members, also those that one left behind, are not taken for these.
+  // Use a random subnet, so that members of other tests, including leftover ones, are not mistaken for these.
   const network = `127.${randomInt(1, 255)}.${randomInt(256)}`;
   const directory = mkdtempSync(join(tmpdir(), "jet-fake-"));
   const members = Array.from({ length: size }, (_, index) => ({ host: `${network}.${index + 1}`, port: 5701 }));
-  // As one file it starts in a fraction of the time.
+  // A bundled member starts much faster.
   const program = join(directory, "hz");
   await bundleFakeMember(program);
   const running = new Map<number, ChildProcess>();
@@ -105,7 +114,7 @@ function startMember(program: string, host: string, home: string): ChildProcess 
     HZ_LICENSEKEY: "of-a-fake",
     JAVA_OPTS: `-Dhazelcast.local.localAddress=${host}`,
   };
-  // The kernel ends it with the thread that started it, even when that is killed.
+  // The kernel kills the member when the thread that started it exits, even if that thread is killed.
   const argv = ["--pdeathsig", "KILL", "--", process.execPath, program];
   const child = spawn("setpriv", argv, { env, stdio: ["ignore", log, log] });
   closeSync(log);
@@ -132,7 +141,7 @@ async function ended(
   });
   if (signal) child.kill(signal);
   const code = await end;
-  // Only now: who still runs is killed when the cluster is disposed of.
+  // Remove the entry only after the exit, so that a member that is still running is killed on disposal.
   running.delete(index);
   return code;
 }

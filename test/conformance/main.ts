@@ -1,3 +1,8 @@
+/**
+ * `npm run conformance` sends the same queries to a real Hazelcast cluster and to the fake Enterprise members, and
+ * compares the responses.
+ */
+
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { command } from "../../scripts/stages.ts";

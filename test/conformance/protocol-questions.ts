@@ -16,7 +16,9 @@ import {
   view,
 } from "./target.ts";
 
-/** All that the operator asks by the client protocol, of a cluster at work. Suspends the job, and lets it go on. */
+/**
+ * Sends every client protocol request that the operator uses to an active cluster. This suspends and resumes the job.
+ */
 export async function askProtocol(target: Target): Promise<Behaviour> {
   const running = await jobReaches(target, "RUNNING");
   const { id } = await jobOf(target);

@@ -2,7 +2,10 @@ import { type Behaviour, call, masked, memberAt, type Target } from "./target.ts
 
 const management = "/hazelcast/rest/management/cluster";
 
-/** What 5.x answers the same with and without a license; that a path or group is off shows as a closed connection. */
+/**
+ * Requests to which 5.x responds identically with and without a license. For a disabled path or endpoint group, the
+ * engine closes the connection.
+ */
 function questions(clusterName: string): readonly (readonly [method: string, path: string, body?: string])[] {
   const post = (path: string, body: string) => ["POST", `${management}/${path}`, body] as const;
   return [
@@ -44,7 +47,7 @@ function questions(clusterName: string): readonly (readonly [method: string, pat
   ];
 }
 
-/** Changes nothing. */
+/** Sends the REST requests. None of them changes the cluster. */
 export async function askRest(target: Target): Promise<Behaviour> {
   const member = memberAt(target.members, 0);
   const answers: [string, string][] = [];

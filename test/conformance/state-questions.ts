@@ -14,7 +14,9 @@ import {
   view,
 } from "./target.ts";
 
-/** How the cluster goes from state to state, and what it takes in each. ACTIVE again at the end, the job running. */
+/**
+ * Takes the cluster through every state and records what it accepts in each. It ends in ACTIVE with the job running.
+ */
 export async function askStates(target: Target): Promise<Behaviour> {
   return {
     ...(await inState(target, "no_migration")),
@@ -39,7 +41,7 @@ async function inState(target: Target, state: string): Promise<Behaviour> {
   };
 }
 
-/** A member may be unsafe for a moment after a change. */
+/** Waits for a safe health response, because a member may be briefly unsafe after a state change. */
 function healthOf(target: Target, index: number): Promise<string> {
   const path = "/hazelcast/health";
   return eventually(
@@ -55,7 +57,7 @@ async function change(target: Target, state: string, index: number): Promise<str
   return call(memberAt(target.members, index), { method: "POST", path, body });
 }
 
-/** Of a refusal only that it is one, and the kind: the words name operations that are the engine's own. */
+/** Records only the type of each rejection, because the messages name internal operations of the engine. */
 async function commandsInPassive(target: Target): Promise<Behaviour> {
   const { id } = await jobOf(target);
   const by = asked(target, -1);
@@ -69,7 +71,7 @@ async function commandsInPassive(target: Target): Promise<Behaviour> {
   };
 }
 
-/** The last member leaves gracefully: it is gone for good afterwards. */
+/** Makes the last member leave gracefully. It does not come back. */
 export async function askLeaving(target: Target): Promise<Behaviour> {
   const last = memberAt(target.members, -1);
   const path = "/hazelcast/rest/management/cluster/memberShutdown";
@@ -89,7 +91,10 @@ export async function askLeaving(target: Target): Promise<Behaviour> {
   };
 }
 
-/** What a whole cluster is after a stop in PASSIVE and a start: persistence, so a licensed engine's alone. */
+/**
+ * Records the cluster's behavior after a full stop in PASSIVE and a restart. This needs persistence, and therefore a
+ * licensed engine.
+ */
 export async function askRestart(target: Target, restart: () => Promise<void>): Promise<Behaviour> {
   const before = told(await view(target)).members.map(({ uuid }) => uuid);
   const { clusterId } = told(await jobs.list(asked(target), signal));

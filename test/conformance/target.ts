@@ -4,22 +4,24 @@ import type { Answer } from "../../src/engine/answer.ts";
 import { createEngineJobs, type JobStatus } from "../../src/engine/jobs.ts";
 import { createEngineRest, type MemberAddress, type MemberView } from "../../src/engine/rest.ts";
 
-/** A running cluster that is asked: all its members, ACTIVE and safe. */
+/** The running cluster under test. It must be ACTIVE and safe, and all its members must be listed. */
 export interface Target {
   readonly clusterName: string;
   readonly members: readonly MemberAddress[];
-  /** A running job with EXACTLY_ONCE whose name this is, and which may be suspended. */
+  /** The name of a running EXACTLY_ONCE job that the test may suspend. */
   readonly jobName: string;
-  /** Stops all members, which are PASSIVE by then, and starts them again; answers when they have been started. */
+  /**
+   * Stops all members, which are PASSIVE at that point, and starts them again. Resolves once they have been started.
+   */
   readonly restart?: (() => Promise<void>) | undefined;
 }
 
-/** Answers by question, masked so that two clusters can be compared. */
+/** Responses by query, masked so that two clusters can be compared. */
 export type Behaviour = Readonly<Record<string, string>>;
 
 const addresses = podOrLoopbackAddresses();
 const { signal } = new AbortController();
-/** A real engine changes its state, or suspends a job, in seconds; on a busy machine it may take longer. */
+/** A real engine changes its state or suspends a job within seconds, but can take longer on a busy machine. */
 const effectMillis = 120_000;
 const answerMillis = 60_000;
 
@@ -37,7 +39,10 @@ export function memberAt(members: readonly MemberAddress[], index: number): Memb
   return member;
 }
 
-/** What is known; a reason where a question of ours failed. @throws Error with the reason */
+/**
+ * Returns the value of a successful response.
+ * @throws Error with the reason if the request failed
+ */
 export function told<T>(answer: Answer<T>): T {
   if (!answer.known) throw new Error(answer.reason);
   return answer.value;
@@ -50,7 +55,10 @@ export async function jobOf(target: Target, index = 0) {
   return job;
 }
 
-/** Waits for the job's status. @returns what it is in the end. */
+/**
+ * Waits for the job to reach a status.
+ * @returns the last observed status
+ */
 export async function jobReaches(target: Target, wanted: JobStatus): Promise<string> {
   return eventually(
     async () => (await jobOf(target)).status,
@@ -58,7 +66,10 @@ export async function jobReaches(target: Target, wanted: JobStatus): Promise<str
   );
 }
 
-/** Asks again, errors included, until it is as wanted. @returns the last answer, or why there was none. */
+/**
+ * Repeats a query, also after errors, until its response is accepted or the time is up.
+ * @returns the last response or error text
+ */
 export async function eventually(
   ask: () => Promise<string>,
   accept: (answer: string) => boolean,
@@ -82,7 +93,10 @@ interface Call {
   readonly body?: string;
 }
 
-/** Status, content type and body of one answer, or how there was none. */
+/**
+ * Sends an HTTP request. Returns the status, content type and body as one string, or the reason why there was no
+ * response.
+ */
 export function call({ host, port }: MemberAddress, { method, path, body }: Call): Promise<string> {
   return new Promise((resolve) => {
     const sent = request({ host, port, method, path, agent: false, timeout: answerMillis }, async (response) => {
@@ -100,7 +114,7 @@ export function call({ host, port }: MemberAddress, { method, path, body }: Call
   });
 }
 
-/** What differs between any two clusters, taken out: identities, addresses, counts of connections, ids of jobs. */
+/** Replaces the values that differ between any two clusters: UUIDs, addresses, connection counts and job IDs. */
 export function masked(text: string, { members, clusterName, jobName }: Target): string {
   const hosts = members.map(({ host }) => host);
   return text

@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 import { auditLog } from "../cluster/paths.ts";
 
-/** One request as the API server's audit log has it. */
+/** A request as recorded in the API server's audit log. */
 export interface AuditedRequest {
   readonly verb: string;
   readonly resource: string;
   readonly namespace: string | undefined;
   readonly name: string | undefined;
-  /** When it came in and when it was answered, in milliseconds of the clock. */
+  /** When the request was received. This and `answeredAt` are in milliseconds since the epoch. */
   readonly at: number;
   readonly answeredAt: number;
   readonly code: number | undefined;
-  /** Of patches of StatefulSets only. */
+  /** The request body. It is recorded only for patches of StatefulSets. */
   readonly body: unknown;
 }
 
@@ -31,7 +31,10 @@ interface AuditEvent {
   readonly requestObject?: unknown;
 }
 
-/** What users whose name begins with `user` asked the API server since a time (milliseconds of the clock), from its own log. */
+/**
+ * Reads from the audit log the requests of all users whose name starts with `user`, received at or after `since`
+ * (milliseconds since the epoch).
+ */
 export function requestsOf(user: string, since: number): AuditedRequest[] {
   return readFileSync(auditLog, "utf8")
     .split("\n")

@@ -14,9 +14,10 @@ import { type JobProgress, waitForCount } from "./sample-job.ts";
 import { type SubmitLoop, startSubmitLoop } from "./submit-loop.ts";
 
 /**
- * A client that makes sure of its job whenever it can ("submit if absent") and writes to a map what is absent there never stops
- * trying, while the cluster stops and comes back empty. Were it let in before all is restored, there would be a second job
- * of the name, and values of its own in the map. The tests stand in the order of the cluster's life.
+ * Tests that clients are kept out until a restore is complete. A client keeps submitting its job if the job is absent
+ * and writing the map entries that are absent, while the cluster stops and restarts empty. If the client could connect
+ * before the restore ended, it would create a second job with the same name and write its own values to the map. The
+ * tests run in order on one cluster.
  */
 const namespace = "jet-e2e-archive-clients";
 const name = "shop";
@@ -38,7 +39,7 @@ let reader: EngineClient | undefined;
 let loop: SubmitLoop | undefined;
 let id: string | undefined;
 let progress: JobProgress;
-/** When its last member had gone. */
+/** When the last member had stopped. */
 let stoppedAt: number | undefined;
 let failed = false;
 
@@ -55,7 +56,7 @@ afterAll(async () => {
     console.error(await loop?.log());
   }
   await loop?.stop();
-  // Without another save: with the namespace all of it goes.
+  // This deletes the namespace and everything in it, without saving the cluster again.
   await operator?.end();
 });
 
@@ -64,17 +65,23 @@ async function connectReader(): Promise<EngineClient> {
   return reader;
 }
 
-/** Of what the loop tells of itself. */
+/** Reads a statistic that the submit loop reports in the map `loop`. */
 const told = async (client: EngineClient, key: string) => Number((await client.get("loop", key)) ?? 0);
 
-/** Waits until the loop has worked so often again. What a map says at first may be what an archive has brought back. */
+/**
+ * Waits until the loop has completed `times` more rounds. The initial count proves nothing, because it may have been
+ * restored from an archive.
+ */
 async function worksAgain(client: EngineClient, times: number): Promise<void> {
   const before = await told(client, "worked");
   const now = async () => ((await told(client, "worked")) >= before + times ? true : undefined);
   await until(`the loop to work ${times} times`, now, { timeoutMillis: minutes(3), everyMillis: 500 });
 }
 
-/** When the cluster's last operation ended, in milliseconds since the epoch, if it was this one and succeeded. */
+/**
+ * Returns when the cluster's last operation finished, in milliseconds since the epoch, if it is of this kind and
+ * succeeded.
+ */
 function endOf(kind: "Stop" | "Start", { status }: JetCluster): number | undefined {
   const last = status?.lastOperation;
   return last?.kind === kind && last.result === "Succeeded" ? Date.parse(last.finishedAt) : undefined;
@@ -82,7 +89,7 @@ function endOf(kind: "Stop" | "Start", { status }: JetCluster): number | undefin
 
 const jobIds = async () => ((await cluster.read()).status?.jobs ?? []).map((each) => each.id);
 
-test("a client submits its job, goes on submitting it, and there is one", { timeout: minutes(12) }, async () => {
+test("runs a single job while a client keeps submitting it", { timeout: minutes(12) }, async () => {
   await cluster.apply(spec(false));
   await cluster.ready(3);
   const client = await connectReader();
@@ -96,7 +103,7 @@ test("a client submits its job, goes on submitting it, and there is one", { time
   expect(await client.differing("orders", content)).toBe(0);
 });
 
-test("while it goes on trying the whole cluster stops, with that one job in its archive", async () => {
+test("stops the cluster and archives that one job while the client keeps retrying", async () => {
   await cluster.apply(spec(true));
   const stopped = await cluster.waitFor("stopped", (now) => endOf("Stop", now) !== undefined);
   expect(condition(stopped, "Suspended")?.status).toBe("True");
@@ -104,7 +111,7 @@ test("while it goes on trying the whole cluster stops, with that one job in its 
   stoppedAt = endOf("Stop", stopped);
 });
 
-test("and comes back with that one job, nothing overwritten, and the client at work", {
+test("restores that one job, overwrites no entry, and serves the client again", {
   timeout: minutes(12),
 }, async () => {
   await cluster.apply(spec(false));
@@ -114,7 +121,8 @@ test("and comes back with that one job, nothing overwritten, and the client at w
   expect(await client.size("orders")).toBe(content.entries);
   expect(await client.differing("orders", content)).toBe(0);
   await worksAgain(client, 100);
-  // From the end of the last member until all was restored nobody answered it, though members ran for most of that time.
+  // The client got no response from the time the last member stopped until the restore ended, although members were
+  // running for most of that time.
   const [from, to] = [await told(client, "silentFrom"), await told(client, "silentTo")];
   expect(from).toBeLessThan(stoppedAt!);
   expect(to).toBeGreaterThan(endOf("Start", ready)!);

@@ -13,14 +13,14 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, suspendJob, waitForCount } from "./sample-job.ts";
 
 /**
- * All that an archive keeps, and no more than a user would notice: jobs of every kind, a map of 200 MB and one of every other structure, through two stops
- * after which nothing of the cluster runs, not even the node's own daemons go on as they were. The tests stand in the order
- * of the cluster's life.
+ * Tests everything that an archive preserves, as far as a user can observe it: jobs of every kind, a 200 MB map, and
+ * one of every other data structure. The cluster is stopped twice. Each time, none of its pods remains and the node's
+ * daemons are restarted. The tests run in order on one cluster.
  */
 const namespace = "jet-e2e-archive-contents";
 const name = "store";
 const keys = 10;
-/** Each writes a map of its own name. */
+/** Each job writes to a map with the job's name. */
 const jobs = {
   counter: { protected: false },
   unscaled: { protected: false, autoScaling: false },
@@ -73,7 +73,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   afterAll(async () => {
     if (failed) await printState(cluster, operator);
     await reader?.stop();
-    // Without another save, which the next engine would wait for.
+    // Delete the cluster without saving it again, so that the tests of the next engine version do not have to wait.
     const patch = JSON.stringify({ spec: { deletion: { graceful: false } } });
     await cluster.kubectl("patch", "jetcluster", name, "--type=merge", "-p", patch).catch(() => undefined);
     await removeWithVolumes(cluster);
@@ -84,7 +84,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     return reader;
   }
 
-  /** What every job has counted: at least `least` numbers each. */
+  /** Waits until every running job has counted at least `least` numbers, and returns the progress of each. */
   async function progress(client: EngineClient, least: (job: string) => number): Promise<Record<string, JobProgress>> {
     const each = running.map(async (map) => {
       return [map, await waitForCount(client, { map, keys, count: least(map), timeoutMillis: minutes(5) })] as const;
@@ -104,16 +104,19 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     expect(status?.archive).toMatchObject({ jobs: jobNames.length, version });
     expect(status?.archive?.storedBytes).toBeGreaterThan(0);
     expect(status?.archive?.bytesPerSecond).toBeGreaterThan(0);
-    // The speed that was measured, not the usual ones from the least to the most.
+    // The message contains the one measured speed instead of a range of typical speeds.
     expect(condition(stopped, "LosslessReady")?.message.match(/\d [kMG]B\/s/g)).toHaveLength(1);
     expect(status?.archive?.bytes).toBeGreaterThan(content.entries * content.length);
-    // Neither a member nor anybody who still saves.
+    // Neither a member pod nor a pod that saves the archive may remain.
     const alive = ["get", "pods", "--field-selector=status.phase!=Succeeded", "-o", "name"] as const;
     const gone = async () => ((await cluster.kubectl(...alive)).includes(`/${name}-`) ? undefined : true);
     await until("every pod to be gone", gone, { timeoutMillis: minutes(2), everyMillis: 500 });
   }
 
-  /** Statuses as before, counts equal, every job from where it was: no update lost or repeated. */
+  /**
+   * Starts the cluster and expects the same job statuses and data as before. Every job must resume where it stopped,
+   * with no update lost or repeated.
+   */
   async function comesBack(size: number): Promise<void> {
     await cluster.apply(spec(size, false));
     await cluster.ready(size);
@@ -124,7 +127,8 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     expect(sorted(await client.entries("resting"))).toEqual(resting);
     const { contents, secondsLeft } = await client.everythingHeld();
     expect(contents).toEqual(held?.contents);
-    // What was over when the cluster stopped stays away; the time that nobody ran does not count.
+    // Entries that had expired before the stop are not restored. The time during which the cluster was stopped does not
+    // count against the time to live.
     expect(Object.keys(secondsLeft)).toEqual(["long"]);
     expect(secondsLeft["long"]).toBeGreaterThan(1_000);
     expect(secondsLeft["long"]).toBeLessThan(held?.secondsLeft["long"] ?? 0);
@@ -137,7 +141,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     before = after;
   }
 
-  test("three members with four kinds of job and a map of 200 MB", { timeout: minutes(15) }, async () => {
+  test("runs three members with four kinds of job and a 200 MB map", { timeout: minutes(15) }, async () => {
     await cluster.apply(spec(3, false));
     await cluster.ready(3);
     const target = { namespace, version, clusterName: name, address };
@@ -158,16 +162,16 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     expect(await client.size("orders")).toBe(content.entries);
   });
 
-  test("all of it stops, and the node's kubelet and containerd are started anew meanwhile", async () => {
+  test("stops completely, after which the node's kubelet and containerd are restarted", async () => {
     await stopAll(3);
     await restartDaemons();
   });
 
-  test("it comes back with three members", { timeout: minutes(15) }, async () => {
+  test("restores everything on three members", { timeout: minutes(15) }, async () => {
     await comesBack(3);
   });
 
-  test("it stops again, with the same done to the node, and comes back with five", {
+  test("restores everything on five members after another stop and restart of the node's daemons", {
     timeout: minutes(20),
   }, async () => {
     await stopAll(3);

@@ -1,30 +1,41 @@
+/** Schedules kills at the steps of a save or a restore, by following the cluster's ledger. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Ledger } from "../../src/core/ledger.ts";
 
-/** Who is killed without any warning. `worker`: the pod that saves or restores. `most`: more than there are backups, not all. */
+/**
+ * The target of a kill, which comes without warning. `worker` is the pod that saves or restores. `most` is more members
+ * than there are partition backups, but not all.
+ */
 export type Victim = "operator" | "worker" | "member" | "master" | "everybody" | "most";
 
-/** One kill, when the ledger says this step. */
+/** A kill that is due when the ledger reaches this step. */
 export interface Kill {
   readonly step: string;
   readonly victim: Victim;
-  /** How often the step was over before the chosen moment had come. */
+  /** How often the step ended before the chosen delay had elapsed. */
   late: number;
 }
 
-/** The longest time from the first sight of a step to the kill, in milliseconds: less than the step lasts. */
+/** The longest delay between first observing a step and the kill, in milliseconds. It is shorter than the step. */
 const saveSteps = { Preparing: 2_000, SuspendingJobs: 400, Quiescing: 100, Saving: 800, Halting: 300 };
 const restoreSteps = { Joining: 3_000, Loading: 2_000, Loaded: 200, Releasing: 100 };
 const longestDelays: Readonly<Record<string, number>> = { ...saveSteps, ...restoreSteps };
 
-/** Here whoever saves or restores is being started, and is waited for: with the operator gone first, the step might end meanwhile. */
+/**
+ * The steps in which the worker pod is being started. A kill at these steps waits for its victim, because the step
+ * might end in the meantime if the operator were killed first.
+ */
 const beginsWork = ["Preparing", "Loading"];
-/** Where somebody saves or restores. */
+/** The steps in which a worker pod saves or restores. */
 const worked = ["Preparing", "SuspendingJobs", "Quiescing", "Saving", "Loading"];
-/** The sweep is about single failures and the loss of all; of what lies between, one step of each way is enough. */
+/**
+ * The steps at which `most` is killed. The sweep focuses on single failures and total loss, so one step of the save and
+ * one of the restore are enough for a partial loss.
+ */
 const partly = ["SuspendingJobs", "Releasing"];
 
-/** All kills of these victims. At a step that each of them has, the first comes first. */
+/** Lists all kills of these victims. Victims that share a step are killed in the given order. */
 export function killsOf(victims: readonly Victim[]): { readonly save: Kill[]; readonly restore: Kill[] } {
   const isPossible = (victim: Victim, step: string) =>
     victim === "worker" ? worked.includes(step) : victim === "most" ? partly.includes(step) : true;
@@ -35,12 +46,12 @@ export function killsOf(victims: readonly Victim[]): { readonly save: Kill[]; re
   return { save: at(saveSteps), restore: at(restoreSteps) };
 }
 
-/** A kill that was done. */
+/** A kill that was carried out. */
 export interface Told extends Pick<Kill, "step" | "victim"> {
   readonly who: string;
-  /** Seconds since the hunt began. */
+  /** Seconds since the scheduler started. */
   readonly at: number;
-  /** Where the ledger stood after that, and since which second, until the next kill. */
+  /** The states of the ledger between this kill and the next one, each with the second at which it began. */
   readonly after: string[];
 }
 
@@ -49,42 +60,42 @@ export function lineOf({ victim, who, step, at, after }: Told): string {
   return `  ${at} s: ${name} at ${step}; then ${after.join(", ") || "no other step"}`;
 }
 
-/** Kills that wait for their steps. */
+/** Holds pending kills and carries out each one when the ledger reaches its step. */
 export interface Hunt {
   readonly told: readonly Told[];
-  /** Takes the ledger as it is now. */
+  /** Passes the current ledger to the scheduler. */
   see(ledger: Ledger): void;
-  /** Nobody is killed any more. */
+  /** Stops all further kills. */
   end(): void;
 }
 
 interface Hunter {
   /**
-   * Kills them in this very instant, if they are there, and whoever was killed before has come back. Never fails.
-   * @returns who that was; undefined when nobody was killed.
+   * Kills the victim immediately, provided that it exists and the previous victim has recovered. Never rejects.
+   * @returns the name of what was killed, or undefined if nothing was.
    */
   readonly strike: (victim: Victim) => Promise<string | undefined>;
-  /** Milliseconds from the first sight of a step to the kill, up to a longest. */
+  /** Chooses the delay between first observing a step and the kill, up to `longest` milliseconds. */
   readonly delay: (longest: number) => number;
-  /** Ends with the first kill: what comes after it would find nothing that could still be lost. */
+  /** Stops after the first kill, because no state would be left for a later kill to lose. */
   readonly isOnce?: boolean;
-  /** Between two victims of the same step, so that the first is a failure of its own. */
+  /** The pause between two kills at the same step, so that the first one is a separate failure. */
   readonly restMillis?: number;
 }
 
 const retryMillis = 50;
 
 /**
- * One stay of the ledger at one place. Who is killed is decided while it lasts, and in the same instant: a kill that came
- * after the end of the operation would be one of a cluster at work.
+ * A period during which the ledger stays in one state. The victim is chosen and killed in the same instant within this
+ * period, because a kill after the end of the operation would hit a running cluster instead.
  */
 interface Visit {
   readonly place: string;
-  /** Undefined where nobody is to be killed. */
+  /** Undefined if nothing may be killed in this state. */
   readonly step: string | undefined;
 }
 
-/** @param left kills that are still to be done; each goes from it when it was. */
+/** @param left the pending kills. Each one is removed from the array once it has been carried out. */
 export function hunt(left: Kill[], { strike, delay, isOnce = false, restMillis = 5_000 }: Hunter): Hunt {
   const told: Told[] = [];
   const began = Date.now();
@@ -113,9 +124,10 @@ export function hunt(left: Kill[], { strike, delay, isOnce = false, restMillis =
     if (due.length === 0) return;
     const late = Math.max(...due.map((kill) => kill.late));
     const millis = delay(Math.floor((longestDelays[visit.step ?? ""] ?? 0) / 4 ** late));
-    // Without one not even the next turn of the event loop is waited for.
+    // With no delay, do not even wait for the next turn of the event loop.
     if (millis > 0) await sleep(millis);
-    // A save whose worker was killed before is over at once: that says nothing of how long one lasts.
+    // A save ends immediately if its worker was killed earlier, so a short Saving step is no reason to shorten the
+    // delay.
     if (!lasts(visit) && visit.step !== "Saving") for (const kill of due) kill.late += 1;
     while (lasts(visit) && dueAt(visit).length > 0) await sleep((await strikeFirst(visit)) ? restMillis : retryMillis);
   };
@@ -140,7 +152,10 @@ function placeOf({ operation, stopped, stateLost, partLost }: Ledger): string {
   return stateLost ? "all lost" : partLost ? "partly lost" : "at work";
 }
 
-/** All pods go also where a start is taken back, or what is left is given up for the archive: that is no end of a save. */
+/**
+ * Returns the step for which kills are due. Halting counts only at the end of a save. It also occurs when a start is
+ * reverted, or when the remaining state is discarded in favor of the archive.
+ */
 function stepOf({ operation }: Ledger, before: Visit | undefined): string | undefined {
   return operation?.step === "Halting" && before?.step !== "Saving" ? undefined : operation?.step;
 }

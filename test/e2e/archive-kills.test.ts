@@ -1,4 +1,4 @@
 import { testKills } from "./archive-sweep.ts";
 
-/** Single failures: whatever goes, nothing is lost. All members at once are in archive-losses.test.ts. */
+/** No single failure loses state. The loss of all members at once is tested in test/e2e/archive-losses.test.ts. */
 testKills([["worker", "operator"], ["member"], ["master"]]);

@@ -1,4 +1,7 @@
 import { testKills } from "./archive-sweep.ts";
 
-/** More members than there are backups: the cluster comes back from its newest archive, which is never lost. */
+/**
+ * When more members fail than there are partition backups, the cluster is restored from its newest archive, which is
+ * never lost.
+ */
 testKills([["everybody"], ["most"]]);

@@ -18,7 +18,10 @@ import { type OperatorProcess, startOperatorProcess } from "./operator-process.t
 import { applyDefinitions, removeWithClusters, restrictedNamespace } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
-/** One file at a time uses them: two that run at once have a Kubernetes each (lane.ts). */
+/**
+ * Only one test file at a time uses these names, because files that run concurrently have separate Kubernetes clusters
+ * (test/e2e/lane.ts).
+ */
 const namespace = "jet-e2e-archive-kills";
 const user = "killed-archive-operator";
 const name = "vault";
@@ -29,7 +32,7 @@ const jobNames = Object.keys(jobs);
 const spec = (suspend: boolean) => ({
   ...{ replicas: size, suspend, version },
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
-  // The operator is no pod here, which a policy could admit.
+  // The operator does not run in a pod here, so a NetworkPolicy could not admit it.
   network: { policy: "None" as const },
   losslessRestart: { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } },
 });
@@ -38,12 +41,18 @@ const minutes = (count: number) => count * 60_000;
 const { JET_TEST_SEED: chosenSeed = "1" } = process.env;
 const random = createRandom(Number(chosenSeed));
 
-/** What may come after one kill: members that start on a busy machine, a stop that is given up, a minute's pause and the next one. */
+/**
+ * The time allowed for recovery from one kill. It covers members that start on a busy machine, an aborted stop, a pause
+ * of one minute, and the next stop.
+ */
 const limitMillis = minutes(12);
-/** For the kills of one test. Its own timeout is longer than all that may still be waited for then: nothing of it may go on beside the next one. */
+/**
+ * The time allowed for all kills of one test. The test's own timeout also covers every wait that can still follow, so
+ * that no work overlaps with the next test.
+ */
 const victimMillis = minutes(40);
 const testMillis = minutes(100);
-/** A kill may end an operation, so that later steps are only reached by the next one. */
+/** A kill may end an operation, so that the later steps are reached only in another round. */
 const mostRounds = 10;
 
 type Progress = Readonly<Record<string, JobProgress>>;
@@ -51,25 +60,26 @@ type Progress = Readonly<Record<string, JobProgress>>;
 let flags: Readonly<Record<string, string>>;
 let cluster: TestedCluster;
 let operator: OperatorProcess | undefined;
-/** What those said that were killed. */
+/** The logs of the operator processes that were killed. */
 let formerLog = "";
 let reader: EngineClient | undefined;
 let ids: readonly string[] = [];
-/** What the newest archive has, at least. */
+/** A lower bound on the job progress in the newest archive. */
 let archived: Progress = {};
-/** Of the manifest of the newest archive, when it was last looked at. */
+/** The manifest digest of the newest archive when it was last read. */
 let digest: string | undefined;
-/** Nothing has failed with this cluster: whoever comes next can have it. */
+/** True if no test has failed on this cluster, so that the next test can reuse it. */
 let isSound = false;
-/** Of this round, for whoever has to find out why it failed. */
+/** The kill schedulers of the current round, for diagnosing a failure. */
 let hunts: Hunt[] = [];
 
 /**
- * Makes the tests of a file. A cluster is stopped and started again and again, and each victim is killed without warning at each
- * step of the save and of the restore; a seed says in which order, and how long after a step began. Whatever happens there is the
- * restored cluster, or the one that ran, or a start that can be repeated: never a job that began from nothing, never a good archive
- * that a worse one replaced. Where the state is lost, or a part of it, a person takes the way that status offers.
- * @param groups victims whose kills come in the same stops and starts, one at a time.
+ * Defines the tests of a file. They repeatedly stop and start a cluster and kill each victim without warning at each
+ * step of the save and the restore. A seed determines the order of the victims and the delay after a step begins.
+ * The outcome must be the restored cluster, the cluster that was running, or a start that can be retried. A job must
+ * never restart from empty state, and a good archive must never be replaced by a worse one. After a total or partial
+ * state loss, the test runs the command that the status offers.
+ * @param groups each group holds the victims that are killed, one at a time, during the same stops and starts.
  */
 export function testKills(groups: readonly (readonly Victim[])[]): void {
   beforeAll(setUp);
@@ -80,9 +90,9 @@ export function testKills(groups: readonly (readonly Victim[])[]): void {
     await operator?.kill();
     await removeWithClusters(namespace);
   });
-  test("three members with two jobs, stopped and started once while nobody is killed", { timeout: testMillis }, begin);
+  test("stops and starts three members with two jobs when nothing is killed", { timeout: testMillis }, begin);
   test.each(shuffled(groups).map((victims) => ({ who: victims.join(" and "), victims })))(
-    "$who killed at each step of a save and of a restore",
+    "recovers with $who killed at each step of a save and of a restore",
     { timeout: testMillis },
     async ({ victims }) => {
       if (!isSound) await begin();
@@ -108,7 +118,10 @@ async function setUp(): Promise<void> {
   cluster = testedCluster(namespace, name);
 }
 
-/** Everything anew, whatever an earlier test or run has left: a cluster at work, with an archive to go back to. */
+/**
+ * Removes whatever an earlier test or run left behind, and creates a running cluster that has an archive to restore
+ * from.
+ */
 async function begin(): Promise<void> {
   isSound = false;
   await operator?.kill();
@@ -133,7 +146,7 @@ async function begin(): Promise<void> {
 
 async function killAll(victims: readonly Victim[]): Promise<void> {
   const kills = killsOf(victims);
-  // More than there are backups.
+  // These victims are more members than there are partition backups.
   const mayLose = victims.some((victim) => victim === "everybody" || victim === "most");
   const end = Date.now() + victimMillis;
   for (let count = 1; kills.save.length + kills.restore.length > 0 && count <= mostRounds; count += 1) {
@@ -150,13 +163,16 @@ const secondsSince = (began: number) => Math.round((Date.now() - began) / 1_000)
 const tale = () => hunts.flatMap(({ told }) => told.map(lineOf));
 
 interface Terms {
-  /** Whether these victims take state along. */
+  /** Whether killing these victims may lose state. */
   readonly mayLose: boolean;
-  /** When all of it must be over. */
+  /** The deadline for all rounds. */
   readonly end: number;
 }
 
-/** A stop and a start. @returns why the archive before was taken, each time that it was. */
+/**
+ * Stops and starts the cluster once.
+ * @returns the reason for each time that the previous archive had to be restored.
+ */
 async function round({ save, restore }: ReturnType<typeof killsOf>, terms: Terms): Promise<string[]> {
   hunts = [];
   const before = await goesOn();
@@ -164,7 +180,8 @@ async function round({ save, restore }: ReturnType<typeof killsOf>, terms: Terms
   const lostAtStop = await reach(true, save, terms);
   expect(await cluster.pods()).toEqual([]);
   const saved = await goodArchive();
-  // All that ran was saved anew; or, where a person went back to the archive, that is still there.
+  // The stop wrote a new archive with all running jobs. If the user restored the previous archive instead, that one
+  // must still exist.
   if (lostAtStop.length === 0) {
     expect(saved).not.toBe(digest);
     archived = before;
@@ -175,7 +192,10 @@ async function round({ save, restore }: ReturnType<typeof killsOf>, terms: Terms
   return [...lostAtStop, ...lostAtStart];
 }
 
-/** Stops or starts the cluster under these kills. @returns why the archive was taken instead of what was left. */
+/**
+ * Stops or starts the cluster while carrying out these kills.
+ * @returns the reason for each time that the remaining state was discarded in favor of the archive.
+ */
 async function reach(suspend: boolean, kills: Kill[], terms: Terms): Promise<string[]> {
   const victims = victimsOf(cluster, size, restartOperator);
   const hunted = hunt(kills, {
@@ -185,7 +205,7 @@ async function reach(suspend: boolean, kills: Kill[], terms: Terms): Promise<str
   });
   hunts.push(hunted);
   const stopWatching = watchLedger(cluster, hunted.see);
-  /** By the command that was carried out. */
+  /** The reason for each restore, keyed by the command that was run. */
   const taken = new Map<string, string>();
   const isReached = async (): Promise<boolean> => {
     const now = await cluster.read();
@@ -209,7 +229,10 @@ async function reach(suspend: boolean, kills: Kill[], terms: Terms): Promise<str
   }
 }
 
-/** Each kill has its own consequences, and the time for them. */
+/**
+ * Waits until the target state is reached. The timeout restarts after each kill, so that each one gets its own recovery
+ * time.
+ */
 async function untilReached(
   what: string,
   isReached: () => Promise<boolean>,
@@ -220,7 +243,7 @@ async function untilReached(
     const before = told.length;
     const probe = async () => {
       const reached = await isReached();
-      // What was looked at may have been from before it.
+      // The state may have been read before this kill.
       if (told.length > before) return "killed";
       return reached ? "reached" : undefined;
     };
@@ -232,7 +255,7 @@ async function untilReached(
 
 async function restartOperator(): Promise<void> {
   const killed = operator;
-  // It dies before this function returns to its caller.
+  // The signal is sent synchronously, before this function returns to its caller.
   await killed?.kill();
   formerLog = `${formerLog}${killed?.log() ?? ""}\n(killed by the test)\n`.slice(-40_000);
   operator = await startOperatorProcess(user, namespace, flags);
@@ -240,27 +263,30 @@ async function restartOperator(): Promise<void> {
 
 const isStopped = (now: JetCluster) => condition(now, "Suspended")?.status === "True";
 
-/** Whole, with all jobs at work. */
+/** Whether the cluster is Ready with all its members and all jobs are running. */
 const isAtWork = (now: JetCluster) =>
   condition(now, "Ready")?.status === "True" &&
   condition(now, "Ready")?.observedGeneration === now.metadata.generation &&
   now.status?.readyMembers === size &&
   ids.every((id) => now.status?.jobs?.some((job) => job.id === id && job.status === "RUNNING"));
 
-/** Status may be from before the last kill: the members themselves say who they are. @throws when one does not answer. */
+/**
+ * Compares the member UUIDs in the status, which may predate the last kill, with those that the members report.
+ * @throws if a member does not respond.
+ */
 async function isTrue({ status }: JetCluster): Promise<boolean> {
   const members = status?.members ?? [];
   const views = await Promise.all(members.map(({ pod }) => cluster.view(pod)));
   return members.length === size && members.every(({ uuid }, index) => uuid === views[index]?.uuid);
 }
 
-/** All, or a part, of the state is lost, as status says. */
+/** Returns the StateLost condition if it reports a total or partial loss. */
 function lossOf(now: JetCluster) {
   const lost = condition(now, "StateLost");
   return lost === undefined || lost.status === "False" ? undefined : lost;
 }
 
-/** Carries out the command that status offers, once: back to the newest archive. */
+/** Runs the command that the status offers for restoring the newest archive. Each command is run only once. */
 async function goBack(message: string, taken: Map<string, string>, reason: string): Promise<void> {
   const offer = /kubectl (annotate [^;]*?restore-archive[/0-9]*)/.exec(message)?.[1];
   if (offer === undefined || taken.has(offer)) return;
@@ -268,7 +294,7 @@ async function goBack(message: string, taken: Map<string, string>, reason: strin
   taken.set(offer, reason);
 }
 
-/** How far each job is, once it has counted beyond what the archive has. */
+/** Waits until each job has counted beyond its progress in the archive, and returns the progress. */
 async function goesOn(): Promise<Progress> {
   const client = await nextReader(reader, { namespace, engine: { clusterName: name, address } });
   reader = client;
@@ -290,7 +316,10 @@ interface Claim {
   readonly spec: { readonly volumeName: string };
 }
 
-/** Reads all of the archive that status names where it lies: it is the very one, and good. @returns its digest */
+/**
+ * Reads the archive that the status names directly from the volume, and verifies that it is that archive and is intact.
+ * @returns its digest.
+ */
 async function goodArchive(): Promise<string> {
   const { archive } = (await cluster.read()).status ?? {};
   expect(archive).toMatchObject({ jobs: jobNames.length, version });
@@ -306,7 +335,7 @@ async function goodArchive(): Promise<string> {
   return named.content.digest;
 }
 
-/** All that is gone when the next test begins anew. */
+/** Prints diagnostics, which are lost when the next test recreates the cluster. */
 async function explain(): Promise<void> {
   const ledger = "jsonpath={.items[*].metadata.annotations.jet-operator\\.io/ledger}";
   const asked: Readonly<Record<string, readonly string[]>> = {

@@ -9,13 +9,23 @@ import { healthOf } from "./health-sampler.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 import { type EnginePod, signalMembers } from "./member-processes.ts";
 
-/** All that can be killed around one cluster. Who they are is watched all the time, so that none has to be looked for. */
+/**
+ * Kills the members, the worker pod or the operator of one cluster. It watches the pods continuously, so that a kill
+ * needs no lookup.
+ */
 export interface Victims {
-  /** Kills in this very instant. @returns who that was; undefined when they are not there, or who was killed before is not back. */
+  /**
+   * Kills the victim immediately.
+   * @returns the name of what was killed, or undefined if the victim does not exist or the previous victim has not
+   * recovered.
+   */
   strike(victim: Victim): Promise<string | undefined>;
-  /** False while an operator is being started. @throws Hopeless when none leads any more. */
+  /**
+   * Returns false while an operator is starting.
+   * @throws Hopeless if no operator can become the leader anymore.
+   */
   settled(): boolean;
-  /** Waits for the operator, and looks at nothing any more. */
+  /** Stops the watches and waits for an operator that is still starting. */
   end(): Promise<void>;
 }
 
@@ -28,8 +38,8 @@ interface WatchedCluster extends KubeObject {
 }
 
 /**
- * @param size members of the cluster.
- * @param restartOperator kills the operator before it returns; answers when its successor leads.
+ * @param size the number of members in the cluster.
+ * @param restartOperator kills the operator synchronously, and resolves when its replacement is the leader.
  */
 export function victimsOf(cluster: TestedCluster, size: number, restartOperator: () => Promise<void>): Victims {
   const { api, name, namespace } = cluster;
@@ -51,7 +61,10 @@ export function victimsOf(cluster: TestedCluster, size: number, restartOperator:
       });
     return "operator";
   };
-  /** Two single failures that come together are more than there are backups. */
+  /**
+   * Blocks further member kills until the cluster has recovered. Two overlapping single failures would exceed the
+   * number of partition backups.
+   */
   const recover = async (): Promise<void> => {
     isHurt = true;
     while (!isOver && !(await isWhole(cluster, size))) await sleep(150);
@@ -85,7 +98,10 @@ export function victimsOf(cluster: TestedCluster, size: number, restartOperator:
   };
 }
 
-/** Calls `see` with the cluster's ledger whenever it may have changed. @returns what ends that. */
+/**
+ * Calls `see` with the cluster's ledger whenever it may have changed.
+ * @returns a function that stops the watch.
+ */
 export function watchLedger({ api, namespace }: TestedCluster, see: (ledger: Ledger) => void): () => void {
   const sets = watch(api, `/apis/apps/v1/namespaces/${namespace}/statefulsets`, () => {
     const reading = readLedger(sets.items()[0]?.metadata.annotations?.[annotation.ledger]);
@@ -96,7 +112,7 @@ export function watchLedger({ api, namespace }: TestedCluster, see: (ledger: Led
 
 type MemberVictim = Exclude<Victim, "operator" | "worker">;
 
-/** Nobody where not all are there who are meant. */
+/** Selects the member pods to kill. Returns none unless all members exist. */
 export function chosenMembers<Pod extends Pick<KubeObject, "metadata">>(
   victim: MemberVictim,
   members: readonly Pod[],
@@ -113,18 +129,18 @@ export function chosenMembers<Pod extends Pick<KubeObject, "metadata">>(
   }[victim];
 }
 
-/** Every member answers, counts all of them, and has its backups. */
+/** Whether every member responds, sees all members, and has its partition backups. */
 async function isWhole(cluster: TestedCluster, size: number): Promise<boolean> {
   const asked = Array.from({ length: size }, async (_, ordinal) => {
     const health = await healthOf(cluster, `${cluster.name}-${ordinal}`);
     return health.safe && health.size === size;
   });
-  // One that is only just starting may take the question and not answer it.
+  // A member that is still starting may accept the request and never respond.
   const silence = sleep(2_000, [false]);
   return (await Promise.race([Promise.all(asked), silence]).catch(() => [false])).every(Boolean);
 }
 
-/** Its object goes with it, as when its node is lost. */
+/** Force-deletes the worker pod, so that its object disappears as it does when its node is lost. */
 async function killWorker(
   { api, namespace, name }: TestedCluster,
   pods: readonly WatchedPod[],
@@ -140,7 +156,7 @@ async function killWorker(
     await api.request("DELETE", `/api/v1/namespaces/${namespace}/pods/${worker.metadata.name}?gracePeriodSeconds=0`);
     return worker.metadata.name;
   } catch (error) {
-    // It has ended and gone meanwhile; whatever else it is, the next try tells.
+    // A 404 means that the pod has already ended and been deleted. Any other error is left to the next attempt.
     if (!(error instanceof ApiError && error.status === 404)) console.error(String(error));
     return undefined;
   }

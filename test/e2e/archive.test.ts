@@ -12,8 +12,8 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
 /**
- * The promise of mode Archive, on the open-source engine: a cluster is stopped as a whole, every member is gone, and its
- * jobs go on from where they stopped, at another size as well, without being submitted again.
+ * Tests the guarantee of Archive mode on the open-source engine. After a full stop that removes every member, jobs
+ * resume where they stopped without being resubmitted, even at a different cluster size.
  */
 const namespace = "jet-e2e-archive";
 const client = { "jet-e2e/client": "yes" };
@@ -35,7 +35,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   let progress: JobProgress;
   let failed = false;
 
-  /** What all members share, changed by a restart. */
+  /** Settings that all members must share. Changing them restarts the whole cluster. */
   let shared: JetClusterSpecInput = {};
   let clusterName = "ledger";
   const spec = (replicas: number, suspend: boolean): JetClusterSpecInput => ({
@@ -73,7 +73,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await removeWithVolumes(cluster);
   });
 
-  test("a cluster with a job whose state lives only in its snapshots, and one more that is protected", async () => {
+  test("runs a job whose state exists only in its snapshots, and a protected job", async () => {
     await cluster.apply(spec(3, false));
     await cluster.ready(3);
     expect(condition(await cluster.read(), "LosslessReady")).toMatchObject({ status: "True", reason: "ArchiveVolume" });
@@ -82,20 +82,21 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     progress = await waitForCount(await connectReader(), { count: 200, keys, timeoutMillis: 120_000 });
   });
 
-  test("is stopped as a whole, with a verified archive", async () => {
+  test("stops all members and leaves a verified archive", async () => {
     await cluster.apply(spec(3, true));
     await stopped();
   });
 
-  test("goes on with five members, every update of the job's state applied exactly once", async () => {
-    // Its archive counts also where there is to be no other one: its NetworkPolicy must let the restore in.
+  test("resumes on five members with every update of the job's state applied exactly once", async () => {
+    // An existing archive is restored even if Archive mode is now disabled, so the NetworkPolicy must still admit the
+    // restore pod.
     await cluster.apply({ ...spec(5, false), losslessRestart: { mode: "Disabled" } });
     const { status } = await cluster.ready(5);
     expect(status?.jobs?.map((job) => job.status)).toEqual(["RUNNING", "RUNNING"]);
     await jobGoesOn();
   });
 
-  test("stops again, is not started with fewer members than a protected job needs, and goes on with three", async () => {
+  test("refuses to start with fewer members than a protected job needs, and resumes with three", async () => {
     await cluster.apply(spec(5, true));
     await stopped();
     await cluster.apply(spec(1, false));
@@ -108,10 +109,10 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await jobGoesOn();
   });
 
-  // Of 4.x the API takes no other than 4.5.
+  // The API accepts no 4.x version other than 4.5.
   const otherMinor = { "5.7.0": "5.6.0", "5.5.0": "5.7.0", "4.5.4": undefined }[version];
   if (otherMinor !== undefined) {
-    test("is not restarted with another minor version, which could not go on with its jobs", async () => {
+    test("refuses to restart with another minor version, which could not resume the jobs", async () => {
       await cluster.apply({ ...spec(3, false), version: otherMinor });
       const refused = await cluster.waitFor("the refusal", ({ status }) =>
         (status?.blockedBy ?? []).some(({ check }) => check === "MinorVersionChanged"),
@@ -122,7 +123,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     });
   }
 
-  test("is not restarted with a key that makes its state unreadable, and all together with one that members must share", async () => {
+  test("refuses a setting that makes the state unreadable, and restarts all members together for a setting that they must share", async () => {
     const pods = async () => (await cluster.pods()).map(({ metadata }) => metadata.uid);
     const withKey = (key: string) => ({
       ...spec(3, false),
@@ -142,7 +143,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await jobGoesOn();
   });
 
-  test("a setting that the engine refuses is named with its words, and taken back it costs nothing", async () => {
+  test("reports the engine's error for a rejected setting, and loses nothing when the setting is reverted", async () => {
     const factories = [{ "factory-id": 7, "class-name": "no.such.Factory" }];
     const config = { hazelcast: { serialization: { "data-serializable-factories": factories } } };
     await cluster.apply({ ...spec(3, false), config });
@@ -154,7 +155,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await jobGoesOn();
   });
 
-  test("is restarted with another name, more backups and other partitions, and nobody's word", async () => {
+  test("restarts with a new cluster name, backup count and partition count without requiring an acceptance", async () => {
     clusterName = "renamed";
     shared = { clusterName, backupCount: 2, config: { properties: { "hazelcast.partition.count": "31" } } };
     const pods = (await cluster.pods()).map(({ metadata }) => metadata.uid);
@@ -165,7 +166,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await jobGoesOn();
   });
 
-  test("a JetCluster that is deleted and made again comes back with its jobs", async () => {
+  test("restores the jobs of a JetCluster that is deleted and recreated", async () => {
     await cluster.remove();
     await cluster.apply(spec(3, false));
     await cluster.ready(3);
@@ -173,7 +174,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   });
 });
 
-test("a single member, which cannot be replaced beside another, is so through an archive", {
+test("replaces a single member through an archive, because a rolling update is not possible", {
   timeout: 900_000,
 }, async () => {
   const version = newestEngine;

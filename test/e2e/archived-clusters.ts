@@ -2,14 +2,17 @@ import { clusterHost } from "../cluster/cluster.ts";
 import { type ClientPod, type EngineClient, startClient } from "./clients.ts";
 import { type TestedCluster, testedCluster } from "./jet-clusters.ts";
 
-/** Small members in mode Archive, with clients in pods of these labels. */
+/** Returns the spec fields for small members in Archive mode that admit client pods with these labels. */
 export const archived = (labels: Readonly<Record<string, string>>, archive: { jobTimeoutSeconds?: number } = {}) => ({
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },
   network: { clients: [{ podSelector: { matchLabels: labels } }] },
   losslessRestart: { mode: "Archive" as const, archive: { storage: { size: "1Gi" }, ...archive } },
 });
 
-/** Nothing is there of an earlier run, no volume either: what is on one would be started again. */
+/**
+ * Removes the cluster of an earlier run. It also removes the volumes, because a new cluster would restore the archive
+ * on them.
+ */
 export async function cleanCluster(namespace: string, name: string): Promise<TestedCluster> {
   const cluster = testedCluster(namespace, name);
   await removeWithVolumes(cluster);
@@ -21,7 +24,9 @@ export async function removeWithVolumes(cluster: TestedCluster): Promise<void> {
   await cluster.kubectl("delete", "persistentvolumeclaims", "--all", "--wait=true");
 }
 
-/** A connected client in the place of the last one: these tests are not about a reader that outlives the cluster. */
+/**
+ * Replaces the previous client with a new, connected one. These tests do not cover a client that outlives the cluster.
+ */
 export async function nextReader(last: EngineClient | undefined, pod: Omit<ClientPod, "name">): Promise<EngineClient> {
   await last?.stop();
   const reader = await startClient(clusterHost, { ...pod, name: "reader" });

@@ -38,7 +38,7 @@ function backup(command: string, ...rest: readonly string[]): Promise<string> {
   return run(argv, { env: { KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: 540_000 });
 }
 
-/** The WHERE column by ID. */
+/** Runs `backup list` and returns the WHERE column by backup ID. */
 async function listed(): Promise<Record<string, string | undefined>> {
   const rows = (await backup("list"))
     .trim()

@@ -11,7 +11,10 @@ import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, suspendJob, waitForCount } from "./sample-job.ts";
 
-/** A cluster that was never stopped is backed up by schedule, loses all its members at once, and comes back by one accepted command. */
+/**
+ * A cluster that was never stopped is backed up on a schedule, loses all its members at once, and is restored with a
+ * single acceptance command.
+ */
 const namespace = "jet-e2e-backups";
 const client = { "jet-e2e/client": "yes" };
 const keys = 10;
@@ -57,7 +60,7 @@ afterAll(async () => {
   await operator?.end();
 });
 
-test("a running cluster is backed up by schedule, and its jobs run on", async () => {
+test("backs up a running cluster on a schedule while its jobs keep running", async () => {
   await cluster.apply(spec());
   await cluster.ready(3);
   await submitSampleJob(clusterHost, target, { name: "counter", keys, snapshotMillis: 1_000 });
@@ -70,7 +73,7 @@ test("a running cluster is backed up by schedule, and its jobs run on", async ()
   expect(status?.jobs?.map((job) => job.status).sort()).toEqual(["RUNNING", "SUSPENDED"]);
 });
 
-test("the drill makes one more, and the page's first command shows it", async () => {
+test("creates another backup with the recovery drill, and shows it with the documented command", async () => {
   await cluster.apply(spec({ backup: { keep: 2 } }));
   const before = Date.now();
   await shell.run(backUp!);
@@ -79,7 +82,7 @@ test("the drill makes one more, and the page's first command shows it", async ()
   expect(Date.parse(JSON.parse(shown).copiedSince)).toBeGreaterThan(before);
 });
 
-test("after the loss of all members it goes on from the newest backup, by the drill's commands", async () => {
+test("resumes from the newest backup with the drill's commands after all members are lost", async () => {
   await shell.run(killAll!);
   const lost = await cluster.read();
   const asked = lost.status?.blockedBy?.find(({ check }) => check === "StateLost");

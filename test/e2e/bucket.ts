@@ -14,14 +14,17 @@ const Bucket = "backups";
 
 export type TestedBucket = Awaited<ReturnType<typeof startBucket>>;
 
-/** An empty bucket of a real S3 server on the node. Every client of it is given keys, so that none looks for a cloud's. */
+/**
+ * Starts a real S3 server on the node and creates an empty bucket. Every client is given explicit credentials, so that
+ * none searches for cloud credentials.
+ */
 export async function startBucket() {
   const store = await startObjectStore({ address: nodePlans[0].address, within: (argv) => clusterHost.enter(argv) });
   const { endpoint } = store;
   const client = new S3Client({ endpoint, region: "us-east-1", forcePathStyle: true, credentials: storeCredentials });
   await client.send(new CreateBucketCommand({ Bucket }));
   return {
-    /** As a spec names it. */
+    /** Returns the bucket's `s3` settings for a JetCluster spec. */
     s3: (secret = "store") => ({ bucket: Bucket, endpoint, pathStyle: true, credentialsSecretRef: { name: secret } }),
     async keys(): Promise<string[]> {
       const keys: string[] = [];
@@ -38,7 +41,7 @@ export async function startBucket() {
   };
 }
 
-/** The Secrets `store`, with the right keys, and `wrong`. */
+/** Creates the Secret `store` with valid credentials and the Secret `wrong` with invalid ones. */
 export async function createSecrets({ kubectl }: TestedCluster): Promise<void> {
   const secrets = { store: storeCredentials, wrong: { accessKeyId: "x", secretAccessKey: "y" } };
   for (const [name, { accessKeyId, secretAccessKey }] of Object.entries(secrets)) {

@@ -4,47 +4,56 @@ import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 
-/** What a test's pod is beside a busybox; its name and grace period of one second apart all is optional. */
+/** The settings of a busybox test pod. Only the name is required. The grace period defaults to one second. */
 interface BusyboxPod {
   readonly name: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** For `sh -c`. Default: sleep. */
+  /** The script for `sh -c`. By default, the pod sleeps. */
   readonly script?: string;
-  /** Claim that is mounted at /data. */
+  /** The PVC to mount at /data. */
   readonly claim?: string;
   readonly node?: string;
   readonly graceSeconds?: number;
 }
 
-/** A namespace for one test file, with what the file does in it. */
+/** A namespace for one test file, with helpers for running pods in it. */
 export interface PodNamespace {
   readonly name: string;
   readonly api: KubeApi;
-  /** Path of a collection of the core API in this namespace. */
+  /** Returns the path of a core API collection in this namespace. */
   path(plural: string): string;
   create(pod: BusyboxPod): Promise<void>;
-  /** Waits until the pod is Ready. @returns its address. */
+  /**
+   * Waits until the pod is Ready.
+   * @returns its IP address.
+   */
   ready(pod: string): Promise<string>;
-  /** Creates and waits. @returns the pod's address. */
+  /**
+   * Creates the pod and waits until it is Ready.
+   * @returns its IP address.
+   */
   run(pod: BusyboxPod): Promise<string>;
-  /** A volume claim of class `standard`. */
+  /** Creates a PVC of the storage class `standard`. */
   claim(name: string): Promise<void>;
   /**
    * Runs a shell script in the pod.
-   * @returns its output, with standard error.
-   * @throws CommandFailed, or Error when the connection broke before the script's end.
+   * @returns its output, including standard error.
+   * @throws CommandFailed, or Error if the connection broke before the script ended.
    */
   shell(pod: string, script: string): Promise<string>;
   /** Deletes the pod and waits until it is gone. */
   remove(pod: string): Promise<void>;
   apply(objects: readonly object[]): Promise<void>;
-  /** Removes the namespace and waits until all in it is gone. */
+  /** Deletes the namespace and waits until everything in it is gone. */
   end(): Promise<void>;
 }
 
 const aMinute = { timeoutMillis: 120_000, everyMillis: 200 };
 
-/** @throws Error when the cluster is down. */
+/**
+ * Creates a namespace with a random suffix.
+ * @throws Error if the cluster is down.
+ */
 export async function podNamespace(prefix: string): Promise<PodNamespace> {
   const { reference, tar } = await ensureImage("busybox", console.log);
   await clusterHost.importImage(tar);
@@ -79,7 +88,10 @@ export async function podNamespace(prefix: string): Promise<PodNamespace> {
   };
 }
 
-/** kubectl calls an exec whose connection broke a success without output (kubernetes/kubectl#1726): hence the mark. */
+/**
+ * Runs the script and prints an end marker after it. The marker is needed because kubectl reports an exec with a broken
+ * connection as a success without output (kubernetes/kubectl#1726).
+ */
 async function shell(exec: readonly string[], script: string): Promise<string> {
   const mark = "<end>";
   const marked = `exec 2>&1; (${script}\n) && printf '${mark}'`;

@@ -1,6 +1,7 @@
 /**
- * Runs in a pod of the test cluster: the official Node client behind a small HTTP server, and a port probe. Environment:
- * CLUSTER_NAME and ADDRESS (host:port) of the engine; without them there is no client, only the probe.
+ * Runs in a pod of the test cluster and exposes the official Node client and a port probe through a small HTTP server.
+ * The environment variables CLUSTER_NAME and ADDRESS (host:port) identify the engine. Without them, only the probe is
+ * available.
  */
 import { createHash } from "node:crypto";
 import { createServer } from "node:http";
@@ -18,9 +19,9 @@ async function connectClient(name: string, member: string): Promise<void> {
   client = await Client.newHazelcastClient({
     clusterName: name,
     network: { clusterMembers: [member] },
-    // For ever: a closed gate is to be waited for.
+    // Retry forever, so that the client waits while the gate is closed.
     connectionStrategy: { connectionRetry: { clusterConnectTimeoutMillis: -1, maxBackoffMillis: 1_000 } },
-    // What the sample job writes under numbers are Java longs.
+    // The numeric keys that the sample job writes are Java longs.
     serialization: { defaultNumberType: "long" },
   });
 }
@@ -55,13 +56,13 @@ async function answer({ method, path, query, body }: Question): Promise<unknown>
 }
 
 /**
- * Entries with the keys "`from`" to "`to` − 1", whose values follow from their key. As text: the client 5.7.0 writes any
- * number that is to be a long as 0.
+ * A range of entries with the keys `from` to `to` − 1, whose values are derived from their keys. The keys are strings,
+ * because client 5.7.0 writes every number that should be a long as 0.
  */
 interface Slice {
   readonly from: number;
   readonly to: number;
-  /** Characters of a value. */
+  /** The number of characters in each value. */
   readonly length: number;
 }
 
@@ -75,7 +76,7 @@ async function fill(map: AnyMap, { from, to, length }: Slice): Promise<null> {
   return null;
 }
 
-/** How many of them are missing or have another value. */
+/** Counts the entries of the slice that are missing or have a different value. */
 async function differing(map: AnyMap, { from, to, length }: Slice): Promise<number> {
   let right = 0;
   for (let key = from; key < to; key += atOnce) {
@@ -87,16 +88,18 @@ async function differing(map: AnyMap, { from, to, length }: Slice): Promise<numb
 
 const keysFrom = (from: number, to: number) => Array.from({ length: to - from }, (_, index) => String(from + index));
 
-/** No compression makes it small. */
+/** Derives an incompressible value from the key. */
 function contentOf(key: string, length: number): string {
   const outputLength = Math.ceil((length * 3) / 4);
   return createHash("shake256", { outputLength }).update(key).digest("base64").slice(0, length);
 }
 
-/** `number:7` is the Java long 7; anything else a string. */
+/** Parses a key. `number:7` is the Java long 7, and anything else is a string. */
 const keyFrom = (key: string) => (key.startsWith("number:") ? Number(key.slice(7)) : key);
 
-/** Java longs come as objects of their own; as numbers while those are exact. */
+/**
+ * Converts a Java long, which the client returns as an object, to a number if that is exact and to a string otherwise.
+ */
 function plain(value: unknown): unknown {
   const isLong = typeof value === "object" && value !== null && "low" in value && "high" in value;
   if (!isLong) return value;

@@ -4,10 +4,10 @@ type HazelcastClient = Awaited<ReturnType<typeof Client.newHazelcastClient>>;
 
 const items = Array.from({ length: 100 }, (_, index) => `item ${index}`);
 const name = "everything";
-/** Of entries of a map: seconds to live. */
+/** The time to live of each map entry, in seconds. */
 const times = { brief: 2, long: 3_600 };
 
-/** One of every structure, and a map whose entries have a time to live. */
+/** Populates one data structure of every kind, and a map whose entries have a time to live. */
 export async function holdEverything(client: HazelcastClient): Promise<null> {
   await (await client.getQueue<string>(name)).addAll(items);
   await (await client.getList<string>(name)).addAll([...items, "item 0"]);
@@ -23,7 +23,10 @@ export async function holdEverything(client: HazelcastClient): Promise<null> {
   return null;
 }
 
-/** All of it as it is now, to be compared. Of the map: what is there, and how many seconds it has left. */
+/**
+ * Reads the current contents of all these data structures for comparison. For the map, it returns the remaining time to
+ * live of each entry, in seconds.
+ */
 export async function everythingHeld(client: HazelcastClient) {
   const multimap = await client.getMultiMap<string, string>(name);
   const ringbuffer = await client.getRingbuffer<string>(name);

@@ -3,7 +3,7 @@ import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 import type { EverythingHeld } from "./client-structures.ts";
 
-/** The part of the throw-away cluster that is needed here. */
+/** The part of the disposable Kubernetes cluster that client pods need. */
 export interface ClientHost {
   readonly kubeconfigPath: string;
   importImage(tar: string): Promise<void>;
@@ -12,14 +12,14 @@ export interface ClientHost {
 export interface ClientPod {
   readonly namespace: string;
   readonly name: string;
-  /** What NetworkPolicies know it by. */
+  /** The pod labels that NetworkPolicies select. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Absent: no client, only the port probe. */
+  /** If absent, the pod runs only the port probe and no client. */
   readonly engine?: { readonly clusterName: string; readonly address: string };
 }
 
 export interface EngineClient {
-  /** True from the first connection to the cluster on. */
+  /** Whether the client has connected to the cluster at least once. */
   connected(): Promise<boolean>;
   waitConnected(timeoutMillis: number): Promise<void>;
   /** The cluster's members as the client sees them. */
@@ -28,11 +28,14 @@ export interface EngineClient {
   set(map: string, key: string | number, value: string | number): Promise<void>;
   size(map: string): Promise<number>;
   entries(map: string): Promise<[unknown, unknown][]>;
-  /** Writes `entries` values of `length` characters that follow from their keys, 0 to entries − 1, and do not compress. */
+  /**
+   * Writes `entries` incompressible values of `length` characters. The keys are 0 to entries − 1, and each value is
+   * derived from its key.
+   */
   fill(map: string, content: MapContent): Promise<void>;
-  /** How many of the entries that `fill` has written are missing or have another value. */
+  /** Counts the entries written by `fill` that are missing or have a different value. */
   differing(map: string, content: MapContent): Promise<number>;
-  /** Puts something into one structure of every kind, and into a map entries that end. */
+  /** Populates one data structure of every kind, and a map with expiring entries. */
   holdEverything(): Promise<void>;
   everythingHeld(): Promise<EverythingHeld>;
   /** Whether a TCP connection from this pod is accepted within 2 s. */
@@ -45,7 +48,7 @@ interface MapContent {
   readonly length: number;
 }
 
-/** What one question may carry, in characters: it has 30 s. */
+/** The maximum number of characters that one request may cover. A request times out after 30 s. */
 const sliceLength = 10_000_000;
 
 function slicesOf({ entries, length }: MapContent) {
@@ -56,9 +59,10 @@ function slicesOf({ entries, length }: MapContent) {
 }
 
 /**
- * Starts the official Node client in a pod, so that Services, DNS and NetworkPolicies are between it and the engine as
- * they are for users; answers when the pod is ready, connected or not. @throws Error when the pod is not ready in three minutes,
- * and from each question that the client could not answer.
+ * Starts the official Node client in a pod, so that it reaches the engine through Services, DNS and NetworkPolicies as
+ * a user's client does. Resolves when the pod is ready, whether or not the client is connected.
+ * @throws Error if the pod is not ready within three minutes. The returned methods throw if the client cannot serve the
+ * request.
  */
 export async function startClient(host: ClientHost, pod: ClientPod): Promise<EngineClient> {
   const image = await ensureImage("node-client", () => undefined);
@@ -67,10 +71,10 @@ export async function startClient(host: ClientHost, pod: ClientPod): Promise<Eng
   const path = `/api/v1/namespaces/${pod.namespace}/pods`;
   await api.request("POST", path, podFor(pod, image.reference));
   const address = await until(`client ${pod.name}`, () => readyAddress(api, `${path}/${pod.name}`), {
-    // A busy machine has taken more than one.
+    // This has taken more than a minute on a busy machine.
     timeoutMillis: 180_000,
   });
-  // This machine has no route to IPv6 addresses of pods.
+  // This machine has no route to the IPv6 addresses of pods.
   const ask = address.includes(":") ? throughApiServer(api, `${path}/${pod.name}`) : directly(`http://${address}:8000`);
   return { ...questions(ask), stop: () => remove(api, `${path}/${pod.name}`) };
 }

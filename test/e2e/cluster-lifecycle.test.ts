@@ -10,7 +10,7 @@ import { run, until } from "../cluster/run.ts";
 import { type PodNamespace, podNamespace } from "./busybox-pods.ts";
 import { tracesOf } from "./machine-traces.ts";
 
-// A cluster of its own beside the one of the other tests: this one is ended, damaged and made anew.
+// Use a separate Kubernetes cluster, because these tests stop, damage and recreate it.
 vi.hoisted(() => {
   const { JET_CLUSTER: lane = "a" } = process.env;
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
@@ -27,7 +27,7 @@ afterAll(async () => {
   await down({ purge: true }, console.log);
 });
 
-test("a network namespace of its name that it did not make is neither used nor removed", async () => {
+test("neither uses nor removes a network namespace of the same name that it did not create", async () => {
   await run(["ip", "netns", "add", first.id]);
   try {
     await expect(up({}, console.log)).rejects.toThrow(
@@ -91,13 +91,14 @@ describe("two nodes", () => {
   });
 });
 
-test("what was killed runs again after an up, with its data", async () => {
+test("up restarts killed components and keeps their data", async () => {
   await up({}, console.log);
   const pods = await podNamespace("killed");
   await pods.claim("kept");
   await pods.run({ name: "keeper", claim: "kept" });
   await pods.shell("keeper", "echo kept > /data/file");
-  // kubectl fails, or ends as if all were well, which `shell` tells by the missing end: never is it a success.
+  // kubectl either fails or exits successfully without the end marker, which `shell` detects. In both cases the call
+  // must reject.
   const cut = expect(pods.shell("keeper", "touch /data/begun; sleep 600")).rejects.toThrow(
     /the connection broke|kubectl/,
   );
@@ -113,7 +114,7 @@ test("what was killed runs again after an up, with its data", async () => {
   await pods.run({ name: "fresh" });
 });
 
-test("an up that was killed half-way is completed by the next", async () => {
+test("up completes an earlier up that was killed halfway", async () => {
   await down({}, console.log);
   for (const millis of [700, 1_500]) {
     const half = spawn(process.execPath, [join(import.meta.dirname, "../cluster/main.ts"), "up"], { stdio: "inherit" });
@@ -125,7 +126,7 @@ test("an up that was killed half-way is completed by the next", async () => {
   await clusterHost.kubectl(["get", "namespaces"]);
 });
 
-test("after a restart of the machine the cluster starts from nothing", async () => {
+test("starts with an empty cluster after the machine restarts", async () => {
   await up({}, console.log);
   await clusterHost.kubectl(["create", "namespace", "before"]);
   for (const component of nodeProcesses(first).names()) kill(first.id, component);
@@ -141,7 +142,7 @@ test("after a restart of the machine the cluster starts from nothing", async () 
   expect(await clusterHost.kubectl(["get", "namespaces", "-o", "name"])).not.toContain("namespace/before");
 });
 
-test("a down leaves nothing of it on the machine, and ends no process that only has an old process's id", async () => {
+test("down leaves no trace on the machine, and does not kill a process that reuses an old process ID", async () => {
   await up({}, console.log);
   const pods = await podNamespace("last");
   await pods.claim("data");

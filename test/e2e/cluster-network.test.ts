@@ -9,7 +9,7 @@ import { until } from "../cluster/run.ts";
 import { type PodNamespace, podNamespace } from "./busybox-pods.ts";
 import { tracesOf } from "./machine-traces.ts";
 
-// The spare cluster of this lane: it has three nodes here, and loses one.
+// Use this lane's spare cluster, because these tests need three nodes and lose one of them.
 vi.hoisted(() => {
   const { JET_CLUSTER: lane = "a" } = process.env;
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
@@ -31,7 +31,7 @@ afterAll(() => down({ purge: true }, console.log));
 const get = async (from: string, to: string) =>
   pods.shell(from, `timeout 5 wget -q -O- http://${await pods.ready(to)}:8080/`);
 
-test("three nodes lie in three zones, and their pods reach each other", async () => {
+test("three nodes are in three zones, and their pods reach each other", async () => {
   const zones = "jsonpath={.items[*].metadata.labels.topology\\.kubernetes\\.io/zone}";
   expect(await clusterHost.kubectl(["get", "nodes", "-o", zones])).toBe("a b c");
   for (const from of "abc") for (const to of "abc") expect(await get(from, to)).toBe(to);
@@ -55,7 +55,7 @@ test.each([
     await expect(ask(`${inside}:8080`)).rejects.toThrow("ENETUNREACH");
 });
 
-test("the third node is lost with its pods, the others go on, and it comes back", async () => {
+test("the other nodes keep working when the third is lost with its pods, and the third recovers", async () => {
   await pods.shell("c", "touch /tmp/before");
   await loseNode(nodePlans[2]);
   await expect(get("b", "c")).rejects.toThrow();
@@ -65,7 +65,7 @@ test("the third node is lost with its pods, the others go on, and it comes back"
   expect(await pods.shell("c", "ls /tmp")).not.toContain("before");
 });
 
-test("a down removes the nodes, and the outside host with its programs", async () => {
+test("down removes the nodes and the outside host with its processes", async () => {
   const ended = expect((await outsideHost()).run(["sleep", "600"])).rejects.toThrow("SIGKILL");
   await down({}, console.log);
   await ended;

@@ -21,11 +21,11 @@ afterAll(async () => {
   await pods?.end();
 });
 
-/** A command line of `npm run cluster --`. */
+/** Runs the equivalent of `npm run cluster --` with these arguments. */
 const command = (...words: readonly string[]) =>
   run([process.execPath, join(import.meta.dirname, "../cluster/main.ts"), ...words]);
 
-test("status says what runs, and kubectl is the cluster's administrator", async () => {
+test("status lists the running components, and kubectl has administrator rights", async () => {
   expect(await command("status")).toMatch(new RegExp(`^${clusterId}-node +kubelet +\\d+$`, "m"));
   expect(await command("kubectl", "auth", "can-i", "*", "*", "--all-namespaces")).toBe("yes\n");
   await expect(command("kubectl", "get", "pods", "-n", pods.name, "nobody")).rejects.toThrow('"nobody" not found');
@@ -33,7 +33,7 @@ test("status says what runs, and kubectl is the cluster's administrator", async 
 
 const soon = { timeoutMillis: 60_000, everyMillis: 300 };
 
-describe("names", () => {
+describe("DNS", () => {
   let address: string;
   let names: { pod: string; headless: string; service: string };
 
@@ -78,7 +78,7 @@ describe("names", () => {
 });
 
 describe("volumes", () => {
-  test("a volume is written by a user who is not root and survives its pod", async () => {
+  test("a non-root user can write to a volume, and the data survives the pod", async () => {
     await pods.claim("kept");
     await pods.run({ name: "writer", claim: "kept" });
     await pods.shell("writer", "id -u > /data/by");
@@ -87,7 +87,7 @@ describe("volumes", () => {
     expect(await pods.shell("reader", "cat /data/by")).toBe("10001\n");
   });
 
-  test("the data go with the claim", async () => {
+  test("deleting a PVC deletes its data", async () => {
     await pods.claim("short");
     await pods.run({ name: "user", claim: "short" });
     const claim = (await pods.api.request("GET", `${pods.path("persistentvolumeclaims")}/short`)) as {
@@ -112,8 +112,8 @@ describe("volumes", () => {
   });
 });
 
-describe("ends of pods", () => {
-  /** Writes a line about twice a second, and TERM with the time when it is told to end. */
+describe("pod termination", () => {
+  /** Returns a script that logs the time about twice a second, and logs TERM with the time when it receives SIGTERM. */
   const beating = (onTerm: string) =>
     `trap 'echo "TERM $(date +%s)" >> /data/log; ${onTerm}' TERM; while :; do date +%s >> /data/log; sleep 0.5; done`;
 
@@ -127,22 +127,22 @@ describe("ends of pods", () => {
     return (await pods.shell(reader, "cat /data/log")).trim().split("\n");
   }
 
-  test("a pod gets SIGTERM, and when it ends by itself its grace period is not waited for", async () => {
+  test("a pod that exits on SIGTERM is removed without waiting for its grace period", async () => {
     const log = await logOf("obedient", { script: beating("exit 0"), graceSeconds: 3_600 });
     expect(log.at(-1)).toMatch(/^TERM \d+$/);
   });
 
-  test("a pod that ignores SIGTERM has its grace period and is killed then", async () => {
+  test("a pod that ignores SIGTERM is killed after its grace period", async () => {
     const log = await logOf("stubborn", { script: beating(":"), graceSeconds: 20 });
     const told = Number(log.find((line) => line.startsWith("TERM"))?.split(" ")[1]);
     const lasted = Number(log.at(-1)) - told;
-    // Told late on a machine that stands still for a moment.
+    // The signal can arrive late if the machine stalls briefly.
     expect(lasted).toBeGreaterThanOrEqual(15);
     expect(lasted).toBeLessThan(60);
   });
 });
 
-test("an eviction that a PodDisruptionBudget does not allow is refused with 429", async () => {
+test("an eviction that violates a PodDisruptionBudget is rejected with 429", async () => {
   const labels = { role: "budgeted" };
   await Promise.all(["budgeted-0", "budgeted-1"].map((name) => pods.run({ name, labels })));
   const spec = { minAvailable: 1, selector: { matchLabels: labels } };
@@ -169,7 +169,7 @@ test("an eviction that a PodDisruptionBudget does not allow is refused with 429"
   await pods.shell("budgeted-1", "true");
 });
 
-test("a NetworkPolicy admits whom it names and cuts off everybody else, until it is gone", async () => {
+test("a NetworkPolicy admits only the pods that it selects, until it is deleted", async () => {
   const address = await pods.run({ name: "guarded", script: serve("guarded") });
   await pods.run({ name: "friend", labels: { role: "client" } });
   await pods.run({ name: "stranger" });
@@ -193,8 +193,10 @@ test("a NetworkPolicy admits whom it names and cuts off everybody else, until it
   await until("both to get through again", state(true, true), soon);
 });
 
-describe("the way out", () => {
-  /** An address of documentation, and all of this machine but the cluster's own link. */
+describe("network isolation", () => {
+  /**
+   * An address reserved for documentation, and all addresses of this machine except those on the cluster's own link.
+   */
   const outside = [
     "198.51.100.7",
     ...Object.entries(networkInterfaces())
@@ -211,7 +213,7 @@ describe("the way out", () => {
   });
 });
 
-test("the audit log has a user's request, with the decision, when the answer is there", async () => {
+test("the audit log contains a user's request and the authorization decision by the time the response arrives", async () => {
   const user = connect(await userKubeconfig(`auditor-${pods.name}`));
   await expect(user.request("GET", pods.path("secrets"))).rejects.toMatchObject({ status: 403 });
   const lines = readFileSync(auditLog, "utf8").trim().split("\n");
@@ -223,7 +225,7 @@ test("the audit log has a user's request, with the decision, when the answer is 
   });
 });
 
-test("a restart of the API server and of etcd leaves pods alone, and the cluster goes on", async () => {
+test("restarting the API server and etcd does not affect pods, and the cluster keeps working", async () => {
   await pods.run({ name: "steady" });
   await restartComponent("etcd");
   await restartComponent("kube-apiserver");

@@ -11,8 +11,9 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { submitSampleJob } from "./sample-job.ts";
 
 /**
- * No condition goes on saying that all is well: what test/sim/conditions.test.ts tries by seed in the models, done to one real cluster in
- * ten ways. Each test leaves it Ready for the next.
+ * Tests that no condition keeps reporting a healthy state during a failure. It checks on one real cluster what
+ * test/sim/conditions.test.ts checks with seeded failures in the simulation. Each test leaves the cluster Ready for the
+ * next one.
  */
 const namespace = "jet-e2e-conditions";
 const version = testedEngines[0]!;
@@ -28,11 +29,11 @@ const spec = {
   ...{ replicas: 3, version, backupCount: 1 },
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   losslessRestart: { mode: "Disabled" as const },
-  // A job is submitted from a pod that nobody admits.
+  // A job is submitted from a pod that a NetworkPolicy would not admit.
   network: { policy: "None" as const },
   config: { properties: quickToNotice },
 };
-/** A look a minute at members at rest, and what a busy machine takes for it. */
+/** Covers the one-minute poll interval for idle members, plus the time that a poll takes on a busy machine. */
 const patienceMillis = 120_000;
 
 let operator: Release | undefined;
@@ -62,7 +63,10 @@ const goodWhen = { StateLost: "False" } as const;
 const isGood = (seen: JetCluster, type: string) =>
   condition(seen, type)?.status === (type in goodWhen ? goodWhen[type as keyof typeof goodWhen] : "True");
 
-/** Waits until each of these conditions has said that not all is well; not necessarily all in one look. One that is absent says nothing. */
+/**
+ * Waits until each of these conditions has reported an unhealthy state, not necessarily at the same time. An absent
+ * condition does not count.
+ */
 async function notWell(...types: readonly string[]): Promise<void> {
   const left = new Set(types);
   await cluster.waitFor(
@@ -83,7 +87,7 @@ async function wellAgain(): Promise<void> {
   await cluster.waitFor("all conditions to say that all is well", allWell);
 }
 
-/** The command stands in the condition's own words, as a person would paste it. */
+/** Runs the acknowledge-loss command from the condition's message, as a user would paste it. */
 async function takeNoteOfLoss(): Promise<void> {
   const command = /kubectl (annotate [^;]*?acknowledge-loss[\d/]*)/;
   const told = (seen: JetCluster) => command.test(condition(seen, "StateLost")?.message ?? "");
@@ -92,7 +96,7 @@ async function takeNoteOfLoss(): Promise<void> {
   await cluster.kubectl(...words.split(" "));
 }
 
-/** To the last of them; as soon as all run. */
+/** Sends the signal to the last `count` members as soon as all of them are running. */
 async function signal(count: number, name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void> {
   const sent = async () => (signalMembers((await cluster.pods()).slice(-count), name) ? true : undefined);
   await until(`${name} to ${count} members`, sent, { timeoutMillis: 60_000, everyMillis: 500 });
@@ -189,7 +193,7 @@ test.each(troubles)("%s", { timeout: 900_000 }, async (_, strike, types, mend) =
   await wellAgain();
 });
 
-test("when the probe has ended a member that stands still, status says so", { timeout: 900_000 }, async () => {
+test("reports in the status that the liveness probe killed a frozen member", { timeout: 900_000 }, async () => {
   await signal(1, "SIGSTOP");
   const isTold = ({ status }: JetCluster) =>
     status?.blockedBy?.some(({ observed }) => /torn-2: [^;]*failed liveness probe/.test(observed));
@@ -197,7 +201,7 @@ test("when the probe has ended a member that stands still, status says so", { ti
   await wellAgain();
 });
 
-test("a stopped cluster is not Suspended while somebody has started a member of it", async () => {
+test("does not report Suspended while a manually started member of a stopped cluster exists", async () => {
   const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } };
   await cluster.apply({ ...spec, losslessRestart, suspend: true });
   await cluster.waitFor("Suspended", (seen) => isGood(seen, "Suspended"));

@@ -3,11 +3,11 @@ import { clusterHost } from "../cluster/cluster.ts";
 import { type EngineClient, startClient } from "./clients.ts";
 import { type JobProgress, type JobTarget, type SampleJob, submitSampleJob, waitForCount } from "./sample-job.ts";
 
-/** The sample job on a cluster, with a client of its own that reads what it wrote. */
+/** The sample job on a cluster, with a dedicated client that reads its output. */
 export interface CountingJob {
   /**
-   * Waits until it has counted on from now. Fails when it began from nothing, or when any update ever was lost or repeated: a wrong
-   * count never becomes right again.
+   * Waits until the job has counted further. Fails if it restarted from empty state, or if any update was ever lost or
+   * repeated, because a wrong count stays wrong.
    */
   goesOn(): Promise<void>;
   stop(): Promise<void>;
@@ -17,8 +17,8 @@ const keys = 10;
 const countMillis = 300_000;
 
 /**
- * Waits until the sample job has counted `more` numbers than it had. Fails when it began from nothing, or when an update was lost or
- * repeated.
+ * Waits until the sample job has counted `more` numbers beyond `before`. Fails if it restarted from empty state, or if
+ * an update was lost or repeated.
  */
 export async function countedOn(
   client: EngineClient,
@@ -30,13 +30,16 @@ export async function countedOn(
   return now;
 }
 
-/** The same from what its map says now: a restored map may be ahead of `before` without any job at work. */
+/**
+ * Like `waitForProgressSince`, but starts from the map's current count. A restored map may be ahead of `before` even if
+ * no job is running.
+ */
 export async function countsOn(client: EngineClient, before: JobProgress, map = "out"): Promise<JobProgress> {
   const { count } = await waitForCount(client, { map, keys, count: 1, timeoutMillis: countMillis });
   return await countedOn(client, { ...before, count: Math.max(count, before.count) }, { map });
 }
 
-/** Submits the job and answers when it counts. */
+/** Submits the job and resolves once it is counting. */
 export async function startCountingJob(target: JobTarget, job: SampleJob): Promise<CountingJob> {
   await submitSampleJob(clusterHost, target, { keys, ...job }, console.log);
   const reader = await startClient(clusterHost, {

@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
 describe("the image of the shipped Dockerfile", () => {
-  test("holds the same bundle as the image that the other tests run, and nothing else of ours", async () => {
+  test("contains the same bundle as the image that the other tests run, and no other project files", async () => {
     await bundleOperator(join(work, "bundle"));
     await built.extract("/app", join(work, "app"));
     const files = readdirSync(join(work, "app")).sort();
@@ -30,7 +30,7 @@ describe("the image of the shipped Dockerfile", () => {
     }
   });
 
-  test("starts it in the same way, as a user that is no root", () => {
+  test("starts the bundle in the same way, as a non-root user", () => {
     const { Entrypoint, User, WorkingDir, Env } = operatorImageConfig;
     expect(built.config).toMatchObject({ Entrypoint, User, WorkingDir });
     expect(built.config.Env).toEqual(expect.arrayContaining([...(Env ?? [])]));
@@ -47,12 +47,16 @@ describe("the image of the shipped Dockerfile", () => {
 });
 
 interface Program {
-  /** Absent: the image's own. */
+  /** If absent, the image's entrypoint is used. */
   readonly command?: readonly string[];
   readonly args: readonly string[];
 }
 
-/** Runs the image to its end in a restricted namespace. @returns what it said. @throws Error when it does not end well. */
+/**
+ * Runs the image to completion in a restricted namespace.
+ * @returns its log.
+ * @throws Error if the pod fails.
+ */
 async function outputOfPod(image: string, program: Program): Promise<string> {
   const api = connect(clusterHost.kubeconfigPath);
   const namespace = `dockerfile-${randomBytes(3).toString("hex")}`;
@@ -86,7 +90,7 @@ function podOf(image: string, program: Program) {
     spec: {
       restartPolicy: "Never",
       automountServiceAccountToken: false,
-      // No runAsUser: the image's own user must do.
+      // runAsUser is omitted on purpose: the image's own user must be non-root.
       securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
       containers: [{ name: "operator", image, imagePullPolicy: "Never", ...program, securityContext }],
     },

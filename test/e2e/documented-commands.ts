@@ -8,21 +8,28 @@ import { run } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 import { type CodeBlock, codeBlocks, top } from "../unit/docs/pages.ts";
 
-/** A reader's shell in the top directory of the repository. */
+/** A shell in the repository root that runs commands as a reader of the documentation would. */
 export interface ReadersShell {
-  /** Runs the block as it stands on the page. @returns what it printed. @throws CommandFailed when one of its commands fails. */
+  /**
+   * Runs the code block exactly as it appears on the page.
+   * @returns its output.
+   * @throws CommandFailed if one of its commands fails.
+   */
   run(block: CodeBlock): Promise<string>;
   close(): void;
 }
 
-/** The shell commands of a page below a heading, or all of them. */
+/** Returns the shell code blocks of a page under this heading, or all of them if no heading is given. */
 export const commandsOf = (page: string, heading?: string) =>
   codeBlocks(page).filter((block) => block.language === "sh" && (heading ?? block.heading) === block.heading);
 
-/** Programs that cannot be had here. The image that they would make and load is on the nodes already. */
+/**
+ * Programs that are not available here and are replaced by no-ops. The image that they would build and load is already
+ * on the nodes.
+ */
 const replaced = ["docker", "kind"];
 
-/** @param namespace where commands go that name none. */
+/** @param namespace the default namespace for commands that do not specify one. */
 export async function readersShell(namespace: string): Promise<ReadersShell> {
   await ensureBinaries(["kubernetes", "helm"], console.log);
   const home = mkdtempSync(join(tmpdir(), "reader-"));
@@ -48,7 +55,10 @@ export async function readersShell(namespace: string): Promise<ReadersShell> {
   };
 }
 
-/** What `docker build -t NAME .` and `kind load` on this page would do: the node has the operator's image by that name. */
+/**
+ * Emulates the page's `docker build -t NAME .` and `kind load` by tagging the operator image with that name on the
+ * node.
+ */
 export async function buildAsDocumented(page: string): Promise<void> {
   const [, name] =
     /^docker build -t (\S+) \.$/m.exec(

@@ -11,7 +11,10 @@ import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, type JobTarget, submitAsTold, submitSampleJob, waitForCount } from "./sample-job.ts";
 
-/** Another minor version of the free engine: maps come back, and each job goes on from its state when its user submits it again. */
+/**
+ * Tests an upgrade to another minor version of the open-source engine. Maps are restored, and each job resumes from its
+ * state when the user resubmits it.
+ */
 const namespace = "jet-e2e-upgrade";
 const client = { "jet-e2e/client": "yes" };
 const keys = 10;
@@ -59,7 +62,7 @@ afterAll(async () => {
   await operator?.end();
 });
 
-/** Runs the command that status has for the question: for this version, as each edit is asked about anew. */
+/** Runs the acceptance command that the status offers for this version. Each edit needs its own acceptance. */
 async function acceptUpgrade(to: string): Promise<void> {
   const questionOf = ({ status }: JetCluster) =>
     status?.blockedBy?.find(({ check, observed }) => check === "MinorVersionChanged" && observed.endsWith(to));
@@ -73,7 +76,7 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     cluster = await cleanCluster(namespace, name);
   });
 
-  test("another minor version is a question as long as there are jobs, and nothing is stopped for it", async () => {
+  test("requires an acceptance for another minor version while there are jobs, and stops nothing in the meantime", async () => {
     await cluster.apply(spec(old));
     await cluster.ready(3);
     await submitSampleJob(clusterHost, targetOf(old), job);
@@ -90,8 +93,8 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     progress = await countsOn(await connect(), progress);
   }, 900_000);
 
-  test("a version that does not come up is taken back, and all is as it was", async () => {
-    // No node has its image.
+  test("restores the previous state when a version that does not start is reverted", async () => {
+    // No node has the image of this version.
     await cluster.apply(spec("5.6.0", { image: { pullPolicy: "Never" } }));
     await acceptUpgrade("5.6.0");
     await cluster.waitFor("pods without an image", ({ status }) =>
@@ -103,7 +106,7 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     progress = await countsOn(await connect(), progress);
   }, 900_000);
 
-  test("accepted, the new version has the maps, and says which job waits for its user", async () => {
+  test("restores the maps on the new version after the acceptance, and reports the job that must be resubmitted", async () => {
     await cluster.apply(spec("5.7.0"));
     await acceptUpgrade("5.7.0");
     await cluster.waitFor("the stop", ({ status }) => status?.operation?.kind === "Stop");
@@ -114,13 +117,13 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     );
     expect(now.status?.version).toBe("5.7.0");
     expect(condition(now, "JobsHealthy")?.message).toEqual(naming("counter", "submit -s"));
-    // What it had written is there, and nobody goes on with it.
+    // The job's output was restored, but the job is not running.
     const kept = await waitForCount(await connect(), { count: progress.count, keys, timeoutMillis: 60_000 });
     expect(kept).toMatchObject({ origin: progress.origin, bad: 0 });
     expect(await reader?.differing("prices", prices)).toBe(0);
   }, 900_000);
 
-  test("submitted again from its state it goes on, with no update lost or repeated, and nothing waits any more", async () => {
+  test("resumes the resubmitted job with no update lost or repeated, and clears the list of jobs to submit", async () => {
     const { jobsToSubmit = [] } = (await cluster.read()).status ?? {};
     expect(jobsToSubmit).toMatchObject([{ name: "counter", snapshot: "counter" }]);
     await submitAsTold(clusterHost, targetOf("5.7.0"), jobsToSubmit[0]?.command ?? "", job);

@@ -14,7 +14,10 @@ const imageNames = {
 
 const { JET_TEST_ENGINES: listed = "5.7.0" } = process.env;
 
-/** Engines that everything is tried on; all others only have to form. `JET_TEST_ENGINES` names them, the newest is the default. */
+/**
+ * The engine versions that all tests run on. The other versions only have to form a cluster. `JET_TEST_ENGINES` lists
+ * them and defaults to the newest.
+ */
 export const testedEngines: readonly EngineVersion[] = chosen(listed);
 
 function chosen(list: string): readonly EngineVersion[] {
@@ -25,7 +28,10 @@ function chosen(list: string): readonly EngineVersion[] {
   });
 }
 
-/** Makes the engine's image if need be, and has the nodes know it. @returns its reference. */
+/**
+ * Builds the engine image if necessary and imports it into the nodes.
+ * @returns the image reference.
+ */
 export async function engineImages(version: EngineVersion): Promise<string> {
   const image = await ensureImage(imageNames[version], console.log);
   await clusterHost.importImage(image.tar);

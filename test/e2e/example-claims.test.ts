@@ -16,9 +16,9 @@ import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
-/** Each test causes a failure that a comment in `examples/` speaks of, and counts what is left. */
+/** Each test causes a failure that a comment in `examples/` describes, and checks what data remains. */
 
-// The spare cluster of this lane has a node in each of three zones, and one of them is lost here.
+// Use this lane's spare cluster, because these tests need a node in each of three zones and lose one of them.
 vi.hoisted(() => {
   const { JET_CLUSTER: lane = "a" } = process.env;
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });

@@ -7,12 +7,12 @@ import { mavenArtifact } from "../images/maven.ts";
 import type { EngineClient } from "./clients.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
-/** A MapStore of a user's own (java/shop), through which a client learns what members have. */
+/** A user-defined MapStore (java/shop) that lets a client inspect the environment of the members. */
 const source = join(import.meta.dirname, "java/shop/FactStore.java");
 
 export const factStoreClasses = { name: "store", configMap: { name: "store" } };
 
-/** For `config.hazelcast.map`. */
+/** Returns the value for `config.hazelcast.map`. */
 export const factMap = (properties: Readonly<Record<string, string>> = {}) => ({
   facts: { "map-store": { enabled: true, "class-name": "shop.FactStore", properties } },
 });
@@ -27,7 +27,7 @@ export async function createFactStore(cluster: TestedCluster): Promise<void> {
   await cluster.kubectl("create", "configmap", "store", `--from-file=store.jar=${jar}`);
 }
 
-/** By a new key each time: it is loaded now, by any member. */
+/** Reads a fact through the MapStore. It uses a new key each time, so that some member loads the value now. */
 export function fact(
   client: EngineClient,
   kind: "property" | "variable" | "file" | "resource" | "partitions",

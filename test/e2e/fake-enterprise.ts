@@ -3,17 +3,22 @@ import type { Facts, Job } from "../fake-enterprise/facts.ts";
 import { ensureImage } from "../images/images.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
-/** Makes the fake member's image, and has the nodes know it under the name of the licensed engine's. */
+/** Builds the fake member image and imports it into the nodes under the name of the Enterprise image. */
 export async function fakeEnterpriseImage(): Promise<void> {
   const { tar } = await ensureImage("fake-enterprise", console.log);
   await clusterHost.importImage(tar);
 }
 
-/** What only fake members can be asked (test/fake-enterprise/README.md), through the API server's proxy. */
+/**
+ * The endpoints that only fake members have (test/fake-enterprise/README.md), called through the API server's proxy.
+ */
 export interface FakeMembers {
-  /** Starts a job that counts. @returns its id. */
+  /**
+   * Starts a counting job.
+   * @returns its ID.
+   */
   submit(job: { readonly name: string; readonly protection?: boolean }): Promise<string>;
-  /** All jobs with all their executions, as this pod's member has them. */
+  /** Returns all jobs and their executions, as the member in this pod reports them. */
   jobs(pod: string): Promise<Job[]>;
   facts(pod: string): Promise<Facts>;
   control(pod: string, controls: { readonly refusePassive?: boolean; readonly holdSnapshots?: boolean }): Promise<void>;

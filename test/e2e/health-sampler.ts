@@ -1,21 +1,24 @@
 import { port } from "../../src/api/names.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
-/** What one member said of itself at one moment. */
+/** The health that one member reported at one point in time. */
 export interface HealthSample {
   readonly pod: string;
   readonly uid: string;
-  /** When it was asked and when it had answered, in milliseconds of the clock. */
+  /** When the request was sent. This and `answeredAt` are in milliseconds since the epoch. */
   readonly askedAt: number;
   readonly answeredAt: number;
-  /** At work, all backups in place, nothing migrating. */
+  /** Whether the member is active, all partition backups are in place, and no partition is migrating. */
   readonly safe: boolean;
-  /** How many members it sees. */
+  /** The number of members that it sees. */
   readonly size: number;
 }
 
 export interface HealthSampler {
-  /** Ends the sampling. @returns all samples in the order of their answers. */
+  /**
+   * Stops sampling.
+   * @returns all samples in the order in which the responses arrived.
+   */
   stop(): Promise<readonly HealthSample[]>;
 }
 
@@ -28,7 +31,7 @@ interface Health {
 
 const everyMillis = 150;
 
-/** Asks each member of the cluster again and again until it is stopped; who does not answer leaves no sample. */
+/** Polls each member of the cluster until the sampler is stopped. A member that does not respond produces no sample. */
 export function sampleHealth(cluster: TestedCluster): HealthSampler {
   const samples: HealthSample[] = [];
   const asked = new Map<string, Promise<void>>();
@@ -39,7 +42,7 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
     while (!stopped && asked.has(uid)) {
       const askedAt = Date.now();
       const health = await healthOf(cluster, pod).catch(() => undefined);
-      // Another pod of this name may have answered.
+      // If the pod was replaced, the response may have come from a new pod with the same name.
       if (health && asked.has(uid)) samples.push({ pod, uid, askedAt, answeredAt: Date.now(), ...health });
       await pause(Math.max(0, askedAt + everyMillis - Date.now()));
     }
@@ -68,7 +71,10 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
   };
 }
 
-/** Asks the member in this pod. @throws when there is no answer. */
+/**
+ * Reads the health of the member in this pod.
+ * @throws if the member does not respond.
+ */
 export async function healthOf(cluster: TestedCluster, pod: string): Promise<Pick<HealthSample, "safe" | "size">> {
   const path = `${cluster.at("pods", `${pod}:${port.member}`)}/proxy/hazelcast/health`;
   const { nodeState, clusterSafe, migrationQueueSize, clusterSize } = (await cluster.api.request(

@@ -8,14 +8,17 @@ const engineHome = { platform: "/opt/hazelcast", jet: "/opt/hazelcast-jet" } as 
 
 export type Held = Readonly<Record<string, string>>;
 
-/** What the program has printed: by `kind/name` what each holds. */
+/** Parses the program's output into the contents of each object, keyed by `kind/name`. */
 export function heldIn(log: string): Held {
   return Object.fromEntries([...log.matchAll(/^holds (.*)=(.*)$/gm)].map(([, what = "", held = ""]) => [what, held]));
 }
 
 /**
- * Makes one of every data structure and three jobs of each guarantee, or only looks at them, with the engine's Java client.
- * @returns by `kind/name` what each holds: an amount, or of a job when it began to count. @throws Error when the program fails
+ * Uses the engine's Java client to create one of every data structure and three jobs for each processing guarantee
+ * (`fill`), or only to inspect them (`show`).
+ * @returns a value for each `kind/name`: the amount that a data structure holds, or the time at which a job began to
+ * count.
+ * @throws Error if the program fails.
  */
 export async function holdings(host: ClientHost, target: JobTarget, does: "fill" | "show"): Promise<Held> {
   const classPath = `${engineHome[lineOf(target)]}/lib/*:${jarPath}`;

@@ -8,9 +8,9 @@ import { condition, isGone, type TestedCluster, testedCluster } from "./jet-clus
 import { installOperator, type Release } from "./operator-release.ts";
 
 /**
- * Persistence is a feature of Hazelcast Enterprise, which cannot be had here. What can be shown: that the open-source
- * engine refuses the rendered configuration by itself, so that its keys are the engine's, and that nothing which people,
- * Kubernetes or the operator do to such a cluster ever takes a volume away.
+ * Persistence is a feature of Hazelcast Enterprise, which is not available here. These tests can still show two things.
+ * The open-source engine itself rejects the rendered configuration, which proves that the engine knows its keys. And
+ * nothing that a user, Kubernetes or the operator does to such a cluster deletes a volume.
  */
 const namespace = "jet-e2e-volumes";
 const version = "5.7.0";
@@ -22,7 +22,7 @@ const release = { name: "volumes", watches: [namespace] };
 
 let operator: Release | undefined;
 let cluster: TestedCluster;
-/** As they were made. */
+/** The PVCs as they were first created. */
 let claims: string;
 
 beforeAll(async () => {
@@ -41,19 +41,19 @@ async function removeAll(): Promise<void> {
   await clusterHost.kubectl(["-n", namespace, "delete", "persistentvolumeclaims", "--all", "--wait=true"]);
 }
 
-/** Name, uid and volume of every claim, a line each. */
+/** Lists the name, UID, volume and phase of every PVC, one per line. */
 async function claimsNow(): Promise<string> {
   const columns = "custom-columns=NAME:.metadata.name,UID:.metadata.uid,VOLUME:.spec.volumeName,PHASE:.status.phase";
   return cluster.kubectl("get", "persistentvolumeclaims", "--no-headers", "-o", columns);
 }
 
-test("HotRestart without a license is refused by the API server, with the reason", async () => {
+test("the API server rejects HotRestart without a license and gives the reason", async () => {
   await expect(cluster.apply({ replicas, version, losslessRestart, resources })).rejects.toThrow(
     /HotRestart.*licenseKeySecretRef/,
   );
 });
 
-test("the open-source engine refuses to start with the rendered persistence, and says that it is persistence", async () => {
+test("the open-source engine refuses to start with the rendered persistence settings, and names persistence as the cause", async () => {
   const repository = (await engineImages(version)).replace(/:[^:/]*$/, "");
   await cluster.kubectl("delete", "secret", "license", "--ignore-not-found");
   await cluster.kubectl("create", "secret", "generic", "license", "--from-literal=key=none");
@@ -68,8 +68,10 @@ test("the open-source engine refuses to start with the rendered persistence, and
     deletion,
     image: { repository },
   });
-  // Its exit code says nothing: the command line of 5.7.0 ends with 0 after any failure, the member started without it with 1.
-  // Read until it is so: a pod's status is later than its kubelet, which may give the log of the next container, still empty.
+  // The exit code is not meaningful: the CLI of 5.7.0 exits with 0 after any failure, and a member started without the
+  // CLI exits with 1.
+  // Poll the log, because the pod status lags behind the kubelet, which may return the still empty log of the next
+  // container.
   await expect
     .poll(() => lastWords("vault-0"), { timeout: 300_000, interval: 1_000 })
     .toMatch(/(Lossless Restart|Hot Restart) requires Hazelcast Enterprise/);
@@ -86,7 +88,7 @@ interface PodState {
   };
 }
 
-/** The log of the container that ended; empty before one has. */
+/** Returns the log of the terminated container, or an empty string if none has terminated yet. */
 async function lastWords(pod: string): Promise<string> {
   const path = cluster.at("pods", pod);
   const { status } = (await cluster.api.request("GET", path)) as PodState;
@@ -96,14 +98,14 @@ async function lastWords(pod: string): Promise<string> {
   return String(await cluster.api.request("GET", `${path}/log${query}`));
 }
 
-test("status says what keeps the members from running, and never that the cluster is Ready", async () => {
+test("the status reports why the members cannot run, and does not report Ready", async () => {
   const troubled = await cluster.waitFor("the reason in status", ({ status }) =>
     JSON.stringify(status?.blockedBy ?? []).includes("requires Hazelcast Enterprise"),
   );
   expect(condition(troubled, "Ready")?.status).not.toBe("True");
 });
 
-test("a StatefulSet that is shrunk to 0 and deleted by hand leaves every volume", async () => {
+test("manually scaling the StatefulSet to 0 and deleting it keeps every volume", async () => {
   claims = await until(
     "bound claims",
     async () => ((await claimsNow()).includes("Pending") ? undefined : claimsNow()),
@@ -122,7 +124,7 @@ test("a StatefulSet that is shrunk to 0 and deleted by hand leaves every volume"
   expect(await claimsNow()).toBe(claims);
 });
 
-test("the StatefulSet made anew takes the same volumes", async () => {
+test("the recreated StatefulSet uses the same volumes", async () => {
   await cluster.kubectl("annotate", "jetcluster", "vault", `${annotation.paused}-`);
   const set = cluster.at("apps/statefulsets", "vault");
   await until("the StatefulSet", async () => ((await isGone(cluster.api, set)) ? undefined : true), {
@@ -146,7 +148,7 @@ test("helm uninstall leaves the JetCluster, its StatefulSet, its pods and every 
   operator = await installOperator(release);
 });
 
-test("the deletion of the JetCluster ends though no member can stop gracefully, and leaves every volume", async () => {
+test("deleting the JetCluster completes although no member can stop gracefully, and keeps every volume", async () => {
   await cluster.remove();
   expect(await claimsNow()).toBe(claims);
   await expect(cluster.read()).rejects.toThrow(ApiError);

@@ -19,7 +19,7 @@ async function ask(url: string): Promise<string> {
   return answer.text();
 }
 
-describe.each(engines)("the image of engine $version, restricted, as uid 1000, on a read-only root", (engine) => {
+describe.each(engines)("the image of engine $version in a restricted pod, as UID 1000, with a read-only root file system", (engine) => {
   let member: SingleMember;
   let client: EngineClient | undefined;
 
@@ -32,14 +32,14 @@ describe.each(engines)("the image of engine $version, restricted, as uid 1000, o
     await member?.stop();
   });
 
-  test("answers health, as the version that its name says", async () => {
+  test("serves the health endpoint and reports the version in its name", async () => {
     const rest = `http://${member.address}:5701/hazelcast`;
     const health = await until("health", () => ask(`${rest}/health`), patiently);
     expect(JSON.parse(health)).toMatchObject({ nodeState: "ACTIVE", clusterState: "ACTIVE", clusterSize: 1 });
     const joinedVersion = async () => {
       const text = await ask(`${rest}/rest/management/cluster/version`);
       const { version } = JSON.parse(text) as { version: string };
-      // What a member says before it has joined.
+      // A member reports version 0.0 until it has joined.
       return version === "0.0" ? undefined : version;
     };
     expect(await until("the cluster's version", joinedVersion, patiently)).toBe(engine.clusterVersion);
@@ -47,7 +47,7 @@ describe.each(engines)("the image of engine $version, restricted, as uid 1000, o
     expect(log).toContain(engine.said);
   });
 
-  test("gives metrics of the engine on the port that PROMETHEUS_PORT names", async () => {
+  test("serves engine metrics on the port in PROMETHEUS_PORT", async () => {
     const metrics = async () => {
       const text = await ask(`http://${member.address}:8080/metrics`);
       return text.includes("com_hazelcast_jet_Metrics_jobs_submitted{") ? text : undefined;
@@ -56,7 +56,7 @@ describe.each(engines)("the image of engine $version, restricted, as uid 1000, o
     expect(text).toMatch(/^com_hazelcast_Metrics_\w+\{/m);
   });
 
-  test("runs the sample job, submitted by its own command line and read by the official Node client", async () => {
+  test("runs the sample job, submitted with the engine's CLI and read by the official Node client", async () => {
     const job = { name: "count", rate: 200, keys: 8, snapshotMillis: 500 };
     await submitSampleJob(clusterHost, member.target, job, console.log);
     const { namespace, target } = member;

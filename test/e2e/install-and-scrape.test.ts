@@ -40,7 +40,7 @@ beforeAll(async () => {
     ...{ name: "jet-operator", namespace: "jet-operator", watches: [shop], values: [] },
     settings: ["--set=image.repository=jet-operator"],
   });
-  // What an earlier run has left; the commands of the README begin with an empty cluster.
+  // Remove what an earlier run left behind, because the README's commands assume an empty cluster.
   await uninstallAll("jet-operator");
   await release.end();
   await updateDefinitions();
@@ -83,7 +83,10 @@ const pods = async (namespace: string, selector: string) => {
 const members = () => pods(shop, "jet-operator.io/cluster=orders");
 const memberIds = async () => (await members()).map(({ metadata }) => `${metadata.name} ${metadata.uid}`).sort();
 
-/** The numbers that the job counted; fails when it does not go on, began from nothing, or lost one. */
+/**
+ * Waits until the job has counted further. Fails if it makes no progress, restarted from empty state, or lost an
+ * update.
+ */
 async function countsOn(): Promise<void> {
   if (!jobReader) throw new Error("the client did not start");
   const before = await waitForCount(jobReader, { count: 1, keys, ...patiently });
@@ -94,8 +97,8 @@ async function countsOn(): Promise<void> {
 let countedBefore = 0;
 
 /**
- * What the first job said to the reader: one line for each ten events, and none of what was counted before. Steps of the job run in
- * parallel, so that two lines may have changed places.
+ * Checks the output of the quick start's job: one line for every ten events, with no count repeated from earlier
+ * output. The job's stages run in parallel, so two lines may be out of order.
  */
 function expectCounting(said: string | undefined): void {
   const counts = [...(said ?? "").matchAll(/counted (\d+) events/g)].map(([, number]) => Number(number));
@@ -112,7 +115,7 @@ describe("the quick start of the README, in an empty cluster", () => {
     said = await shell?.run(block);
   });
 
-  test("ends with a job that counts", () => expectCounting(said));
+  test("ends with a job that is counting", () => expectCounting(said));
 });
 
 describe("a real Prometheus with the chart's PodMonitors", () => {
@@ -144,16 +147,16 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     expect(names.sort()).toEqual(["orders-0", "orders-1", "orders-2", "the operator"]);
   });
 
-  test("has the operator's facts under the names of the JetCluster", async () => {
+  test("has the operator's metrics, labeled with the JetCluster's namespace and name", async () => {
     const [sample] = await untilFound('jetcluster_members_ready{namespace="first-hour",name="orders"}');
     expect(sample?.value).toBe(3);
     const [leader] = await untilFound('leader_election_master_status{name="jet-operator"} == 1');
     expect(leader?.labels).toMatchObject({ namespace: "jet-operator" });
-    // The second one has only just been submitted.
+    // Wait for the second job, which was submitted only a moment ago.
     await untilFound('jetcluster_jobs{namespace="first-hour",name="orders",status="RUNNING"} == 2');
   });
 
-  test("has the engine's own metrics of the job, from each member, by cluster", async () => {
+  test("has the engine's job metrics from each member, labeled by cluster", async () => {
     const emitted =
       'com_hazelcast_jet_Metrics_emittedCount{jet_operator_io_cluster="orders",tag1=~".*jobName=count.*"}';
     const perMember = `sum by (pod) (${emitted}) > 0`;
@@ -161,7 +164,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     await until("what the job emitted on each of three members", found, patiently);
   });
 
-  /** As Grafana fills them in; over a longer time than between two scrapes. */
+  /** Substitutes the variables as Grafana does. The rate interval is longer than the scrape interval. */
   const filledIn = (expression: string) =>
     expression.replaceAll(/\$(namespace|cluster)\b/g, ".*").replaceAll("$__rate_interval", "2m");
 
@@ -175,13 +178,13 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
       ...inside.flatMap((panel) => panel.targets ?? []),
     ]);
     expect(queries.length).toBeGreaterThan(15);
-    // Tells of a stop, which another test may not have made.
+    // The archive query has a series only after a stop, which may not have happened yet.
     const [archives, others] = [true, false].map((is) => queries.filter(({ expr }) => expr.includes("archive") === is));
     expect(archives).toHaveLength(1);
     for (const { expr } of others ?? []) await untilFound(filledIn(expr));
   });
 
-  test("is the only one that gets them, by its label: a stranger reaches neither member nor operator", async () => {
+  test("is admitted to the metrics by its label, while other pods reach neither a member nor the operator", async () => {
     strangers = await podNamespace("scrape-stranger");
     await strangers.run({ name: "stranger" });
     await strangers.run({ name: "scraper", labels: { "app.kubernetes.io/name": "prometheus" } });
@@ -191,7 +194,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     const others = [`${member?.status.podIP}:5701/hazelcast/health`, `${operator?.status.podIP}:8081/healthz`];
     const reached = async (pod: string, urls: readonly string[]) => {
       const tries = await Promise.all(urls.map((url) => strangers?.shell(pod, fetching(url))));
-      // The shell may say that the time ended it, before what it ended with.
+      // The shell may report the timeout before it prints the result.
       expect(tries.filter((said) => !/(^|\n)(reached|cut off)\n$/.test(said ?? ""))).toEqual([]);
       return urls.filter((_, index) => tries[index]?.endsWith("reached\n"));
     };
@@ -203,16 +206,19 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
 
 interface Panel {
   readonly targets?: readonly { readonly expr: string }[];
-  /** Of a row. */
+  /** The nested panels of a row. */
   readonly panels?: readonly Panel[];
 }
 
-/** What is not allowed is dropped, not refused: only the time ends it. */
+/**
+ * Returns a command that fetches the URL. A NetworkPolicy drops packets instead of rejecting them, so a blocked request
+ * ends only by timeout.
+ */
 const fetching = (url: string) =>
   `(timeout 20 wget -q -O /dev/null http://${url}) >/dev/null 2>&1 && echo reached || echo cut off`;
 
-describe("an upgrade to an operator that would make other pods", () => {
-  test("restarts none, says what is pending, and the job goes on", async () => {
+describe("an upgrade to an operator with a different pod template", () => {
+  test("restarts no pod, reports the pending template, and keeps the job running", async () => {
     const before = await memberIds();
     await release.upgrade(await operatorImage("operator-next"));
     const pending = await until(
@@ -226,7 +232,7 @@ describe("an upgrade to an operator that would make other pods", () => {
     expect(await readyStatus()).toBe("True");
   });
 
-  test("and back again leaves nothing pending", async () => {
+  test("leaves nothing pending after it is reverted", async () => {
     await release.upgrade([]);
     const settled = async () => ((await cluster()).status?.pendingTemplate === undefined ? true : undefined);
     await until("nothing to be pending", settled, patiently);
@@ -242,7 +248,7 @@ describe("uninstalling the operator", () => {
     expect((await cluster()).metadata.name).toBe("orders");
   });
 
-  test("and installing it again takes the cluster over as it is", async () => {
+  test("lets a reinstalled operator take over the cluster unchanged", async () => {
     const before = await memberIds();
     await release.install();
     const [scale] = commandsOf("docs/quick-start.md", "Scale up");
@@ -260,7 +266,7 @@ describe("docs/quick-start.md", () => {
     said = await shell?.run(block);
   });
 
-  test("shows a job that goes on from where it was", async () => {
+  test("shows a job that resumes where it stopped", async () => {
     expectCounting(said);
     await countsOn();
   });
@@ -272,7 +278,7 @@ describe("docs/quick-start.md", () => {
     },
   );
 
-  test("leaves nothing of the cluster", async () => {
+  test("removes all objects of the cluster", async () => {
     const left = ["get", "jetclusters,statefulsets,pvc,jobs", "-n", shop, "-o", "name"];
     const gone = async () => ((await clusterHost.kubectl(left)) === "" ? true : undefined);
     await until("nothing to be left of the cluster", gone, patiently);

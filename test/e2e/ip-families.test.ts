@@ -15,7 +15,7 @@ import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
-// The spare cluster of this lane: it is made anew with other IP families.
+// Use this lane's spare cluster, because these tests recreate it with other IP families.
 vi.hoisted(() => {
   const { JET_CLUSTER: lane = "a" } = process.env;
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
@@ -65,7 +65,7 @@ async function startJob(): Promise<void> {
 
 async function jobGoesOn(): Promise<void> {
   reader = await nextReader(reader, { namespace, labels, engine });
-  // What a restore brings back of the map may lie beyond the last count already.
+  // Wait twice, because the restored map may already be ahead of the last count.
   progress = await countedOn(reader, await countedOn(reader, progress));
 }
 
@@ -80,16 +80,16 @@ const service = async (of: string) =>
 const eventually = (what: string, holds: () => Promise<boolean>) =>
   until(what, async () => (await holds()) || undefined, { timeoutMillis: 120_000, everyMillis: 500 });
 
-describe("in a Kubernetes with IPv6 alone", () => {
+describe("in an IPv6-only Kubernetes cluster", () => {
   beforeAll(() => kubernetesWith(["IPv6"]));
 
-  test("a cluster without ipFamily starts no pod, and status names the field", async () => {
+  test("a cluster without ipFamily starts no pod, and the status names the field", async () => {
     await cluster.apply(spec({}));
     expect((await blockedBy("ChildRefused"))?.remedy).toMatch(/spec\.network\.ipFamily.*IPv6/);
     expect(await cluster.pods()).toEqual([]);
   });
 
-  test("with it members form, serve their metrics and run a job", async () => {
+  test("with ipFamily set, members form a cluster, serve metrics and run a job", async () => {
     await cluster.apply(spec({ ipFamily: "IPv6" }));
     await readyWith(6);
     const metrics = `${cluster.at("pods", `${name}-0`)}:${port.metrics}/proxy/metrics`;
@@ -97,7 +97,7 @@ describe("in a Kubernetes with IPv6 alone", () => {
     await startJob();
   });
 
-  test("a range of IPv6 addresses admits a client, and an exception keeps it out", async () => {
+  test("an IPv6 ipBlock admits a client, and an exception blocks it", async () => {
     const stranger = await startClient(clusterHost, { namespace, name: "stranger" });
     const own = await cluster.kubectl("get", "pod", "stranger", "-o", "jsonpath={.status.podIP}");
     const connects = () => stranger.canConnect(name, port.member);
@@ -110,13 +110,13 @@ describe("in a Kubernetes with IPv6 alone", () => {
     await stranger.stop();
   });
 
-  test("an exception outside its range is named in status", async () => {
+  test("the status reports an exception that is outside its ipBlock", async () => {
     const ipBlock = { cidr: ipv6.podRange, except: ["2001:db8::/96"] };
     await cluster.apply(spec({ ipFamily: "IPv6", clients: [{ ipBlock }] }));
     expect((await blockedBy("ChildRefused"))?.observed).toContain("2001:db8::/96");
   });
 
-  test("a change to IPv4 is refused before any member stops, and can be taken back", async () => {
+  test("a change to IPv4 is refused before any member stops, and can be reverted", async () => {
     const before = await podUids();
     await cluster.apply(spec({ ipFamily: "IPv4" }));
     expect((await blockedBy("IPFamilyUnavailable"))?.remedy).toContain("spec.network.ipFamily");
@@ -140,7 +140,7 @@ describe("in a Kubernetes with IPv6 alone", () => {
   });
 });
 
-describe("in a dual stack whose first family is IPv6", () => {
+describe("in a dual-stack Kubernetes cluster whose primary family is IPv6", () => {
   beforeAll(() => kubernetesWith(["IPv6", "IPv4"]));
 
   async function bothFamiliesConnect(): Promise<void> {
@@ -149,7 +149,7 @@ describe("in a dual stack whose first family is IPv6", () => {
     for (const address of addresses) await eventually(address, () => reader.canConnect(address, port.member));
   }
 
-  test("members with IPv4 pass probes by IPv6, and take connections of both families", async () => {
+  test("IPv4 members pass probes over IPv6 and accept connections of both families", async () => {
     await cluster.apply(spec({ ipFamily: "IPv4" }));
     await readyWith(4);
     await startJob();
@@ -165,7 +165,7 @@ describe("in a dual stack whose first family is IPv6", () => {
     await bothFamiliesConnect();
   });
 
-  test("with externalAccess members are replaced, and give their node's IPv6 address", async () => {
+  test("enabling externalAccess replaces the members, which then advertise their node's IPv6 address", async () => {
     await cluster.apply(spec({ ipFamily: "IPv6" }, { externalAccess: { type: "NodePort" } }));
     for (const { pod, publicAddress } of (await cluster.ready(3)).status?.members ?? []) {
       const own = await service(`${pod}-external`);

@@ -8,7 +8,7 @@ import { cachedImage, cachedPath } from "../images/image-cache.ts";
 import { contentKey } from "../images/image-writer.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
-/** busybox, with a directory /jars/KIND for each kind of source. Each jar has one resource, KIND.txt. */
+/** A busybox image with a directory /jars/KIND for each kind of source. Each jar contains one resource, KIND.txt. */
 export const jarsImage = "localhost/own-jars:1";
 export const jarKinds = ["image", "claim", "url"] as const;
 
@@ -33,7 +33,10 @@ async function importImage(): Promise<void> {
   await clusterHost.importImage(tar);
 }
 
-/** An image, a claim and a web server beside the cluster. @returns their entries for `spec.classPath` */
+/**
+ * Provides jars from an image, a PVC and a web server in the cluster's namespace.
+ * @returns their entries for `spec.classPath`.
+ */
 export async function serveJars(cluster: TestedCluster) {
   await importImage();
   const metadata = { name: "jars", namespace: cluster.namespace, labels: { app: "jars" } };

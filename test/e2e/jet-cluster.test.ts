@@ -17,14 +17,14 @@ import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts
 import { type Sample, sample } from "./sampler.ts";
 
 /**
- * One cluster with one streaming job, from its creation to its deletion: the tests of an engine stand in the order of a
- * cluster's life, and each needs those before it.
+ * Follows one cluster with one streaming job from creation to deletion. The tests for each engine version run in order,
+ * and each depends on the previous ones.
  */
 const namespace = "jet-e2e";
 const client = { "jet-e2e/client": "yes" };
 const keys = 10;
 const { JET_TEST_REST_SECONDS: restSeconds = "120" } = process.env;
-/** How long nothing may happen in a cluster at rest. */
+/** How long an idle cluster is observed for unexpected activity. */
 const restMillis = Number(restSeconds) * 1_000;
 
 let operator: Release;
@@ -37,7 +37,10 @@ afterAll(async () => {
   await operator?.end();
 });
 
-/** Resident memory of the operator: of five readings the middle one, so that a moment before or after a collection is not it. */
+/**
+ * Returns the operator's resident memory as the median of five readings, so that the timing of garbage collection does
+ * not distort it.
+ */
 async function residentBytes(): Promise<number> {
   const readings: number[] = [];
   while (readings.length < 5) {
@@ -68,7 +71,9 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     progress = await countedOn(reader, progress, { more: 300 });
   }
 
-  /** With the volume, from which the next cluster of this name would start again. */
+  /**
+   * Deletes the cluster and its archive volume, from which the next cluster with this name would otherwise be restored.
+   */
   async function removeAll(): Promise<void> {
     await cluster.remove();
     await cluster.kubectl("delete", "persistentvolumeclaim", "orders-archive", "--ignore-not-found");
@@ -88,19 +93,19 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await removeAll();
   });
 
-  test("forms, and lets no client in before the first view of all members", async () => {
+  test("forms, and admits no client until all members have joined one view", async () => {
     await cluster.apply(spec(3));
     const sampler = sample(cluster, 3);
     onTestFailed(() => void sampler.stop());
     await cluster.ready(3);
     const { status: samples } = await sampler.stop();
     expect(samples.filter(({ formed, endpoints }) => !formed && endpoints.length > 0)).toEqual([]);
-    // Members ran all the while: it was the gate that kept clients out.
+    // Members were running during that time, so it was the gate that kept clients out.
     const running = samples.filter(({ formed, pods }) => !formed && pods.some((pod) => pod.address !== undefined));
     expect(running.length).toBeGreaterThan(5);
   });
 
-  test("status says what every member says", async () => {
+  test("has a status that matches what every member reports", async () => {
     const { status } = await cluster.read();
     const pods = await cluster.pods();
     const views = await Promise.all(pods.map((pod) => cluster.view(pod.metadata.name)));
@@ -120,7 +125,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(status?.views).toBeUndefined();
   });
 
-  test("an ordinary client comes in through the client Service and reads what a job writes", async () => {
+  test("lets an ordinary client connect through the client Service and read a job's output", async () => {
     const target = { namespace, version, clusterName: "orders", address: address(), labels: client };
     await submitSampleJob(clusterHost, target, { name: "counter", keys }, console.log);
     reader = await startClient(clusterHost, {
@@ -133,7 +138,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(await reader.members()).toHaveLength(3);
   });
 
-  test("the NetworkPolicy admits clients and Prometheus, each to its port, and cuts off a stranger", async () => {
+  test("has a NetworkPolicy that admits clients and Prometheus to their own ports and blocks other pods", async () => {
     const host = (await cluster.pods())[0]!.status.podIP!;
     const reach = async (name: string, labels: Record<string, string>) => {
       const probe = await startClient(clusterHost, { namespace, name, labels });
@@ -149,18 +154,19 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(await reach("client", client)).toEqual({ member: true, metrics: false });
   });
 
-  test("an even size is refused by apply and by scale, with the reason", async () => {
+  test("rejects an even size in apply and in scale, and gives the reason", async () => {
     const refusal = /\breplicas\b.*\b99\b/;
     await expect(cluster.apply(spec(4))).rejects.toThrow(refusal);
     await expect(cluster.kubectl("scale", "jetcluster", "orders", "--replicas=4")).rejects.toThrow(refusal);
     expect((await cluster.read()).spec.replicas).toBe(3);
   });
 
-  test("a pod killed by hand comes back, and status never says Ready while a member is missing", async () => {
+  test("replaces a manually deleted pod, and never reports Ready while a member is missing", async () => {
     const victim = (await cluster.pods())[1]!.metadata;
     const sampler = sample(cluster, 3);
     onTestFailed(() => void sampler.stop());
-    // Its successor finds no place for a while: on a fast machine it would be back before there is anything to sample.
+    // Keep the replacement pod unschedulable for a while. On a fast machine it would otherwise be back before any
+    // sample is taken.
     await clusterHost.kubectl(["cordon", nodePlans[0].name]);
     try {
       await cluster.kubectl("delete", "pod", victim.name, "--grace-period=1", "--wait=false");
@@ -170,7 +176,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
       await clusterHost.kubectl(["uncordon", nodePlans[0].name]);
     }
     await cluster.ready(3);
-    // What status said too early would stand before this view.
+    // Wait for a complete view. A premature Ready status would appear in the samples before it.
     await sampler.whole();
     const { status: samples, views } = await sampler.stop();
     expect((await cluster.pods()).map(({ metadata }) => metadata.uid)).not.toContain(victim.uid);
@@ -178,7 +184,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     const gone = samples.findIndex(isMissing);
     const last = samples.findLastIndex(isMissing);
     expect(gone).toBeGreaterThan(0);
-    // It was ready in the sample before: this is the earliest moment that its end can have had.
+    // The pod was ready in the previous sample, so that is the earliest time at which it can have stopped.
     const from = samples[gone - 1]!.at + 5_000;
     const back = views.find(({ at, whole }) => at > samples[last]!.at && whole)!.at;
     const between = samples.filter(({ at }) => at >= from && at < back);
@@ -187,14 +193,15 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await jobGoesOn();
   });
 
-  test("a job without auto-scaling, which a lost member suspends, goes on once the cluster is whole again", async () => {
+  test("resumes a job without auto-scaling, which a member loss suspends, once all members are back", async () => {
     const target = { namespace, version, clusterName: "orders", address: address(), labels: client };
     const fixed = { name: "fixed", map: "fixed", keys, snapshotMillis: 20_000, autoScaling: false };
     await submitSampleJob(clusterHost, target, fixed, console.log);
     const runs = (now: JetCluster) => now.status?.jobs?.find(({ name }) => name === "fixed")?.status === "RUNNING";
     await cluster.waitFor("status to tell of the job", runs, 120_000);
     const counted = (count: number) => waitForCount(reader, { count, keys, map: "fixed", timeoutMillis: 300_000 });
-    // 100 a second, a snapshot every 20 s: so long after one that only a loss can have suspended the job (docs/decisions/0015).
+    // The job counts 100 numbers per second and takes a snapshot every 20 s. Wait until the last snapshot is so old
+    // that only a member loss can explain the suspension (docs/decisions/0015).
     const before = await counted(3_100);
     await killMember(cluster, (await cluster.pods())[1]!.metadata.name);
     const waits = (now: JetCluster) => now.status?.jobs?.find(({ name }) => name === "fixed")?.status === "SUSPENDED";
@@ -206,13 +213,15 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await jobGoesOn();
   }, 900_000);
 
-  test("the operator at rest writes nothing and lists nothing", async () => {
+  test("causes no writes or lists by the operator while idle", async () => {
     await cluster.ready(3);
-    // The jobs of a cluster at rest are asked for every 30 s: what came of the last test stands in status after that.
+    // The jobs of an idle cluster are polled every 30 s. Wait until the status reflects the outcome of the previous
+    // test.
     await new Promise((resolve) => setTimeout(resolve, 45_000));
     let seen: ReturnType<typeof requestsOf> = [];
     const stray = () => seen.filter(({ verb, resource }) => verb !== "watch" && resource !== "leases");
-    // A machine that stands still for ten seconds costs the operator its lease: it starts again, and lists everything once.
+    // If the machine stalls for ten seconds, the operator loses its lease, restarts, and lists everything once. Measure
+    // again in that case.
     let restarted = true;
     for (let periods = 0; restarted && periods < 3; periods += 1) {
       const before = await operator.restarts();
@@ -228,7 +237,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(resident).toBeLessThan(110e6);
   }, 1_800_000);
 
-  test("an upgrade of the operator whose pods differ rolls no member: the difference is pending until it is asked for", async () => {
+  test("keeps the new pod template of an upgraded operator pending until the user requests a restart", async () => {
     const before = await cluster.pods();
     const image = before[0]!.spec.containers[0]!.image;
     const renamed = `jet.local/mirror/${image.split("/").at(-1)}`;
@@ -255,7 +264,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await operator.upgrade([]);
   }, 2_400_000);
 
-  test("the job keeps its count while the cluster grows from 3 to 5", async () => {
+  test("keeps the job's count while scaling up from 3 to 5", async () => {
     await cluster.apply(spec(5));
     const grown = await cluster.ready(5);
     expect(grown.status).toMatchObject({ replicas: 5, quorum: { base: 5, needed: 3, live: 5 } });
@@ -264,7 +273,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await jobGoesOn();
   });
 
-  test("from 5 back to 3 one member leaves after the other, each only when all are safe, and the job keeps its count", async () => {
+  test("scales down from 5 to 3 one member at a time, only while all members are safe, and keeps the job's count", async () => {
     const since = Date.now();
     const health = sampleHealth(cluster);
     try {
@@ -282,7 +291,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(goneTogether(samples, left)).toEqual([]);
   });
 
-  test("a StatefulSet deleted by hand is made again at its size, and takes its members back", async () => {
+  test("recreates a manually deleted StatefulSet at the same size, and adopts its members", async () => {
     const before = (await cluster.pods()).map(({ metadata }) => metadata.uid);
     const set = cluster.at("apps/statefulsets", "orders");
     const read = async () =>
@@ -300,7 +309,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await jobGoesOn();
   });
 
-  test("its deletion saves the job's state, ends, and takes all along that was made for it but the volume", async () => {
+  test("saves the job's state on deletion, and removes every child object except the volume", async () => {
     await reader.stop();
     await cluster.remove();
     const claim = await cluster.kubectl("get", "persistentvolumeclaim", "orders-archive", "-o", "json");
@@ -325,7 +334,7 @@ function rolledOut({ status, metadata }: Awaited<ReturnType<TestedCluster["read"
   );
 }
 
-/** SIGKILL to the engine's process, as the kernel sends it: the pod stays, its container starts again. */
+/** Sends SIGKILL to the engine process, as the kernel would. The pod remains and its container restarts. */
 async function killMember({ api, namespace: where }: TestedCluster, pod: string): Promise<void> {
   const { status } = (await api.request("GET", `/api/v1/namespaces/${where}/pods/${pod}`)) as {
     status: { containerStatuses: readonly { containerID: string }[] };

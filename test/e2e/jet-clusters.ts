@@ -20,33 +20,48 @@ interface MemberPod extends EnginePod {
   };
 }
 
-/** One JetCluster in the throw-away cluster, as a test handles it. */
+/** A test's handle on one JetCluster in the disposable Kubernetes cluster. */
 export interface TestedCluster {
   readonly name: string;
   readonly namespace: string;
   readonly api: KubeApi;
-  /** Path of the JetCluster. */
+  /** The API path of the JetCluster. */
   readonly path: string;
-  /** Path of an object beside it: `at("services", "orders")`, `at("apps/statefulsets", "orders")`. */
+  /**
+   * Returns the API path of an object in the same namespace, for example `at("services", "orders")` or
+   * `at("apps/statefulsets", "orders")`.
+   */
   at(collection: string, name: string): string;
-  /** A manifest with these fields of the spec and a frugal engine. */
+  /** Returns a manifest with these spec fields and the settings for low CPU usage. */
   manifest(spec: JetClusterSpecInput): string;
-  /** `kubectl apply` of these fields of the spec, as a user would, with a frugal engine. @throws CommandFailed with the refusal. */
+  /**
+   * Runs `kubectl apply` with these spec fields and the settings for low CPU usage, as a user would.
+   * @throws CommandFailed with the API server's message if it rejects the manifest.
+   */
   apply(spec: JetClusterSpecInput): Promise<void>;
-  /** kubectl in its namespace. @throws CommandFailed. */
+  /**
+   * Runs kubectl in the cluster's namespace.
+   * @throws CommandFailed.
+   */
   kubectl(...args: readonly string[]): Promise<string>;
   read(): Promise<JetCluster>;
   pods(): Promise<MemberPod[]>;
-  /** What the member in this pod sees. @throws when it does not answer. */
+  /**
+   * Reads the cluster view of the member in this pod.
+   * @throws if the member does not respond.
+   */
   view(pod: string): Promise<MemberView>;
-  /** Waits until status says Ready=True for the spec as it is now, with this many members. */
+  /** Waits until the status reports Ready=True for the current generation, with this many members. */
   ready(members: number, timeoutMillis?: number): Promise<JetCluster>;
   waitFor(what: string, holds: (cluster: JetCluster) => boolean, timeoutMillis?: number): Promise<JetCluster>;
   /** Deletes the JetCluster and waits until it, its StatefulSet and its pods are gone. */
   remove(timeoutMillis?: number): Promise<void>;
 }
 
-/** Of a cluster whose end is not what a test is about: nothing is saved, and no volume stays for the next one of its name. */
+/**
+ * Spec fields for a cluster whose deletion is not under test. Nothing is saved, and no volume remains for the next
+ * cluster with the same name.
+ */
 export const throwAway = {
   deletion: { graceful: false },
   persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
@@ -55,8 +70,10 @@ export const throwAway = {
 const frugalOptions = ["-XX:TieredStopAtLevel=1", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2"];
 
 /**
- * Two thirds of what the members of a cluster with a small job compute on two processors (8.4 s in 10 s for three, 3.2 s with this) is
- * compiling what runs for a few minutes, looking for work 2,000 times a second, and a thread for each answer (docs/decisions/0031).
+ * Adds settings that reduce the engine's CPU usage. With a small job on two processors, members spend two thirds of
+ * their CPU time on compiling code that runs for only a few minutes, polling for work 2,000 times a second, and
+ * starting a thread for each response. Three members use 8.4 s of CPU in 10 s by default, and 3.2 s with these settings
+ * (docs/decisions/0031).
  */
 export function frugal(spec: JetClusterSpecInput): JetClusterSpecInput {
   const { jvm, config } = spec;
@@ -71,10 +88,10 @@ export function frugal(spec: JetClusterSpecInput): JetClusterSpecInput {
   };
 }
 
-/** JVMs of three members that start at once on a busy machine of two cores. */
+/** The time allowed for three member JVMs to start at once on a busy machine with two cores. */
 export const startMillis = 480_000;
 
-/** Does not make anything yet. */
+/** Returns a handle without creating the JetCluster. */
 export function testedCluster(namespace: string, name: string): TestedCluster {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/apis/${group}/${version}/namespaces/${namespace}/jetclusters/${name}`;
@@ -131,7 +148,7 @@ function isReady(cluster: JetCluster, members: number): boolean {
   );
 }
 
-/** The error says what status said last: that is what a user would have. */
+/** Waits until the predicate holds. On timeout, the error includes the last status, which is what a user would see. */
 async function waitForStatus(
   what: string,
   read: () => Promise<JetCluster>,

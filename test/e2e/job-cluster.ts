@@ -1,3 +1,5 @@
+/** Helpers for tests that edit a small cluster while a job is running. */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
@@ -9,13 +11,13 @@ import { archived } from "./archived-clusters.ts";
 import type { EngineVersion } from "./engines.ts";
 import { type TestedCluster, throwAway } from "./jet-clusters.ts";
 
-/** What tests share that edit a small cluster under a job. */
+/** The labels of the client pods that the cluster admits. */
 
 const labels = { "jet-e2e/client": "yes" };
 
 export const smallSpec = (version: EngineVersion) => ({ ...throwAway, ...archived(labels), replicas: 3, version });
 
-/** For the sample job, and for a client. */
+/** Returns the connection settings for both the sample job and a client. */
 export function targetOf({ name, namespace }: TestedCluster, version: EngineVersion) {
   const engine = { clusterName: name, address: `${name}.${namespace}.svc.cluster.local:5701` };
   return { ...engine, engine, namespace, version, labels };
@@ -23,7 +25,7 @@ export function targetOf({ name, namespace }: TestedCluster, version: EngineVers
 
 export const podUids = async (cluster: TestedCluster) => (await cluster.pods()).map(({ metadata }) => metadata.uid);
 
-/** Waits until status names an obstacle with this in it. */
+/** Waits until `status.blockedBy` has an entry whose `observed` field contains this text. */
 export async function obstacleNaming(cluster: TestedCluster, text: string): Promise<BlockedBy> {
   const find = ({ status }: JetCluster) => status?.blockedBy?.find(({ observed }) => observed.includes(text));
   return find(await cluster.waitFor(text, (now) => find(now) !== undefined, 240_000))!;
@@ -39,7 +41,7 @@ export function warningsOf(cluster: TestedCluster, reason: string): Promise<stri
   return until(`a warning ${reason}`, messages, { timeoutMillis: 60_000 });
 }
 
-/** The reasons of the steps that `kubectl jet plan` tells for this spec. */
+/** Returns the reason of each step that `kubectl jet plan` predicts for this spec. */
 export async function plannedFor(cluster: TestedCluster, spec: JetClusterSpecInput): Promise<string[]> {
   const shell = userShell(clusterHost.kubeconfigPath);
   try {
@@ -52,7 +54,7 @@ export async function plannedFor(cluster: TestedCluster, spec: JetClusterSpecInp
   }
 }
 
-/** Runs the command with which a message ends, as its reader would. */
+/** Runs the kubectl command at the end of a message, as a user would. */
 export async function runCommandOf(message = ""): Promise<void> {
   const shell = userShell(clusterHost.kubeconfigPath);
   await shell.run(message.slice(message.lastIndexOf("kubectl "))).finally(() => shell.end());

@@ -1,7 +1,8 @@
 /**
- * Measures how often members that start together form more than one cluster, by join configuration: the numbers of
- * docs/performance.md. `node test/e2e/join-measurement.ts IMAGE SIZES STARTS [VARIANTS]`, on a running test
- * cluster, e.g. `docker.io/hazelcast/hazelcast:5.7.0 3,5 8`. One JSON line for each start.
+ * Measures, for each join configuration, how often members that start together form more than one cluster. It produces
+ * the numbers in docs/performance.md and prints one JSON line for each start.
+ * Run `node test/e2e/join-measurement.ts IMAGE SIZES STARTS [VARIANTS]` against a running test cluster, for example
+ * with `docker.io/hazelcast/hazelcast:5.7.0 3,5 8`.
  */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +14,10 @@ import { until } from "../cluster/run.ts";
 import { type JoinVariant, joinObjects, joinVariants } from "./join-objects.ts";
 
 const namespace = "join-measurement";
-/** Generous: members take a minute to start on a machine that does other work, and a split heals only after minutes. */
+/**
+ * The timeout is generous because members take a minute to start on a busy machine, and a split heals only after
+ * minutes.
+ */
 const giveUpMillis = 240_000;
 
 interface Pod {
@@ -21,7 +25,7 @@ interface Pod {
   readonly status: { readonly podIP?: string; readonly phase?: string };
 }
 
-/** What one member said: joined or not (5.x only), and the members that it sees. */
+/** What one member reported: whether it has joined (5.x only), and the members that it sees. */
 interface View {
   readonly pod: string;
   readonly ready: boolean;
@@ -46,7 +50,7 @@ async function viewOf(pod: Pod, knowsReady: boolean): Promise<View | undefined> 
   }
 }
 
-/** Clusters that share no member: each joined member's view, counted once. */
+/** Counts the disjoint clusters among the views of the joined members. */
 function separateClusters(views: readonly View[]): number {
   const seen: (readonly string[])[] = [];
   for (const { members } of views.filter((view) => view.ready && view.members.length > 0)) {
@@ -83,7 +87,7 @@ async function start(image: string, size: number, variant: JoinVariant, name: st
   return result;
 }
 
-/** Why it split is only in the members' own words. */
+/** Saves the member logs, which are the only record of why the cluster split. */
 async function keepLogs(name: string, size: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), `${name}-`));
   for (let ordinal = 0; ordinal < size; ordinal++) {
@@ -116,7 +120,7 @@ async function measure(
   await api.request("PATCH", `${path}?fieldManager=test`, body, "application/apply-patch+yaml");
   try {
     for (let index = 0; index < starts; index++) {
-      // Taking turns: other work on the machine then disturbs every variant alike.
+      // Alternate between the variants, so that other load on the machine affects all of them equally.
       for (const size of sizes) {
         for (const variant of variants) {
           const name = `j${Date.now().toString(36)}`;

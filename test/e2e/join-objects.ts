@@ -1,8 +1,12 @@
 import { stringify } from "yaml";
 
 /**
- * The DNS name of the headless Service, with the engine's 5 s for its lookup or with 30 s; the names of all pods; the
- * names of the first seven pods, whether they exist or not, which need not change with the size.
+ * The join configurations to compare:
+ * - `service-dns`: the DNS name of the headless Service, with the engine's default lookup timeout of 5 s.
+ * - `service-dns-30`: the same with a timeout of 30 s.
+ * - `pod-names`: the names of all pods.
+ * - `first-seven`: the names of the first seven pods, whether or not they exist. This list does not change with the
+ * size.
  */
 export const joinVariants = ["service-dns", "service-dns-30", "pod-names", "first-seven"] as const;
 export type JoinVariant = (typeof joinVariants)[number];
@@ -15,7 +19,7 @@ export interface JoinCase {
   readonly variant: JoinVariant;
 }
 
-/** Headless Service, configuration and a StatefulSet whose pods start all at once. */
+/** Returns a headless Service, a ConfigMap, and a StatefulSet whose pods all start at once. */
 export function joinObjects(join: JoinCase): readonly { readonly path: string; readonly body: object }[] {
   const { namespace, name } = join;
   const metadata = { name, namespace };

@@ -7,8 +7,9 @@ import { operatorFor } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
 /**
- * Ten problems of one JetCluster. For each `kubectl jet why` names a command; it is run as it stands, and the problem goes. The first five
- * are in the manifest and its namespace from the beginning: each shows when the one before it is solved.
+ * Tests common problems of one JetCluster. For each problem, `kubectl jet why` suggests a command, and running that
+ * command unchanged resolves it. The first five problems are in the manifest and its namespace from the start, and each
+ * appears once the previous one is resolved.
  */
 const namespace = "jet-e2e-why";
 const version = "5.7.0";
@@ -33,7 +34,7 @@ beforeAll(async () => {
   await cluster.remove();
   await cluster.kubectl("delete", "resourcequota/few", "secret/greeting", "--ignore-not-found");
   await cluster.kubectl("create", "quota", "few", "--hard=services=0");
-  // Until its controller has seen it, the quota refuses all with other words.
+  // Until the quota controller has processed the quota, the API server rejects every request with a different message.
   await cluster.kubectl("wait", "resourcequota", "few", "--for=jsonpath={.status.hard.services}=0", "--timeout=1m");
   await cluster.apply(mistaken);
 });
@@ -44,13 +45,13 @@ afterAll(async () => {
 });
 
 interface Answer {
-  /** What is changed in the editor that the command opens, for sed. */
+  /** A sed expression that stands in for the user's edit in the editor that the command opens. */
   readonly edit?: string;
-  /** What is typed into the command. */
+  /** The text to pass to the command's standard input. */
   readonly type?: string;
 }
 
-/** Waits for the problem, does what is said of it, and waits until it is not told any more. */
+/** Waits for the problem, runs the suggested command, and waits until the problem is no longer reported. */
 async function solve(check: string, seen: RegExp, { edit, type }: Answer = {}): Promise<void> {
   const command = await shell.commandFor(where, check, seen);
   await shell.run(type === undefined ? command : `echo '${type}' | ${command}`, edit);
@@ -64,24 +65,24 @@ async function solve(check: string, seen: RegExp, { edit, type }: Answer = {}): 
 const patch = (spec: object) =>
   cluster.kubectl("patch", "jetcluster", where.name, "--type=merge", "-p", JSON.stringify({ spec }));
 
-test("a quota that leaves no room for a Service", () =>
+test("resolves a quota that does not allow a Service", () =>
   solve("ChildRefused", /exceeded quota: few/, { edit: "'s/services: .0./services: 9/'" }));
 
-test("more memory than any node has", () => solve("PodsNotReady", /Insufficient memory/, { edit: "s/900Gi/400Mi/" }));
+test("resolves a memory request that no node can satisfy", () => solve("PodsNotReady", /Insufficient memory/, { edit: "s/900Gi/400Mi/" }));
 
-test("an image that is not there", () => solve("PodsNotReady", /ErrImageNeverPull/, { edit: "s/-typo//" }));
+test("resolves a missing image", () => solve("PodsNotReady", /ErrImageNeverPull/, { edit: "s/-typo//" }));
 
-test("a missing Secret", () => solve("PodsNotReady", /secret "greeting" not found/, { type: "text=hello" }));
+test("resolves a missing Secret", () => solve("PodsNotReady", /secret "greeting" not found/, { type: "text=hello" }));
 
-test("a misspelt setting of the engine", async () => {
+test("resolves a misspelled engine setting", async () => {
   await solve("PodsNotReady", /PER_NODEE is not a valid enum value/, { edit: "s/PER_NODEE/PER_NODE/" });
   await cluster.ready(1);
-  // It would end with 3 if anything stood in the way.
+  // The command would exit with code 3 if anything still blocked the cluster.
   await shell.run(`kubectl jet why shop -n ${namespace}`);
   expect(await shell.why(namespace, where.name)).toEqual([]);
 });
 
-test("a pause that was forgotten, told in words, too", async () => {
+test("resolves a forgotten pause, and shows the command in the text output too", async () => {
   await cluster.kubectl("annotate", "jetcluster", where.name, "jet-operator.io/paused=true");
   const command = await shell.commandFor(where, "Paused", /paused/);
   const said = await shell.run(`kubectl jet why shop -n ${namespace} || test $? = 3`);
@@ -89,19 +90,19 @@ test("a pause that was forgotten, told in words, too", async () => {
   await solve("Paused", /paused/);
 });
 
-test("a cluster state that a user has left behind", async () => {
+test("resolves a cluster state that a user changed and did not reset", async () => {
   await shell.run(`kubectl exec -n ${namespace} shop-0 -- hz-cluster-admin -c shop -o change-state -s frozen`);
   await solve("ForeignClusterState", /FROZEN/);
   expect((await cluster.ready(1)).status?.clusterState).toBe("ACTIVE");
 });
 
-test("the loss of all members", async () => {
+test("resolves the loss of all members", async () => {
   await cluster.kubectl("delete", "pod", "shop-0");
   await solve("StateLost", /all members were replaced/);
   expect(condition(await cluster.ready(1), "StateLost")?.status).toBe("False");
 });
 
-test("a stop that would lose the jobs' state", async () => {
+test("resolves a stop that would lose the jobs' state", async () => {
   await patch({ losslessRestart: { mode: "Disabled" }, suspend: true });
   await solve("NotLossless", /losslessRestart\.mode is Disabled/);
   const { status } = await cluster.waitFor("it to be stopped", (now) => condition(now, "Suspended")?.status === "True");

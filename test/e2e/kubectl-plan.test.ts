@@ -12,8 +12,8 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { submitSampleJob } from "./sample-job.ts";
 
 /**
- * Edits of one cluster with a job. Before each `kubectl jet plan` is asked, and afterwards the operator's events and the pods' uids
- * must be those that it told. Each test needs those before it.
+ * Edits one cluster with a job. Each test runs `kubectl jet plan` before the edit, and then checks that the operator's
+ * events and the replaced pods match the prediction. Each test depends on the previous ones.
  */
 const namespace = "jet-e2e-plan";
 const clients = { "jet-e2e/client": "yes" };
@@ -82,7 +82,7 @@ interface Event {
   readonly message: string;
 }
 
-/** What the operator did, in its order; without what only a condition tells. */
+/** Returns the events for the operator's actions, in order. Events that only report a condition are excluded. */
 async function eventsSeen(): Promise<Event[]> {
   const { items } = JSON.parse(await cluster.kubectl("get", "events", "-o", "json")) as { items: Event[] };
   return items
@@ -92,7 +92,7 @@ async function eventsSeen(): Promise<Event[]> {
 
 const uidsOf = async () => new Map((await cluster.pods()).map(({ metadata: { name, uid } }) => [name, uid]));
 
-/** Asks what the edit would do, does it, and compares. */
+/** Runs the plan command for the edit, applies the edit, and compares the result with the prediction. */
 async function edit(change: Partial<JetClusterSpecInput>, isOver: (now: JetCluster) => boolean): Promise<Told> {
   spec = { ...spec, ...change };
   const told = await plan();
@@ -129,11 +129,11 @@ const isAtRest = (members: number) => (now: JetCluster) =>
 const night = { name: "night", schedule: "0 2 * * *", durationSeconds: 3_600, timeZone: "UTC" };
 const nothing = { ends: "Done", steps: [] };
 
-test("maintenance windows concern no member", async () => {
+test("predicts that maintenance windows affect no member", async () => {
   expect(await edit({ maintenanceWindows: [night] }, isAtRest(3))).toMatchObject(nothing);
 });
 
-test("the environment comes to one member after the other, with the job suspended if that is asked for", async () => {
+test("predicts a rolling update for a new environment variable, with the job suspended on request", async () => {
   const told = await edit(
     { maintenanceWindows: [], env: [{ name: "GREETING", value: "hello" }], jobs: { duringDisruption: "Suspend" } },
     isAtRest(3),
@@ -141,44 +141,44 @@ test("the environment comes to one member after the other, with the job suspende
   expect(told.steps.filter(({ reason }) => reason === "MemberReplaced")).toHaveLength(3);
 });
 
-test("fewer members than the job can restart with are refused", async () => {
+test("predicts the refusal of fewer members than the job needs to restart", async () => {
   const told = await edit({ replicas: 1 }, isRefused("JobsWouldStrand"));
   expect(told).toMatchObject({ ends: "Blocked", steps: [], obstacles: [{ check: "JobsWouldStrand" }] });
 });
 
-test("fewer members, for which the job is protected anew", async () => {
+test("predicts a scale-down that refreshes the job's protection", async () => {
   const told = await edit({ jobs: { duringDisruption: "Suspend", quorumRefresh: "Automatic" } }, isAtRest(1));
   expect(told.steps.map(({ reason }) => reason)).toContain("SetJobProtection");
 });
 
-test("more members", async () => {
+test("predicts a scale-up", async () => {
   expect((await edit({ replicas: 3 }, isAtRest(3))).ends).toBe("Done");
 });
 
-test("another minor version is refused", async () => {
+test("predicts the refusal of another minor version", async () => {
   const told = await edit({ version: "5.5.0" }, isRefused("MinorVersionChanged"));
   expect(told).toMatchObject({ ends: "Blocked", steps: [], obstacles: [{ check: "MinorVersionChanged" }] });
 });
 
-test("the mode of stops concerns no member, and the version set back neither", async () => {
+test("predicts that changing the lossless restart mode and reverting the version affect no member", async () => {
   expect(await edit({ version: "5.7.0", losslessRestart: { mode: "Disabled" } }, isAtRest(3))).toMatchObject(nothing);
 });
 
-test("what all members share is refused where a stop keeps nothing", async () => {
+test("predicts the refusal of a change to a shared setting when a stop would lose the state", async () => {
   const told = await edit({ backupCount: 2 }, isRefused("NotLossless"));
   expect(told).toMatchObject({ ends: "Blocked", steps: [], obstacles: [{ check: "NotLossless" }] });
 });
 
-test("with an archive all members stop and start together", async () => {
+test("predicts that all members stop and start together in Archive mode", async () => {
   const told = await edit({ losslessRestart: archived }, isAtRest(3));
   expect(told.steps.map(({ reason }) => reason)).toContain("RestoreCompleted");
 });
 
-test("a stop", async () => {
+test("predicts a stop", async () => {
   const told = await edit({ suspend: true }, (now) => condition(now, "Suspended")?.status === "True");
   expect(told.steps.map(({ reason }) => reason)).toContain("BackupCompleted");
 });
 
-test("a start with the job", async () => {
+test("predicts a start that restores the job", async () => {
   expect((await edit({ suspend: false }, isAtRest(3))).ends).toBe("Done");
 });

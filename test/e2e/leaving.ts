@@ -1,13 +1,18 @@
+/**
+ * Checks from the audit log and the health samples that members left one at a time, and only while the cluster was
+ * safe.
+ */
+
 import { requestsOf } from "./api-requests.ts";
 import type { HealthSample } from "./health-sampler.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
-/** A write by which members leave. */
+/** An API write that removes members. */
 export interface Departure {
-  /** When the API server had the write. */
+  /** When the API server received the write. */
   readonly at: number;
   readonly pods: readonly string[];
-  /** When the kubelet took the last of these pods away for good; undefined while one is there. */
+  /** When the kubelet finally removed the last of these pods. Undefined while one of them still exists. */
   readonly goneAt: number | undefined;
 }
 
@@ -17,7 +22,10 @@ interface Operation {
   readonly value?: unknown;
 }
 
-/** What a user, such as the operator, took away from a cluster since a time, from the API server's audit log, in order. */
+/**
+ * Reads from the audit log, in order, the writes with which a user such as the operator has removed members since the
+ * given time.
+ */
 export function departures(user: string, { namespace, name }: TestedCluster, since: number): Departure[] {
   const gone = requestsOf("system:node:", since).filter(
     (request) => request.namespace === namespace && request.resource === "pods" && request.code === 200,
@@ -46,14 +54,14 @@ const scaled = (patch: readonly Operation[]): [from: number, to: number] => {
 
 const ordinals = (from: number, below: number) => Array.from({ length: below - from }, (_, index) => from + index);
 
-/** A member counts as asked when it answered within this time before a step. */
+/** A health sample counts for a departure only if it arrived within this time before the departure. */
 const recentMillis = 5_000;
 
 /**
- * What was wrong with these departures, a line each: two at once, one while a member said unsafe, or one before which not
- * every member was heard. Unsafe before and after the write: a member that became safe just before the operator looked
- * may have said otherwise a moment earlier.
- * @param size members before each of them, in order.
+ * Returns one message for each violation: two members left at once, a member left while one reported unsafe, or not
+ * every member had responded beforehand. A member counts as unsafe only if it was unsafe both before and after the
+ * write, because it may have become safe between its last sample and the operator's poll.
+ * @param size the number of members before each departure, in order.
  */
 export function wrongDepartures(
   all: readonly Departure[],
@@ -86,8 +94,8 @@ const hasLeft = ({ pod, answeredAt }: HealthSample, { pods, goneAt = 0 }: Depart
   pods.includes(pod) && answeredAt <= goneAt;
 
 /**
- * Each time that one member saw more than one go between two of its answers, a line each.
- * @param all departures: who leaves sees all others go at once, and is not asked.
+ * Returns one message for each time that a member's view shrank by more than one between two of its samples.
+ * @param all the departures. A member that is leaving sees all others disappear at once, so its samples are ignored.
  */
 export function goneTogether(samples: readonly HealthSample[], all: readonly Departure[]): string[] {
   const leaves = ({ pod, answeredAt }: HealthSample) =>

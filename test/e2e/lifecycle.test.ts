@@ -12,8 +12,8 @@ import { departures, goneTogether, wrongDepartures } from "./leaving.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
 /**
- * What users change, and what they are kept from, on one cluster with one job whose every update is checked. The tests of
- * an engine stand in the order of its life, and each needs those before it.
+ * Tests the changes that users make and the changes that the operator refuses, on one cluster with one job that checks
+ * every update. The tests for each engine version run in order, and each depends on the previous ones.
  */
 const namespace = "jet-e2e-life";
 const clients = { "jet-e2e/client": "yes" };
@@ -28,14 +28,14 @@ afterAll(async () => {
   await operator?.end();
 });
 
-describe.each(testedEngines)("the life of a cluster of %s", (version) => {
+describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
   let cluster: TestedCluster;
   let job: CountingJob | undefined;
   let failed = false;
   /** 4.x cannot change the quorum of a job. */
   const refreshesQuorum = version.startsWith("5.");
 
-  /** Nothing is kept when all members stop: what people are then asked is part of these tests. */
+  /** Lossless restart is disabled, because the acceptances that a full stop then requires are part of these tests. */
   const spec = (replicas: number, more: Partial<JetClusterSpecInput> = {}): JetClusterSpecInput => ({
     ...throwAway,
     losslessRestart: { mode: "Disabled" },
@@ -67,7 +67,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     await cluster.remove();
   });
 
-  /** Waits until status has this reason in `blockedBy`. @returns it. */
+  /** Waits until `status.blockedBy` has an entry for this check, and returns the entry. */
   async function heldUpBy(check: string) {
     const found = ({ status }: JetCluster) => status?.blockedBy?.find((reason) => reason.check === check);
     const held = await cluster.waitFor(check, (now) => found(now) !== undefined, 120_000);
@@ -81,7 +81,10 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     return set.spec.replicas;
   }
 
-  /** The sizes of a member's view in its own log, and `leaves` where a member asked it, as the master, to be let go. */
+  /**
+   * Returns the view sizes in a member's log, with `leaves` wherever the member, as the master, received a shutdown
+   * request.
+   */
   async function membershipLog(pod: string): Promise<string[]> {
     const log = await cluster.kubectl("logs", pod);
     return [...log.matchAll(/Members \{size:(\d+)|Shutdown request of/g)].map(([, size]) => size ?? "leaves");
@@ -92,26 +95,26 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
   const annotate = (name: string, value: string) =>
     cluster.kubectl("annotate", "--overwrite", "jetcluster", "orders", `${name}=${value}`);
 
-  /** As somebody would from outside; the engine's own script sends the same. */
+  /** Changes the cluster state from outside the operator. The engine's own script sends the same request. */
   async function setClusterState(to: "active" | "passive"): Promise<void> {
     const path = `${cluster.at("pods", "orders-0:5701")}/proxy/hazelcast/rest/management/cluster/changeState`;
     await cluster.api.request("POST", path, `orders&&${to}`, "application/x-www-form-urlencoded");
   }
 
-  /** Runs the command that a remedy names, as a person would. */
+  /** Runs the command in a remedy, as a user would. */
   async function follow(remedy: string): Promise<void> {
     const [, words = ""] = /kubectl (annotate .*)$/.exec(remedy) ?? [];
     await cluster.kubectl(...words.split(" "));
   }
 
-  /** What `kubectl describe` tells of decisions: the events, a line each, without their age. */
+  /** Expects each pattern to match the events that `kubectl describe` prints. Columns are separated by ` | `. */
   async function expectTold(...lines: readonly RegExp[]): Promise<void> {
     const text = await cluster.kubectl("describe", "jetcluster", "orders");
     const events = text.slice(text.indexOf("\nEvents:")).replace(/ {2,}/g, " | ");
     for (const line of lines) expect(events).toMatch(line);
   }
 
-  test("two of five members leave one after the other, two come, and the job loses nothing", {
+  test("scales from five members to three one at a time and back to five, and the job loses nothing", {
     timeout: 1_200_000,
   }, async () => {
     await cluster.apply(spec(5));
@@ -139,7 +142,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     for (const pod of stayed) {
       const seen = await membershipLog(pod);
       expect(seen.filter((each) => each !== "leaves").join(" "), pod).toMatch(/5 4 3 /);
-      // As the master saw it: each asks to leave, and has left before the next one asks.
+      // The master's log shows that each member requested its shutdown and left before the next one did.
       if (pod === first) expect(seen.join(" "), pod).toMatch(/5 leaves 4 leaves 3 /);
     }
     await expectTold(
@@ -152,7 +155,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     );
   });
 
-  test("a paused cluster is left alone while status goes on telling; then a PASSIVE that a person set is named", async () => {
+  test("only updates the status of a paused cluster, and reports a PASSIVE state set by the user once it is unpaused", async () => {
     await annotate(annotation.paused, "true");
     await heldUpBy("Paused");
     const since = Date.now();
@@ -172,7 +175,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     await new Promise((resolve) => setTimeout(resolve, 5_000));
     expect(await replicas()).toBe(5);
     expect((await cluster.read()).status?.clusterState).toBe("PASSIVE");
-    // Longer than the readiness probe has patience: a member that stands still is no dead one.
+    // Wait longer than the readiness probe's failure threshold, to check that a passive member is not treated as dead.
     await new Promise((resolve) => setTimeout(resolve, 20_000));
     const probed = (await cluster.pods()).map(({ status }) => status.containerStatuses?.[0]);
     expect(probed).toEqual(Array.from({ length: 5 }, () => expect.objectContaining({ ready: true, restartCount: 0 })));
@@ -184,7 +187,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     await job?.goesOn();
   });
 
-  test("a roll with Suspend suspends the job, replaces one member after the other, the master last, and lets it go on", async () => {
+  test("with duringDisruption Suspend, suspends the job, replaces the members one at a time with the master last, and resumes the job", async () => {
     await cluster.apply(spec(3, { jobs: { duringDisruption: "Suspend" } }));
     await cluster.ready(3);
     const before = await pods();
@@ -219,7 +222,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     );
   });
 
-  test("a bad image costs one pod, which is not the master's; status says why, and the old spec brings all back", async () => {
+  test("loses only one non-master pod to a bad image, reports the cause, and recovers when the spec is reverted", async () => {
     await cluster.apply(spec(3));
     const lead = await master();
     expect(lead).not.toBe("orders-0");
@@ -230,7 +233,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
       /ErrImagePull|ImagePullBackOff/.test(JSON.stringify(status?.blockedBy ?? [])),
     );
     expect(condition(held, "Ready")?.status).toBe("False");
-    // Protected, and once on five members: two are too few for it.
+    // The job is protected and once ran on five members, so two members are below its quorum.
     await cluster.waitFor("the job to be named", (now) => {
       const { reason, message = "" } = condition(now, "JobsHealthy") ?? {};
       return reason === "JobsNotRunning" && /counter \(.*\b3\b/.test(message);
@@ -245,7 +248,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     await job?.goesOn();
   });
 
-  test("a shrink that would strand a protected job is refused, with the job and what helps", async () => {
+  test("refuses a scale-down that would strand a protected job, and reports the job and the remedy", async () => {
     await cluster.apply(spec(1));
     const { observed, remedy } = await heldUpBy("JobsWouldStrand");
     expect(observed).toMatch(/counter \(.*\) .*\b3\b/);
@@ -258,7 +261,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     await job?.goesOn();
   });
 
-  test("all members killed at once: the loss is named, no job is called healthy, and a word lets it go on", async () => {
+  test("reports the loss when all members are killed at once, reports no job as healthy, and resumes after the user acknowledges the loss", async () => {
     await job?.stop();
     job = undefined;
     await cluster.kubectl("delete", "pods", "-l", `${label.cluster}=orders`, "--grace-period=0", "--force");
@@ -274,9 +277,9 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     await expectTold(/Warning \| StateLost \|.* counter/);
   });
 
-  // Elsewhere the refusal says so: see above.
+  // For other engine versions, the scale-down test above checks that the remedy does not offer quorumRefresh.
   if (refreshesQuorum) {
-    test("with quorumRefresh Automatic the protected job comes along to one member", async () => {
+    test("with quorumRefresh Automatic, keeps the protected job running on a scale-down to one member", async () => {
       job = await submit();
       const since = Date.now();
       const health = sampleHealth(cluster);
@@ -305,7 +308,7 @@ describe.each(testedEngines)("the life of a cluster of %s", (version) => {
     });
   }
 
-  test("one member cannot be rolled: a restart is refused as it would lose state, and done on somebody's word", async () => {
+  test("refuses to restart a single member because it would lose state, and restarts it after the user accepts the loss", async () => {
     await cluster.apply(spec(1));
     await cluster.ready(1);
     const before = await pods();

@@ -14,8 +14,8 @@ import { type OperatorProcess, startOperatorProcess } from "./operator-process.t
 import { applyDefinitions, removeWithClusters, restrictedNamespace } from "./operator-release.ts";
 
 /**
- * One cluster of fake Enterprise members (test/fake-enterprise), which keep their state on volumes, through stops and
- * starts. What it shows is the operator's part: the licensed engine itself has not been run here.
+ * Stops and starts one cluster of fake Enterprise members (test/fake-enterprise), which keep their state on volumes.
+ * This tests only the operator's behavior. The licensed engine itself has not been run here.
  */
 const namespace = "jet-e2e-lossless";
 const name = "vault";
@@ -25,7 +25,7 @@ const spec: JetClusterSpecInput = {
   version: "5.7.0",
   losslessRestart: { mode: "HotRestart", hotRestart: { storage: { size: "1Gi" } } },
   licenseKeySecretRef: { name: "license", key: "key" },
-  // The operator is a process of this machine here, no admitted pod.
+  // The operator runs as a local process here, so a NetworkPolicy could not admit it.
   network: { policy: "None" },
   persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" },
   resources: { requests: { cpu: "20m", memory: "64Mi" }, limits: { memory: "200Mi" } },
@@ -35,7 +35,7 @@ const soon = { timeoutMillis: minutes(2), everyMillis: 300 };
 
 let cluster: TestedCluster;
 let operator: OperatorProcess | undefined;
-/** Who the cluster is; every stop and start must bring exactly this back. */
+/** The identity of the cluster. Every stop and start must restore it exactly. */
 let identity: { readonly members: readonly string[]; readonly clusterId: string; readonly claims: readonly string[] };
 
 beforeAll(async () => {
@@ -68,7 +68,7 @@ async function ledger(): Promise<Ledger | undefined> {
   return reading.kind === "ledger" ? reading.ledger : undefined;
 }
 
-/** `name uid volume` of every claim, sorted. */
+/** Returns a sorted list with `name uid volume` for every PVC. */
 async function claims(): Promise<string[]> {
   const columns = "custom-columns=NAME:.metadata.name,UID:.metadata.uid,VOLUME:.spec.volumeName";
   const lines = await cluster.kubectl("get", "persistentvolumeclaims", "--no-headers", "-o", columns);
@@ -86,7 +86,7 @@ async function theJob(): Promise<Job> {
   return job!;
 }
 
-/** The job runs, and in the time that follows saves more than it had. */
+/** Waits until the job is running and has then saved a snapshot with a higher count. */
 async function jobGoesOn(): Promise<Job> {
   const running = await until(
     "the job to run",
@@ -104,7 +104,10 @@ async function jobGoesOn(): Promise<Job> {
   );
 }
 
-/** Nothing lost, nothing twice: each execution went on from where the one before it ended, and there is one for each start. */
+/**
+ * Expects that nothing was lost or repeated: there is one execution for each start, and each one resumed where the
+ * previous one ended.
+ */
 function expectOnce(job: Job, executions: number): void {
   expect(job.executions.map(({ id }) => id)).toEqual(Array.from({ length: executions }, (_, index) => index + 1));
   for (const [index, execution] of job.executions.entries()) {
@@ -130,9 +133,9 @@ async function startedAgain(): Promise<void> {
 }
 
 /**
- * Kills the operator in the moment in which the ledger says this step.
- * @param meanwhile done before the next operator is started.
- * @returns the step at which it really died.
+ * Kills the operator as soon as the ledger reaches this step, then starts a new one.
+ * @param meanwhile runs before the new operator is started.
+ * @returns the step at which the operator actually died.
  */
 async function killedAt(step: string, meanwhile?: () => Promise<void>): Promise<string | undefined> {
   const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
@@ -155,7 +158,7 @@ async function killedAt(step: string, meanwhile?: () => Promise<void>): Promise<
   return died;
 }
 
-test("three members form, each with its own volume, and a job counts", async () => {
+test("forms a cluster of three members, each with its own volume, and runs a job", async () => {
   await cluster.apply(spec);
   await cluster.ready(size, minutes(3));
   await fake().submit({ name: "counter", protection: true });
@@ -165,7 +168,7 @@ test("three members form, each with its own volume, and a job counts", async () 
   expect(identity.claims).toHaveLength(size);
 });
 
-test("a stop and a start, the operator killed at each of their steps, bring exactly the same cluster back", async () => {
+test("restores the same cluster when the operator is killed at each step of a stop and a start", async () => {
   await cluster.apply({ ...spec, suspend: true });
   const deaths = [await killedAt("Quiescing"), await killedAt("Halting")];
   await stopped();
@@ -176,7 +179,7 @@ test("a stop and a start, the operator killed at each of their steps, bring exac
   expect(deaths).toEqual(["Quiescing", "Halting", "Joining", "Activating"]);
 });
 
-test("replicas 0 and back: neither a restarted kubelet, a wiped status nor a deleted StatefulSet changes who comes back", async () => {
+test("restores the same members after replicas 0, despite a kubelet restart, a cleared status and a deleted StatefulSet", async () => {
   await cluster.apply({ ...spec, replicas: 0 });
   await until(
     "the pods to be let go",
@@ -196,7 +199,7 @@ test("replicas 0 and back: neither a restarted kubelet, a wiped status nor a del
   expectOnce(await jobGoesOn(), 3);
 });
 
-test("with one volume missing the start waits, names it, and touches no other; restored, all come back", async () => {
+test("blocks the start and reports a missing volume without touching the others, and starts once the volume is restored", async () => {
   await cluster.apply({ ...spec, suspend: true });
   await stopped();
   const claim = `data-${podName(1)}`;
@@ -223,14 +226,14 @@ test("with one volume missing the start waits, names it, and touches no other; r
   await clusterHost.kubectl(["apply", "-f", "-"], { input: JSON.stringify(restored) });
   await clusterHost.kubectl(["patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}']);
   await cluster.ready(size, minutes(3));
-  // Another claim, the same volume.
+  // The PVC is new, but the volume is the same.
   identity = { ...identity, claims: await claims() };
   expect(identity.claims.map((line) => line.split(/\s+/)[2])).toContain(volume);
   await startedAgain();
   expectOnce(await jobGoesOn(), 4);
 });
 
-test("a member that refuses PASSIVE stops the stop: status says so, and back from it the cluster is ACTIVE and its job runs", async () => {
+test("reports a stop that is blocked by a member refusing PASSIVE, and is ACTIVE with a running job after the stop is reverted", async () => {
   await fake().control(podName(2), { refusePassive: true });
   await cluster.apply({ ...spec, suspend: true });
   await cluster.waitFor(
@@ -250,11 +253,11 @@ test("a member that refuses PASSIVE stops the stop: status says so, and back fro
   await fake().control(podName(2), { refusePassive: false });
 });
 
-test("the deletion of a running cluster stops it gracefully first, and the same name made again brings it back", async () => {
+test("stops a running cluster gracefully on deletion, and restores it when it is recreated with the same name", async () => {
   const before = await theJob();
   await cluster.remove(minutes(3));
   expect(await claims()).toEqual(identity.claims);
-  // With another size in the spec: who comes back is who was stopped.
+  // Recreate the cluster with a different size. It must still start with the members that were stopped.
   const again: JetClusterSpecInput = { ...spec, deletion: { timeoutSeconds: 30 } };
   await cluster.apply({ ...again, replicas: size + 2 });
   const died = await killedAt("Joining", async () => {
@@ -272,7 +275,7 @@ test("the deletion of a running cluster stops it gracefully first, and the same 
   expect(after.executions.at(-1)!.from).toBe(after.executions.at(-2)!.to);
 });
 
-test("with the engine frozen the JetCluster is gone soon, its claims stay, and made again it comes back", async () => {
+test("deletes a JetCluster with a frozen engine promptly, keeps its PVCs, and restores it when it is recreated", async () => {
   const before = await theJob();
   const pods = await cluster.pods();
   expect(signalMembers(pods, "SIGSTOP")).toBe(true);
@@ -283,20 +286,21 @@ test("with the engine frozen the JetCluster is gone soon, its claims stay, and m
     async () => ((await isGone(cluster.api, cluster.path)) ? true : undefined),
     soon,
   );
-  // Thirty seconds by its spec; what it must be told from is the grace period of eleven minutes.
+  // The spec's deletion timeout is 30 seconds. The limit only has to distinguish that from the grace period of eleven
+  // minutes.
   expect(Date.now() - began).toBeLessThan(minutes(2));
   expect(await claims()).toEqual(identity.claims);
   const terminating = async () =>
     (await cluster.pods()).every(({ metadata }) => metadata.deletionTimestamp !== undefined) ? true : undefined;
   await until("the pods to be let go", terminating, soon);
-  // As the kubelet does at the end of the grace period, eleven minutes later.
+  // Kill the members as the kubelet would at the end of the grace period, eleven minutes later.
   expect(signalMembers(pods, "SIGKILL")).toBe(true);
   await until("the pods to be gone", async () => ((await cluster.pods()).length === 0 ? true : undefined), soon);
   await cluster.apply(spec);
   await cluster.ready(size, minutes(3));
   expect(await who()).toEqual(identity);
   const after = await jobGoesOn();
-  // No last snapshot was possible: it went on from the last periodic one, once.
+  // No final snapshot was possible, so the job resumed once from the last periodic snapshot.
   expect(after.executions.length).toBe(before.executions.length + 1);
   expect(after.executions.at(-1)!.from).toBeGreaterThanOrEqual(before.snapshot!.value);
 });

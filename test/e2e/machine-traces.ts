@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { run } from "../cluster/run.ts";
 
 /**
- * Everything on this machine that belongs to the throw-away cluster with this prefix of names and these address ranges:
- * a line `kind: what` for each. Read from the machine itself, not from the cluster's records.
+ * Lists everything on this machine that belongs to the disposable cluster with this name prefix and these address
+ * ranges, as `kind: what` lines. It inspects the machine itself instead of the cluster's records.
  */
 export async function tracesOf(id: string, stateDirectory: string, ranges: readonly string[]): Promise<string[]> {
   const named = new RegExp(`\\b${id}[0-9]?\\b`);
@@ -37,7 +37,10 @@ function namesIn(directory: string): string[] {
   }
 }
 
-/** Processes and mounts: found by command line, cgroup and mount table of every process of the machine. */
+/**
+ * Finds the cluster's processes and mounts from the command line, cgroup and mount table of every process on the
+ * machine.
+ */
 function processes(stateDirectory: string, id: string): string[] {
   const read = (pid: string, file: string) => {
     try {

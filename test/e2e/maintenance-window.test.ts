@@ -25,11 +25,11 @@ afterAll(async () => {
   await operator?.end();
 });
 
-test("a rollout waits for its maintenance window while the cluster is Ready and may be drained, and begins when it opens", async () => {
+test("a rollout starts when its maintenance window opens, and until then the cluster is Ready and can be drained", async () => {
   await cluster.apply(spec);
   await cluster.ready(3);
   const since = Date.now();
-  // At least two minutes from now: what comes before it takes seconds.
+  // The window opens at least two minutes from now. The checks before it take only seconds.
   const opensAt = new Date(Math.ceil(since / 60_000 + 2) * 60_000);
   const schedule = `${opensAt.getUTCMinutes()} ${opensAt.getUTCHours()} * * *`;
   const window = { name: "soon", schedule, durationSeconds: 3_600 };

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 
-/** What is needed of a pod to find its engine on this machine. */
+/** The pod fields that are needed to find the engine process on this machine. */
 export interface EnginePod {
   readonly status: {
     readonly containerStatuses?: readonly { readonly name: string; readonly containerID?: string }[];
@@ -10,8 +10,9 @@ export interface EnginePod {
 }
 
 /**
- * The first process of each pod's engine container, as the machine counts; undefined unless all of them run. Read from /proc, within
- * milliseconds: some steps of the operator last no longer than a question to containerd.
+ * Returns the host PID of the first process in each pod's engine container, or undefined unless all of them are
+ * running. It reads /proc, which takes milliseconds, because some operator steps are no longer than a request to
+ * containerd.
  */
 export function engineProcesses(pods: readonly EnginePod[], proc = "/proc"): readonly number[] | undefined {
   const containers = pods.map(engineContainer);
@@ -27,8 +28,9 @@ export function engineProcesses(pods: readonly EnginePod[], proc = "/proc"): rea
 }
 
 /**
- * Sends a signal to all that runs in the engines' containers of these pods, as the node itself would: the engine is a child of the first
- * process. @returns false, and none is sent, unless all of them run.
+ * Sends a signal to every process in the engine containers of these pods, as the node would. The engine is a child of
+ * the container's first process.
+ * @returns false, without sending any signal, unless all containers are running.
  */
 export function signalMembers(pods: readonly EnginePod[], signal: NodeJS.Signals): boolean {
   const first = engineProcesses(pods);
@@ -36,13 +38,16 @@ export function signalMembers(pods: readonly EnginePod[], signal: NodeJS.Signals
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended by itself since.
+      // The process has already exited.
     }
   }
   return first !== undefined;
 }
 
-/** The first processes of their containers come last: with them the kernel ends all others, whose ids may be given anew. */
+/**
+ * Lists the PIDs in the engine containers, with each container's first process last. When that process exits, the
+ * kernel kills the others, and their PIDs may be reused.
+ */
 function processesOf(pods: readonly EnginePod[]): readonly number[] {
   const containers = pods.flatMap((pod) => engineContainer(pod) ?? []);
   const isOfOne = (pid: string) => {
@@ -53,18 +58,21 @@ function processesOf(pods: readonly EnginePod[]): readonly number[] {
   return pids.map(Number).sort((a, b) => b - a);
 }
 
-/** `containerd://<id>`; its cgroup has the name of the id. */
+/** Extracts the ID from `containerd://<id>`. The container's cgroup is named after this ID. */
 function engineContainer({ status }: EnginePod): string | undefined {
   const engine = status.containerStatuses?.find(({ name }) => name === "engine");
   return engine?.containerID?.split("//")[1];
 }
 
-/** A container has process ids of its own, and ends with number 1. One that was killed may still be listed. */
+/**
+ * Whether this is a live first process of a container. Its last NSpid entry is 1, because a container has its own PID
+ * namespace. A killed process may still be listed.
+ */
 function isFirstAndAlive(status: string): boolean {
   return /^NSpid:.*\s1$/m.test(status) && !/^State:\s+[ZX]/m.test(status);
 }
 
-/** Empty for a process that has gone. */
+/** Returns an empty string if the process has exited. */
 function textOf(file: string): string {
   try {
     return readFileSync(file, "utf8");

@@ -1,12 +1,12 @@
 import { port } from "../../src/api/names.ts";
 import type { KubeApi } from "../cluster/kube-watch.ts";
 
-/** What one member sees. */
+/** One member's view of the cluster. */
 export interface MemberView {
   readonly uuid: string;
-  /** Of all members in its view, sorted. */
+  /** The UUIDs of all members in the view, sorted. */
   readonly uuids: readonly string[];
-  /** Addresses of the same, without port, sorted. */
+  /** The addresses of these members without the port, sorted. */
   readonly hosts: readonly string[];
 }
 
@@ -17,8 +17,9 @@ interface RestMember {
 }
 
 /**
- * Asks the member itself, through the API server's proxy: it is on the node, which no NetworkPolicy keeps out. Not with
- * the operator's own client, so that the two can be compared. @throws when there is no answer.
+ * Queries the member through the API server's proxy, which runs on the node and is therefore not blocked by any
+ * NetworkPolicy. It does not use the operator's client, so that the two results can be compared.
+ * @throws if the member does not respond.
  */
 export async function viewOf(api: KubeApi, namespace: string, pod: string): Promise<MemberView> {
   const path = `/api/v1/namespaces/${namespace}/pods/${pod}:${port.member}/proxy/hazelcast/rest/cluster`;

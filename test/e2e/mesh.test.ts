@@ -11,7 +11,7 @@ import type { Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 import { injectSidecars, type Sidecar } from "./sidecar-injector.ts";
 
-/** Members, and the pods that save and restore, with an injected proxy that all their connections pass. */
+/** Tests members and the save and restore pods with an injected proxy that carries all their connections. */
 const namespace = "jet-e2e-mesh";
 const name = "meshed";
 const labels = { "jet-e2e/client": "yes" };
@@ -44,7 +44,7 @@ afterAll(async () => {
 async function nothingIsLost(): Promise<void> {
   expect(condition(await cluster.ready(3), "StateLost")?.status).not.toBe("True");
   reader = await nextReader(reader, { namespace, labels, engine });
-  // Twice: the map may lie beyond the last count although the job stands still.
+  // Wait twice, because the map may be ahead of the last count even if the job is not running.
   progress = await countedOn(reader, await countedOn(reader, progress));
   expect(await reader.differing("kept", content)).toBe(0);
 }
@@ -58,7 +58,7 @@ async function replaceMember(pod: string): Promise<void> {
 }
 
 describe("with a native sidecar", () => {
-  test("members form through their proxies, and run a job", async () => {
+  test("members form a cluster through their proxies and run a job", async () => {
     await cluster.apply(spec);
     await cluster.ready(3);
     expect(await cluster.kubectl("logs", `${name}-0`, "-c", "engine")).toContain("127.0.0.6");
@@ -73,13 +73,13 @@ describe("with a native sidecar", () => {
     await nothingIsLost();
   });
 
-  test("the Job of a backup ends", async () => {
+  test("a backup Job completes", async () => {
     await cluster.kubectl("create", "job", `--from=cronjob/${name}-backup`, `${name}-now`);
     await cluster.waitFor("a backup", ({ status }) => status?.archive?.copiedSince !== undefined);
     await cluster.kubectl("wait", "--for=condition=Complete", `job/${name}-now`, "--timeout=100s");
   });
 
-  test("a stop and a start keep job and map", async () => {
+  test("a stop and a start keep the job and the map", async () => {
     await cluster.apply({ ...spec, suspend: true });
     await cluster.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
     await cluster.apply(spec);
@@ -88,14 +88,14 @@ describe("with a native sidecar", () => {
 });
 
 describe("with a plain sidecar", () => {
-  test("a member whose proxy starts late begins alone, and merges into the cluster", async () => {
+  test("a member whose proxy starts late starts alone and then merges into the cluster", async () => {
     sidecar = { kind: "plain", startSeconds: 45 };
     await replaceMember(`${name}-2`);
     await nothingIsLost();
     expect(await cluster.kubectl("logs", `${name}-2`, "-c", "engine")).toContain("is MERGED");
   });
 
-  test("a member whose proxy ends before it costs no state", async () => {
+  test("no state is lost when a member's proxy exits before the member", async () => {
     sidecar = { kind: "native", startSeconds: 0 };
     await replaceMember(`${name}-2`);
     await nothingIsLost();

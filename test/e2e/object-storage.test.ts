@@ -16,7 +16,10 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 import { spareKubernetes } from "./spare-kubernetes.ts";
 
-/** Backups go to a real S3 server, and a new cluster with another name, namespace and size begins with one. */
+/**
+ * Backups are uploaded to a real S3 server, and a new cluster with a different name, namespace and size is restored
+ * from one.
+ */
 const namespaces = { old: "jet-e2e-bucket-a", new: "jet-e2e-bucket-b" };
 const client = { "jet-e2e/client": "yes" };
 const keys = 10;
@@ -46,7 +49,7 @@ const readerOf = ({ name, namespace }: TestedCluster) => ({
   engine: { clusterName: name, address: addressOf(name, namespace) },
 });
 
-/** As the schedule does. */
+/** Runs a backup Job from the CronJob, as the schedule does, and waits until it succeeds. */
 async function backUp(job: string): Promise<void> {
   await before.kubectl("create", "job", `--from=cronjob/${before.name}-backup`, job);
   const isDone = async () =>
@@ -59,7 +62,7 @@ async function inBucket(): Promise<number[]> {
   return [...new Set(numbers)].map(Number).sort((a, b) => a - b);
 }
 
-/** The good backups, by the example's pod. */
+/** Lists the generations of the valid backups on the volume, using the pod from the example. */
 async function onVolume(): Promise<number[]> {
   const { reference } = await ensureImage("operator", console.log);
   const input = read("examples/look-at-archive.yaml")
@@ -73,7 +76,10 @@ async function onVolume(): Promise<number[]> {
   return [...said.matchAll(/Generation (\d+): good/g)].map(([, number]) => Number(number)).sort((a, b) => a - b);
 }
 
-/** The job goes on with no update lost or repeated, and all is there that was confirmed before the last backup began. */
+/**
+ * Expects that the job resumes with no update lost or repeated, and that every write confirmed before the last backup
+ * began is present.
+ */
 async function expectAllBack(client: EngineClient): Promise<void> {
   await countsOn(client, progress);
   const there = new Map(await client.entries("written"));
@@ -101,7 +107,7 @@ afterAll(async () => {
   await operator?.end();
 });
 
-test("a backup goes to the bucket, and one that is refused there is good on the volume all the same", async () => {
+test("uploads a backup to the bucket, and keeps a valid backup on the volume when the upload is rejected", async () => {
   await before.apply(spec({ replicas: 3, backup: { keep: 2, to: { s3: bucket.s3("wrong") } } }));
   await before.ready(3);
   const [name, namespace] = [before.name, before.namespace];
@@ -137,7 +143,7 @@ test("a backup goes to the bucket, and one that is refused there is good on the 
   progress = await waitForCount(reader, { count: 1, keys, timeoutMillis: 60_000 });
 }, 900_000);
 
-test("of an hour's backups, one for each five minutes and all under writes, the newest stay", async () => {
+test("keeps the newest of twelve backups, an hour's worth at five-minute intervals, taken under continuous writes", async () => {
   const [written, hour] = [[] as string[], new AbortController()];
   const write = async () => {
     while (!hour.signal.aborted) {
@@ -149,7 +155,7 @@ test("of an hour's backups, one for each five minutes and all under writes, the 
   };
   let lastBegun = 0;
   const backUpAll = async () => {
-    // Two at once take turns: neither needs a second pod.
+    // Two concurrent backups run one after the other, so neither Job has to retry with a second pod.
     await Promise.all([backUp("minute-0"), backUp("minute-5")]);
     expect(
       await before.kubectl("get", "jobs", "minute-0", "minute-5", "-o", "jsonpath={.items[*].status.failed}"),
@@ -166,7 +172,7 @@ test("of an hour's backups, one for each five minutes and all under writes, the 
   );
   expect(status?.archive).toMatchObject({ generation: 14, ...status?.backupInBucket });
   expect(confirmed).not.toEqual([]);
-  // The one that was noted when the last began stays, too: 12 where the operator had not heard of 13 yet.
+  // The backup that was recorded when the last one began is also kept. That is 12 if the operator had not seen 13 yet.
   for (const kept of [await inBucket(), await onVolume()])
     expect([
       [13, 14],
@@ -174,7 +180,7 @@ test("of an hour's backups, one for each five minutes and all under writes, the 
     ]).toContainEqual(kept);
 }, 1_200_000);
 
-test("after all members were killed the newest comes back by one command, and no copy of the empty cluster gets to the bucket", async () => {
+test("restores the newest backup with one command after all members are killed, and uploads no backup of the empty cluster", async () => {
   const kept = await inBucket();
   await before.kubectl("delete", "pods", "-l", `jet-operator.io/cluster=${before.name}`, "--grace-period=0", "--force");
   const { status } = await before.waitFor("the loss", (now) => condition(now, "StateLost")?.status === "True");
@@ -191,7 +197,7 @@ test("after all members were killed the newest comes back by one command, and no
   await expectAllBack(reader);
 }, 900_000);
 
-test("a stop does not wait for a backup, and the next one comes after the start", async () => {
+test("does not delay a stop for a backup, and takes the next backup after the start", async () => {
   await before.apply(backingUp({ bytesPerSecond: "100k" }));
   await before.kubectl("create", "job", `--from=cronjob/${before.name}-backup`, "slow");
   await before.apply({ ...backingUp(), suspend: true });
@@ -208,10 +214,10 @@ test("a stop does not wait for a backup, and the next one comes after the start"
   await expectAllBack(reader);
 }, 900_000);
 
-test("a new cluster with another name, namespace and size goes on from it", async () => {
+test("restores the backup into a new cluster with a different name, namespace and size", async () => {
   await reader?.stop();
   reader = undefined;
-  // Its volume goes, too: only the bucket is left.
+  // Delete the volume too, so that only the bucket remains.
   await removeWithVolumes(before);
   const s3 = { ...bucket.s3(), prefix: `${before.namespace}/${before.name}` };
   await after.apply(spec({ replicas: 1, restoreFrom: { s3 } }));
@@ -221,11 +227,11 @@ test("a new cluster with another name, namespace and size goes on from it", asyn
   await expectAllBack(reader);
 }, 900_000);
 
-test("so does one in another Kubernetes, which has nothing but the bucket's objects", async () => {
+test("restores the backup in another Kubernetes cluster that has only the bucket's objects", async () => {
   await removeWithVolumes(after);
   const other = await spareKubernetes();
   await other.operatorFor("jet-e2e-elsewhere", { name: "elsewhere", version: newestEngine });
-  // No route leads from one throw-away Kubernetes to another.
+  // Copy the bucket, because there is no route between two disposable Kubernetes clusters.
   await using replica = await other.startBucket();
   expect(replica.s3().endpoint).not.toBe(bucket.s3().endpoint);
   for (const key of await bucket.keys()) await replica.put(key, await bucket.get(key));
@@ -238,7 +244,7 @@ test("so does one in another Kubernetes, which has nothing but the bucket's obje
   await expectAllBack(await other.nextReader(undefined, readerOf(cluster)));
 }, 1_200_000);
 
-test("from stand-alone Jet 4.5 a job goes on in a new cluster of 5.x, when it is submitted again", async () => {
+test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resubmitted", async () => {
   await removeWithVolumes(after);
   await engineImages("4.5.4");
   const ofPredecessor = await inBucket();
@@ -260,7 +266,8 @@ test("from stand-alone Jet 4.5 a job goes on in a new cluster of 5.x, when it is
   const counted = await waitForCount(reader, { ...{ count: 200, map: job.map, keys }, timeoutMillis: 120_000 });
   await before.kubectl("create", "job", `--from=cronjob/${name}-backup`, "elder");
   await before.waitFor("the bucket", (now) => now.status?.archive?.location !== undefined);
-  // It has the name and the prefix of the first cluster, whose backups it must not push out.
+  // This cluster has the same name and prefix as the first one, and its retention must not delete the first cluster's
+  // backups.
   expect(await inBucket()).toEqual([1, ...ofPredecessor]);
   await reader.stop();
   reader = undefined;

@@ -4,7 +4,10 @@ import type { TestedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import type { RunningOperator } from "./running-operator.ts";
 
-/** The throw-away Kubernetes with the images of one engine, and an operator that looks after one namespace. */
+/**
+ * Starts the disposable Kubernetes cluster, imports the image of one engine version, and installs an operator that
+ * watches one namespace.
+ */
 export async function operatorFor(
   namespace: string,
   { name, version }: { readonly name: string; readonly version: EngineVersion },
@@ -14,7 +17,7 @@ export async function operatorFor(
   return await installOperator({ name, watches: [namespace] });
 }
 
-/** What a test that failed leaves to read. */
+/** Prints the cluster's status and the end of the operator's log, for diagnosing a failed test. */
 export async function printState(cluster: TestedCluster, operator: RunningOperator): Promise<void> {
   console.error(JSON.stringify((await cluster.read().catch(() => undefined))?.status, undefined, 1));
   console.error((await operator.log()).split("\n").slice(-80).join("\n"));

@@ -13,9 +13,9 @@ import { type OperatorProcess, startOperatorProcess } from "./operator-process.t
 import { applyDefinitions, restrictedNamespace } from "./operator-release.ts";
 
 /**
- * The operator is killed again and again, at moments that a seed determines, while somebody edits a cluster faster than it
- * can follow. Whatever it had half done, its successors bring the cluster to where the last edit wants it, member by
- * member, and the job loses nothing.
+ * Kills the operator repeatedly, at times that a seed determines, while the cluster is edited faster than the operator
+ * can keep up. Whatever was left half done, the next operator processes must bring the cluster to the state of the last
+ * edit, one member at a time, and the job must lose nothing.
  */
 const namespace = "jet-e2e-killed";
 const user = "killed-operator";
@@ -34,12 +34,15 @@ const spec = (more: Partial<JetClusterSpecInput> = {}): JetClusterSpecInput => (
   version,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   jobs: { duringDisruption: "Suspend" },
-  // The operator is no pod here, which a policy could admit.
+  // The operator does not run in a pod here, so a NetworkPolicy could not admit it.
   network: { policy: "None" },
   ...more,
 });
 
-/** In order; each is made before the one before it is done, but for the growth: taken back earlier, nobody would have to leave. */
+/**
+ * The edits, in order. Each is applied before the previous one has finished, except after the scale-up: if that were
+ * reverted earlier, no member would have to leave.
+ */
 const edits: readonly (() => Promise<unknown>)[] = [
   () => cluster.apply(spec({ replicas: 5 })),
   () => cluster.ready(5).then(() => cluster.apply(spec())),
@@ -90,7 +93,7 @@ test(`killed ${kills} times in a script of edits, the operator leaves what it wo
   expect(end.status).toMatchObject({ replicas: 3, updatedMembers: 3, quorum: { base: 3, needed: 2, live: 3 } });
   expect(await template()).toEqual(before);
   const left = departures(user, cluster, since);
-  // The way back from five comes before any roll: a size that is not the wanted one goes first.
+  // The scale-down from five members comes before any rolling update, because size changes have priority.
   expect(left.slice(0, 2).map(({ pods }) => pods)).toEqual([["orders-4"], ["orders-3"]]);
   const sizes = left.map((_, index) => Math.max(5 - index, 3));
   expect(wrongDepartures(left, samples, sizes)).toEqual([]);
@@ -98,7 +101,10 @@ test(`killed ${kills} times in a script of edits, the operator leaves what it wo
   expect(goneTogether(samples, left)).toEqual([]);
 }, 2_400_000);
 
-/** The edits are spread over the kills, the first before the first of them. */
+/**
+ * Returns the edits to apply before this kill. The edits are spread evenly over the kills, starting before the first
+ * one.
+ */
 function editsBefore(kill: number) {
   const until = (count: number) => Math.ceil((count * edits.length) / kills);
   return edits.slice(until(kill), until(kill + 1));
@@ -115,7 +121,7 @@ function isSettled({ status, metadata }: JetCluster): boolean {
   );
 }
 
-/** What pods are made from, but for the annotations: the restart that was asked for stays in them. */
+/** Returns the pod template without its annotations, which keep a record of the requested restart. */
 async function template(): Promise<unknown> {
   const set = (await cluster.api.request("GET", cluster.at("apps/statefulsets", "orders"))) as {
     spec: { template: { metadata: { labels: unknown }; spec: unknown } };

@@ -7,14 +7,14 @@ import { Hopeless, until } from "../cluster/run.ts";
 
 const sources = join(import.meta.dirname, "../../src/main.ts");
 const leadMillis = 240_000;
-/** Characters of its log that are kept. */
+/** The number of log characters that are kept. */
 const logLength = 10_000;
 
-/** The operator outside of the cluster, as a process that can be killed at any moment. */
+/** The operator as a process outside the cluster, which can be killed at any time. */
 export interface OperatorProcess {
-  /** SIGKILL; answers when it has ended. */
+  /** Sends SIGKILL and resolves when the process has exited. */
   kill(): Promise<void>;
-  /** What it said last. */
+  /** Returns the end of the log. */
   log(): string;
 }
 
@@ -23,16 +23,16 @@ interface OperatorCommand {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** More often than a lease that a starved machine let run out, over a long test. */
+/** This is more than the number of times that an overloaded machine lets the lease expire during a long test. */
 const mostRestarts = 20;
 
 /**
- * Runs the operator from the sources for one namespace, as `user` of the API server with all rights. Its lease is short,
- * so that its successor need not wait long for that of one that was killed. One that ends by itself, as it does when it could not
- * keep its lease, is started again, as a kubelet would.
- * @param more further flags, without their dashes.
- * @param command what to run instead of the sources.
- * @throws Error with its log when it does not lead in four minutes, which a busy machine may take.
+ * Runs the operator from source for one namespace, as the API server user `user` with full permissions. The lease is
+ * short, so that a new process does not wait long after a kill. A process that exits by itself, for example after
+ * losing its lease, is restarted as a kubelet would restart it.
+ * @param more additional flags, without the leading dashes.
+ * @param command the command to run instead of the sources.
+ * @throws Error with the operator's log if it is not the leader within four minutes, which a busy machine may need.
  */
 export async function startOperatorProcess(
   user: string,
@@ -74,7 +74,8 @@ function supervise({
     said = `${said}${text}`.slice(-logLength);
   };
   const start = () => {
-    // In a session of its own the kernel gives it a part of the processors of its own, not of what all tests have together.
+    // In its own session, the process gets its own share of CPU time from the kernel instead of sharing one with all
+    // tests.
     const child = spawn(program, args, {
       env: { ...process.env, ...env },
       stdio: ["ignore", "ignore", "pipe"],

@@ -9,37 +9,46 @@ import { type RunningOperator, runningOperator } from "./running-operator.ts";
 
 export interface ReleaseOptions {
   readonly name: string;
-  /** Default: the name with the ending `-system`. */
+  /** Defaults to the name with the suffix `-system`. */
   readonly namespace?: string;
-  /** Namespaces that the operator looks after; they are made, and like its own enforce Pod Security restricted. Empty: all. */
+  /**
+   * The namespaces that the operator watches, or an empty list for all namespaces. They are created and, like the
+   * operator's own namespace, enforce the restricted Pod Security level.
+   */
   readonly watches: readonly string[];
-  /** Further arguments of Helm, such as `--set=log.level=debug`. */
+  /** Additional Helm arguments, such as `--set=log.level=debug`. */
   readonly values?: readonly string[];
 }
 
-/** The operator as a user has it: the image made from the sources, installed by the real Helm. */
+/** The operator as a user runs it: an image built from source and installed with Helm. */
 export interface Release extends RunningOperator {
   /** The operator's own namespace. */
   readonly namespace: string;
-  /** The operator as the API server's audit log names it. */
+  /** The operator's user name in the API server's audit log. */
   readonly user: string;
-  /** Waits until its pod leads. @throws Error when it does not in 2 minutes. */
+  /**
+   * Waits until the operator pod is the leader.
+   * @throws Error after 2 minutes.
+   */
   leads(): Promise<void>;
-  /** What Helm renders with these values, of which the API server here may not know all kinds. */
+  /** Renders the chart with these values. The result may include kinds that this API server does not know. */
   rendered(values?: readonly string[]): Promise<Manifest[]>;
-  /** With these values beside those of the installation, and no others. Waits until the new Deployment is rolled out and leads. */
+  /**
+   * Upgrades with only the installation's values and these additional ones. Waits until the new Deployment is rolled
+   * out and is the leader.
+   */
   upgrade(values: readonly string[]): Promise<void>;
   uninstall(): Promise<void>;
-  /** After it was uninstalled, as it was installed before. */
+  /** Reinstalls the uninstalled release with its original values. */
   install(): Promise<void>;
-  /** Removes the release and every namespace that was made for it. */
+  /** Removes the release and every namespace that was created for it. */
   end(): Promise<void>;
 }
 
 /**
- * Answers when the operator leads. An earlier release of the name goes first: a run that was killed may have left one,
- * and Helm refuses every upgrade of a release whose own upgrade was killed.
- * @throws Error with what Helm said, and the operator's log, when it is not rolled out in 5 minutes.
+ * Installs the operator and resolves when it is the leader. Any earlier release with this name is uninstalled first,
+ * because a killed run may have left one, and Helm refuses to upgrade a release whose last upgrade was killed.
+ * @throws Error with Helm's output and the operator's log if the rollout does not finish within 5 minutes.
  */
 export async function installOperator(options: ReleaseOptions): Promise<Release> {
   const { name, namespace = `${name}-system`, watches, values = [] } = options;
@@ -56,11 +65,13 @@ export async function installOperator(options: ReleaseOptions): Promise<Release>
 }
 
 interface KnownRelease extends Required<ReleaseOptions> {
-  /** Arguments of Helm that every installation and upgrade gets. */
+  /** The Helm arguments for every installation and upgrade. */
   readonly settings: readonly string[];
 }
 
-/** In whichever namespace it is: objects of the whole cluster have the same names. */
+/**
+ * Uninstalls the releases with this name in all namespaces, because their cluster-scoped objects have the same names.
+ */
 export async function uninstallAll(name: string): Promise<void> {
   const list = ["list", "--all", "--all-namespaces", `--filter=^${name}$`, "--output=json"];
   const found = JSON.parse(await helm(list, clusterHost.kubeconfigPath)) as { namespace: string }[];
@@ -69,7 +80,7 @@ export async function uninstallAll(name: string): Promise<void> {
   }
 }
 
-/** A release that is there, or is to be installed. */
+/** Returns a handle on a release that exists or is about to be installed. */
 export function releaseOf({ name, namespace, watches, settings, values }: KnownRelease): Release {
   const run = (command: readonly string[], extra: readonly string[] = []) =>
     helm([...command, `--namespace=${namespace}`, ...extra], clusterHost.kubeconfigPath);
@@ -102,7 +113,10 @@ export function releaseOf({ name, namespace, watches, settings, values }: KnownR
   };
 }
 
-/** Has the nodes know it. @returns the chart's values for it, as arguments of Helm. */
+/**
+ * Builds the operator image and imports it into the nodes.
+ * @returns the Helm arguments that select the image.
+ */
 export async function operatorImage(name: "operator" | "operator-next"): Promise<string[]> {
   const { reference, tar } = await ensureImage(name, console.log);
   await clusterHost.importImage(tar);
@@ -113,19 +127,21 @@ export async function operatorImage(name: "operator" | "operator-next"): Promise
   ];
 }
 
-/** Helm installs custom resource definitions but never updates them; the cluster may have those of an earlier run. */
+/** Updates the CRDs that an earlier run may have left. Helm installs CRDs but never updates them. */
 export async function updateDefinitions(): Promise<void> {
   const known = await clusterHost.kubectl(["get", "crd", "-o", "name"]);
   if (known.includes("jetclusters.jet-operator.io")) await applyDefinitions();
 }
 
-/** For an operator that no chart installs. Answers when JetClusters can be made. */
+/** Applies the CRDs for an operator that is not installed by the chart. Resolves when JetClusters can be created. */
 export async function applyDefinitions(): Promise<void> {
   await clusterHost.kubectl(["apply", "--server-side", "--force-conflicts", "-f", `${chart}/crds`]);
   await jetClustersServed(clusterHost.kubectl);
 }
 
-/** A namespace that admits no pod that is not `restricted`. Does nothing when it is there. */
+/**
+ * Creates a namespace that enforces the `restricted` Pod Security level. Does nothing if that namespace already exists.
+ */
 export async function restrictedNamespace(name: string): Promise<void> {
   const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
   await connect(clusterHost.kubeconfigPath).request(
@@ -136,13 +152,13 @@ export async function restrictedNamespace(name: string): Promise<void> {
   );
 }
 
-/** The namespace with all JetClusters in it, also where no operator runs any more that could let them go. */
+/** Deletes the namespace and all its JetClusters, even if no operator is running to remove their finalizers. */
 export async function removeWithClusters(namespace: string): Promise<void> {
   await removeClusters(namespace);
   await removeNamespace(namespace);
 }
 
-/** Without waiting for a graceful stop: the test is over. */
+/** Deletes the JetClusters without waiting for a graceful stop, because the test is over. */
 async function removeClusters(namespace: string): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/apis/jet-operator.io/v1beta1/namespaces/${namespace}/jetclusters`;
@@ -164,7 +180,7 @@ async function removeNamespace(name: string): Promise<void> {
   await until(`namespace ${name} to be gone`, gone, { timeoutMillis: 300_000, everyMillis: 1_000 });
 }
 
-/** Nobody needs what the members would hand over to each other before they go. */
+/** Deletes the pods with a short grace period, because the members do not need to hand over their data. */
 async function killPods(api: KubeApi, namespacePath: string): Promise<void> {
   const { items } = (await api.request("GET", `${namespacePath}/pods`)) as { items: { metadata: { name: string } }[] };
   for (const { metadata } of items) {
@@ -172,7 +188,7 @@ async function killPods(api: KubeApi, namespacePath: string): Promise<void> {
   }
 }
 
-/** False when there is nothing of that name. */
+/** Returns false if the request fails with 404. */
 async function ifThere(answer: Promise<unknown>): Promise<boolean> {
   try {
     await answer;

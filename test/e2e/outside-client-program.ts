@@ -1,6 +1,6 @@
 /**
- * The official Node client, which writes one entry after the other, reads earlier ones back, and ends at the first error.
- * Arguments: cluster name, `host:port`, `each` or `one` (member to connect to), name of the map.
+ * Uses the official Node client to write entries one at a time and read earlier ones back. It exits on the first error.
+ * Arguments: the cluster name, `host:port`, `each` or `one` (the members to connect to), and the map name.
  */
 import { setTimeout } from "node:timers/promises";
 import { Client } from "hazelcast-client";
@@ -13,7 +13,7 @@ const client = await Client.newHazelcastClient({
   network: { clusterMembers: [address], smartRouting, redoOperation: true },
   connectionStrategy: { connectionRetry: { maxBackoffMillis: 1_000 } },
   properties: {
-    // Longer than a stop and a start take.
+    // This is longer than a stop and a start take.
     "hazelcast.client.invocation.timeout.millis": 600_000,
     ...(smartRouting && { "hazelcast.discovery.public.ip.enabled": true }),
   },

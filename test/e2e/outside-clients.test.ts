@@ -14,7 +14,7 @@ import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { startWriters, type Writer, type WriterTarget } from "./outside-writers.ts";
 
-/** Java and Node clients on a host that reaches node ports and load balancers, and no pod. */
+/** Tests Java and Node clients on a host that can reach node ports and load balancers, but no pod. */
 const namespace = "jet-e2e-outside";
 const name = "orders";
 const version = testedEngines[0]!;
@@ -66,7 +66,10 @@ const writers = (routing: WriterTarget["routing"], address: string) =>
   startWriters(host, { clusterName: name, address, routing });
 const allGoOn = () => Promise.all([...toEach, ...toOne].map((writer) => writer.goesOn()));
 
-/** Of the client Service and the members' node ports, those that take a connection from the outside host. */
+/**
+ * Returns the addresses of the client Service and the members' node ports that accept a connection from the outside
+ * host.
+ */
 async function openWays(): Promise<string[]> {
   const ways = [firstContact, ...(await Promise.all([name, ...memberServices].map(nodePort)))];
   const connects = (way: string) => succeeds(host.enter(["socat", "-u", "/dev/null", `TCP:${way},connect-timeout=3`]));
@@ -94,7 +97,7 @@ async function addressIsPending(): Promise<void> {
   expect(status?.conditions).toContainEqual(expect.objectContaining({ type: "ExternalAccessReady", status: "False" }));
 }
 
-test("while the cluster forms an admitted host is kept out, also of members that run", async () => {
+test("blocks an admitted host while the cluster forms, even from members that are running", async () => {
   await cluster.kubectl("create", "quota", "two-pods", "--hard=pods=2");
   await cluster.apply(spec("NodePort"));
   firstContact = await balancer(name);
@@ -103,20 +106,20 @@ test("while the cluster forms an admitted host is kept out, also of members that
   await expect.poll(running, { ...soon, timeout: 480_000 }).toHaveLength(2);
   expect(await openWays()).toEqual([]);
   await cluster.kubectl("delete", "quota", "two-pods");
-  // Ends the back-off of the StatefulSet's controller.
+  // This change ends the backoff of the StatefulSet controller.
   await cluster.kubectl("annotate", "pods", "--all", "jet-e2e/quota=gone");
   await membersGive(await Promise.all(memberServices.map(nodePort)));
   await expect.poll(openWays, soon).toHaveLength(5);
 });
 
-test("a host outside the admitted range is kept out", async () => {
+test("blocks a host outside the admitted range", async () => {
   await cluster.apply(spec("NodePort", "192.0.2.0/24"));
   await expect.poll(openWays, soon).toEqual([]);
   await cluster.apply(spec("NodePort"));
   await expect.poll(openWays, soon).toHaveLength(5);
 });
 
-test("clients work with one connection through the client Service, and members see their address", async () => {
+test("serves single-connection clients through the client Service, and members see the client's address", async () => {
   toOne = await writers("one", firstContact);
   await allGoOn();
   for (const writer of toOne) expect(await writer.peers()).toEqual([firstContact]);
@@ -137,7 +140,7 @@ test("NodePort: clients connect to each member, and no operation fails while all
   for (const writer of toEach) await expect.poll(writer.peers, soon).toEqual(ports.toSorted());
 });
 
-test("a client in Kubernetes works beside them", async () => {
+test("serves a client inside Kubernetes at the same time", async () => {
   const reader = await nextReader(undefined, {
     namespace,
     labels,
@@ -149,7 +152,7 @@ test("a client in Kubernetes works beside them", async () => {
   await reader.stop();
 });
 
-test("a change of type whose load balancers never come is named, and taken back without harm", async () => {
+test("reports a change of type whose load balancers are never provisioned, and reverts it without disruption", async () => {
   const [uids, ports] = [await podUids(), await Promise.all(memberServices.map(nodePort))];
   await cluster.apply(spec("LoadBalancer"));
   await addressIsPending();
@@ -171,7 +174,7 @@ test("LoadBalancer: the same clients follow each member to its load balancer", a
   for (const writer of toEach) await expect.poll(writer.peers, soon).toEqual(balancers.toSorted());
 });
 
-test("a stop and a start keep the addresses, and clients come back by themselves", async () => {
+test("keeps the addresses across a stop and a start, and clients reconnect automatically", async () => {
   const balancers = await Promise.all(memberServices.map(balancer));
   await cluster.apply({ ...spec("LoadBalancer"), suspend: true });
   await cluster.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
@@ -183,7 +186,7 @@ test("a stop and a start keep the addresses, and clients come back by themselves
 
 const serviceNames = () => cluster.kubectl("get", "services", "-o", "name");
 
-test("without externalAccess the members' Services go, and clients with one connection go on", async () => {
+test("deletes the member Services when externalAccess is removed, and single-connection clients keep working", async () => {
   for (const writer of toEach.splice(0)) writer.stop();
   toOne = await writers("one", firstContact);
   await allGoOn();
@@ -192,7 +195,7 @@ test("without externalAccess the members' Services go, and clients with one conn
   await expect.poll(serviceNames, soon).not.toContain("-external");
 });
 
-test("externalAccess with one load balancer that never comes is named, and taken back without harm", async () => {
+test("reports externalAccess with one load balancer that is never provisioned, and reverts it without disruption", async () => {
   const uids = await podUids();
   await cluster.apply(spec("LoadBalancer"));
   await Promise.all(memberServices.slice(0, 2).map(balancer));
@@ -205,7 +208,7 @@ test("externalAccess with one load balancer that never comes is named, and taken
   expect(await podUids()).toEqual(uids);
 });
 
-test("the client Service goes back to Kubernetes' own traffic policy, and to type ClusterIP", async () => {
+test("resets the client Service to the default traffic policy and to type ClusterIP", async () => {
   await cluster.apply({ ...spec(), service: { type: "LoadBalancer" } });
   await expect.poll(() => service(name), soon).toMatchObject({ externalTrafficPolicy: "Cluster" });
   await cluster.apply({ ...spec(), service: { type: "ClusterIP", externalTrafficPolicy: "Local" } });

@@ -9,22 +9,25 @@ import { newestEngine } from "./engines.ts";
 
 export interface WriterTarget {
   readonly clusterName: string;
-  /** `host:port` of the first contact. */
+  /** The `host:port` that the client connects to first. */
   readonly address: string;
-  /** A connection to each member, or one for all. */
+  /** Whether the client connects to each member or uses a single connection. */
   readonly routing: "each" | "one";
 }
 
-/** A real client on the outside host that writes all the time. */
+/** A real client on the outside host that writes continuously. */
 export interface Writer {
-  /** Waits for 30 more writes. @throws Error with its log when any operation has failed since its start. */
+  /**
+   * Waits for 30 more writes.
+   * @throws Error with the client's log if any operation has failed since it started.
+   */
   goesOn(): Promise<void>;
-  /** `host:port` of its open connections as the kernel lists them, sorted. */
+  /** Returns the sorted `host:port` peers of the client's open connections, as the kernel lists them. */
   peers(): Promise<string[]>;
   stop(): void;
 }
 
-/** One of the Java client and one of the Node client. */
+/** Starts one Java writer and one Node writer. */
 export async function startWriters(
   host: OutsideHost,
   { clusterName, address, routing }: WriterTarget,

@@ -8,7 +8,10 @@ import { obstacleNaming, podUids, smallSpec, targetOf } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
-/** Mistakes that no schema can see: each is named, costs one pod at most, and is taken back under a job. */
+/**
+ * Tests spec mistakes that schema validation cannot detect. Each one is reported, affects at most one pod, and can be
+ * reverted while a job is running.
+ */
 const namespace = "jet-e2e-mistakes";
 const canary = "yellowbird";
 

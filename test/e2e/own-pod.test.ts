@@ -14,7 +14,10 @@ import { plannedFor, podUids, runCommandOf, smallSpec, targetOf } from "./job-cl
 import { operatorFor, printState } from "./operator-for.ts";
 import { operatorImage, type Release } from "./operator-release.ts";
 
-/** A running cluster gets a MapStore with a password, jars from everywhere, a sidecar and more. Each test needs those before it. */
+/**
+ * Adds a MapStore with a password, jars from every kind of source, a sidecar and other pod settings to a running
+ * cluster. Each test depends on the previous ones.
+ */
 const namespace = "jet-e2e-own-pod";
 const version = testedEngines[0]!;
 const canary = "yellowbird";
@@ -58,7 +61,7 @@ const podTemplate = {
   },
 };
 
-/** As the first release reads it after `helm rollback`. */
+/** Returns how the first release would classify the ledger after `helm rollback`. */
 async function ledgerForFirstRelease(): Promise<string> {
   const { metadata } = JSON.parse(await cluster.kubectl("get", "statefulset", cluster.name, "-o=json"));
   return firstRelease.readLedger(metadata.annotations[annotation.ledger]).kind;
@@ -83,7 +86,7 @@ beforeAll(async () => {
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
 afterAll(() => operator?.end());
 
-test("all of it comes to one member after the other, as was told before, and the job goes on", async () => {
+test("applies all changes in one rolling update as the plan predicted, and the job keeps running", async () => {
   const spec: JetClusterSpecInput = {
     ...smallSpec(version),
     podTemplate,
@@ -105,7 +108,7 @@ test("all of it comes to one member after the other, as was told before, and the
   client = await nextReader(undefined, targetOf(cluster, version));
 });
 
-test("an operator that would take all that away again keeps its hands off", async () => {
+test("marks the ledger as too new for an older operator, which would remove these settings", async () => {
   expect(await ledgerForFirstRelease()).toBe("tooNew");
 });
 
@@ -113,7 +116,7 @@ test.each(jarKinds)("the MapStore from a ConfigMap finds the jar from the %s", a
   expect(await fact(client, "resource", `${kind}.txt`)).toBe(`from ${kind}`);
 });
 
-test("members have what the pod template gives, but no variable that overrides the spec", async () => {
+test("gives members the settings of the pod template, except variables that override the spec", async () => {
   expect(await fact(client, "file", "/shared/init")).toBe("prepared");
   expect(await fact(client, "file", "/shared/sidecar")).toBe("beside");
   expect(await fact(client, "file", "/etc/hosts")).toContain("warehouse");
@@ -128,7 +131,7 @@ test("members have what the pod template gives, but no variable that overrides t
   expect(await cluster.kubectl("get", "serviceaccount", "shop", "-o=yaml")).toContain("example.com/role: shop");
 });
 
-test("the password reaches the MapStore as it is, and no object, event or log", async () => {
+test("passes the password to the MapStore unchanged, and leaks it to no object, event or log", async () => {
   expect(await fact(client, "property", "login")).toBe(`shop:${password}`);
   const logs = await cluster.kubectl("logs", "-l=team=shop", "--all-containers", "--tail=-1");
   expect(logs).toContain("login=shop:***");
@@ -144,7 +147,7 @@ test("an upgrade of the operator restarts none of these members", async () => {
   expect(await podUids(cluster)).toEqual(before);
 });
 
-test("a changed Secret is named, with the command that brings it to the members", async () => {
+test("reports a changed Secret with the command that rolls it out to the members", async () => {
   const before = await podUids(cluster);
   await cluster.kubectl("patch", "secret", "warehouse", '--patch={"stringData":{"password":"another one"}}');
   const changed = await cluster.waitFor("the change", (now) => condition(now, "SecretsCurrent")?.status === "False");

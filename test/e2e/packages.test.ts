@@ -1,6 +1,6 @@
 /**
- * Installs the programs as users do, outside the checkout, and runs them on the machine's own Node rather than on the one that the
- * project brings for its scripts. That is Node 20 on the machines that the README describes.
+ * Installs the programs outside the checkout, as users do. It runs them on the machine's own Node instead of the one
+ * that the project installs for its scripts. That is Node 20 on the machines that the README describes.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-/** A user's shell in this folder, with the programs that npm has installed there. */
+/** Returns the options for running commands in this folder, with the programs that npm installed there on the PATH. */
 function shellIn(folder: string) {
   const PATH = [join(folder, "node_modules", ".bin"), dirname(binary("kubectl")), ...machinePath].join(delimiter);
   return { cwd: folder, env: { PATH, KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: 600_000 };

@@ -71,7 +71,7 @@ describe("after the mistake is corrected", () => {
     expect(log).toContain(`-XX:MaxHeapSize=${300 * 2 ** 20} `);
   });
 
-  test("the operator does not take the API server's defaults for a manual change", async () => {
+  test("the operator does not mistake the API server's defaults for a manual change", async () => {
     const live = (await cluster.api.request("GET", cluster.at("apps/statefulsets", "shop"))) as V1StatefulSet;
     const written = {
       volumes: passwdPart(desiredContext())!.volumes,

@@ -8,8 +8,9 @@ import { condition, startMillis, type TestedCluster, testedCluster, throwAway } 
 import { installOperator, type Release } from "./operator-release.ts";
 
 /**
- * What people and Kubernetes refuse to a cluster: status names it with what helps, and once it is out of the way all goes
- * on by itself. Three clusters wait at the same time, each for its own obstacle; two of them in one namespace.
+ * Tests clusters that are blocked by an administrator's settings or by Kubernetes. The status reports the cause and a
+ * remedy, and the cluster proceeds automatically once the cause is removed. Three clusters wait at the same time, each
+ * for a different reason, and two of them share a namespace.
  */
 const namespaces = { quota: "jet-e2e-quota", others: "jet-e2e-refused" };
 const storageClass = "jet-e2e-missing";
@@ -59,7 +60,7 @@ async function onMissingClass(): Promise<JetClusterSpecInput> {
   };
 }
 
-/** By hand, as an administrator without a provisioner would. */
+/** Creates a PersistentVolume manually, as an administrator without a provisioner would. */
 async function makeVolume(): Promise<void> {
   const path = `/var/lib/kubelet/${storageClass}`;
   await run(clusterHost.enter(["/bin/mkdir", "-p", path]));
@@ -88,13 +89,13 @@ async function removeVolume(): Promise<void> {
 const blocks = ({ status }: JetCluster, check: string, said: RegExp): BlockedBy | undefined =>
   status?.blockedBy?.find((by) => by.check === check && said.test(by.observed));
 
-/** Waits until status says so, and gives what it says. */
+/** Waits until `status.blockedBy` has a matching entry, and returns the entry. */
 async function named(cluster: TestedCluster, check: string, said: RegExp): Promise<BlockedBy> {
   const seen = await cluster.waitFor(`${check} with ${said}`, (now) => blocks(now, check, said) !== undefined, 180_000);
   return blocks(seen, check, said)!;
 }
 
-test("a child that a quota refuses is named, and without it no pod is made", async () => {
+test("reports a child object that a quota rejects, and creates no pod without it", async () => {
   const by = await named(crowded, "ChildRefused", /Service\/crowded\S*: .*exceeded quota: few/);
   expect(by.remedy).toContain("ResourceQuota");
   const now = await crowded.read();
@@ -104,7 +105,7 @@ test("a child that a quota refuses is named, and without it no pod is made", asy
   await setQuota({ services: "5", pods: "1" });
 });
 
-test("a pod that fits on no node is named with what the scheduler says, for each thing that it lacks", async () => {
+test("reports the scheduler's message for each reason that makes a pod unschedulable", async () => {
   const room = await named(homeless, "PodsNotReady", /homeless-0: Unschedulable: .*Insufficient memory/);
   expect(room.remedy).toContain("spec.resources");
   await homeless.apply({ ...single, scheduling: { nodeSelector: { "jet-e2e/none": "yes" } } });
@@ -112,7 +113,7 @@ test("a pod that fits on no node is named with what the scheduler says, for each
   expect(label.remedy).toContain("spec.scheduling");
 });
 
-test("a member that is killed for memory is named with its limit, and not waited for in silence", async () => {
+test("reports an OOM-killed member with its memory limit instead of waiting silently", async () => {
   await homeless.apply({
     ...single,
     resources: { requests: { cpu: "50m", memory: "50Mi" }, limits: { memory: "90Mi" } },
@@ -129,7 +130,7 @@ test.each<[string, JetClusterSpecInput, RegExp]>([
     { config: { hazelcast: { map: { stock: { eviction } } } } },
     /: PER_NODEE is not a valid enum value; .*map\/stock\/eviction\/max-size-policy/,
   ],
-])("a setting that %s refuses is named in its own words", async (_, setting, words) => {
+])("reports the original error for a setting that %s rejects", async (_, setting, words) => {
   await homeless.apply({ ...single, ...setting });
   const by = await named(homeless, "PodsNotReady", words);
   expect(by.observed).toMatch(/homeless-0: .*\b\d: /);
@@ -137,12 +138,12 @@ test.each<[string, JetClusterSpecInput, RegExp]>([
   expect(by.command).toBe(`kubectl edit jetcluster -n ${namespaces.others} homeless`);
 });
 
-test("once the setting is corrected nothing is said of it any more", async () => {
+test("stops reporting the setting once it is corrected", async () => {
   await homeless.apply(single);
   await homeless.waitFor("other pods", (now) => !blocks(now, "PodsNotReady", /NoSuchOption|PER_NODEE/));
 });
 
-test("a volume that never binds is named with the reason of its claim, and goes on once there is a volume", async () => {
+test("reports why a PVC does not bind, and proceeds once a volume exists", async () => {
   const by = await named(diskless, "PodsNotReady", new RegExp(`data-diskless-0\\b.*: .*${storageClass}.* not found`));
   expect(by.observed).toMatch(/diskless-0: Unschedulable/);
   expect(by.remedy).toContain("kubectl describe persistentvolumeclaim");
@@ -158,18 +159,18 @@ test("a volume that never binds is named with the reason of its claim, and goes 
   );
 });
 
-test("pods that a quota refuses are named, and the cluster forms once there is room", async () => {
+test("reports pods that a quota rejects, and forms the cluster once the quota is raised", async () => {
   const by = await named(crowded, "PodsNotReady", /crowded-[0-2]: FailedCreate: .*exceeded quota: few/);
   expect(by.remedy).toMatch(/ResourceQuota/);
   expect((await crowded.pods()).length).toBe(1);
   await setQuota({ services: "5", pods: "5" });
-  // After so many refusals Kubernetes waits for minutes, unless the StatefulSet changes.
+  // After so many rejections, Kubernetes backs off for minutes unless the StatefulSet changes.
   await crowded.kubectl("annotate", "statefulset", "crowded", "jet-e2e/room=yes");
   const { status } = await crowded.ready(3, startMillis);
   expect(status?.blockedBy).toBeUndefined();
 });
 
-test("the pod that fitted nowhere has become a cluster", async () => {
+test("forms the cluster whose pod was unschedulable", async () => {
   const { status } = await homeless.ready(1);
   expect(status?.blockedBy).toBeUndefined();
 });

@@ -19,7 +19,9 @@ import { ensurePackages } from "../cluster/prerequisites.ts";
 import { run, until } from "../cluster/run.ts";
 import { writeBuildah } from "../images/buildah.ts";
 
-/** The documented command, with buildah in place of Docker and a registry of Debian's on loopback. */
+/**
+ * Runs the documented release command, with buildah instead of Docker and with Debian's docker-registry on loopback.
+ */
 const repository = join(import.meta.dirname, "../..");
 let work: string;
 let address: string;
@@ -55,7 +57,7 @@ function freePort(): Promise<number> {
   });
 }
 
-/** What is committed, whatever else is in the working tree. */
+/** Clones the committed state, ignoring any other changes in the working tree. */
 async function cleanClone(): Promise<string> {
   const clone = join(work, "clone");
   await run(["git", "clone", "--quiet", "--shared", repository, clone]);
@@ -65,7 +67,7 @@ async function cleanClone(): Promise<string> {
   return clone;
 }
 
-test("a release is one command: image, chart, npm package, manifest, bill of materials, checksums", async () => {
+test("one command releases the image, chart, npm package, manifest, bill of materials and checksums", async () => {
   const clone = await cleanClone();
   const tools = join(work, "tools");
   mkdirSync(tools);
@@ -106,7 +108,7 @@ test("a release is one command: image, chart, npm package, manifest, bill of mat
   expect(readFileSync(join(output, "install.yaml"), "utf8")).toContain(
     "pod-security.kubernetes.io/enforce: restricted",
   );
-  // From its file, and from the registry, without a value.
+  // The chart references the pushed image without any values, both from its file and from the registry.
   const helm = (chart: string) =>
     run(["helm", "template", "jets", chart, "--plain-http", "--kube-version=1.30.0"], { env });
   expect(await helm(join(output, `jet-operator-chart-${version}.tgz`))).toContain(pushed);

@@ -11,8 +11,8 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { helmIn, switchToCurrent, switchToRelease } from "./released-chart.ts";
 
 /**
- * `helm upgrade` from the first release and `helm rollback` to it, each in the middle of every operation on one cluster with one
- * job whose every update is checked.
+ * Runs `helm upgrade` from the first release and `helm rollback` to it in the middle of every operation. It uses one
+ * cluster with one job that checks every update.
  */
 const firstRelease = "f63df2d";
 const name = "releases";
@@ -70,7 +70,7 @@ const running = (members: number) => async () => {
 const stopped = () =>
   cluster.waitFor("the stop to end", ({ status }) => status?.replicas === 0 && status.operation === undefined);
 
-/** Each operation twice: once it is the upgrade that comes in its middle, once the rollback. */
+/** Each operation appears twice, so that it is interrupted once by the upgrade and once by the rollback. */
 const operations: readonly [string, JetClusterSpecInput, () => Promise<unknown>][] = [
   ["Grow", { replicas: 5 }, running(5)],
   ["Shrink", { replicas: 3 }, running(3)],
@@ -85,7 +85,7 @@ const operations: readonly [string, JetClusterSpecInput, () => Promise<unknown>]
 ];
 
 test.each(operations.map(([kind, edit, done], index) => ({ kind, edit, done, index, isUpgrade: index % 2 === 0 })))(
-  "$index: $kind goes on to its end; an upgrade in its middle: $isUpgrade",
+  "$index: $kind completes when the operator release changes midway (upgrade: $isUpgrade)",
   async ({ kind, edit, done, isUpgrade }) => {
     await cluster.apply(spec(edit));
     await cluster.waitFor(`operation ${kind}`, ({ status }) => status?.operation?.kind === kind);

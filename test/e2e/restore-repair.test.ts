@@ -98,7 +98,7 @@ test("a failed backup is reported by the plugin, with a command that works, unti
   await cluster.waitFor("the backup", (now) => condition(now, "BackedUp")?.status === "True");
 });
 
-test("a stop asks before it drops entries that a write-behind store has not written, and lists what it dropped", async () => {
+test("a stop requires an acceptance before it drops entries that a write-behind store has not written, and lists what it dropped", async () => {
   for (const map of ["queued", "loaded"]) await client?.fill(map, content);
   await apply({ suspend: true });
   const obstacle = await obstacleNaming(cluster, "map queued has 100 entries");

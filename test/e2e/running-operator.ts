@@ -1,15 +1,18 @@
 import type { KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 
-/** The operator's pod, as a test looks at it. */
+/** A test's handle on the operator pod. */
 export interface RunningOperator {
-  /** Name of its only pod that is not on its way out. @throws Error when there is not exactly one. */
+  /**
+   * Returns the name of the only operator pod that is not terminating.
+   * @throws Error if there is not exactly one.
+   */
   pod(): Promise<string>;
-  /** How often its container was started again, as it is when it loses its lease. */
+  /** Returns the container's restart count. The container restarts when the operator loses its lease. */
   restarts(): Promise<number>;
-  /** Its metrics as Prometheus would read them. */
+  /** Returns the metrics as Prometheus would scrape them. */
   metrics(): Promise<string>;
-  /** Its last 200 lines; why there are none, where there are none. */
+  /** Returns the last 200 log lines, or the error if the log cannot be read. */
   log(): Promise<string>;
 }
 
@@ -17,7 +20,10 @@ interface Pod {
   readonly metadata: { readonly name: string; readonly deletionTimestamp?: string };
 }
 
-/** @param leads waits until its pod holds the lease. @throws Error when it does not in 2 minutes. */
+/**
+ * Returns a handle on the operator pod of a Helm release. Its `leads` method waits until the pod holds the lease, and
+ * throws an Error after 2 minutes.
+ */
 export function runningOperator(
   api: KubeApi,
   namespace: string,
@@ -31,7 +37,7 @@ export function runningOperator(
     if (running.length !== 1) throw new Error(`${running.length} pods of the operator; one is expected`);
     return running[0]!.metadata.name;
   };
-  // Through the API server, which is on the node: the operator's NetworkPolicy admits nobody else but Prometheus.
+  // Go through the API server, which runs on the node. The operator's NetworkPolicy otherwise admits only Prometheus.
   const metrics = async () => String(await api.request("GET", `${pods}/${await pod()}:8080/proxy/metrics`));
   const restarts = async () => {
     const { status } = (await api.request("GET", `${pods}/${await pod()}`)) as {

@@ -6,56 +6,60 @@ import { ensureImage, type ImageName } from "../images/images.ts";
 import { type EngineLine, sampleJobJar } from "../images/sample-job.ts";
 import type { ClientHost, EngineClient } from "./clients.ts";
 
-/** The cluster as a user reaches it. */
+/** The settings with which a user connects to the cluster. */
 export interface JobTarget {
-  /** Where the submitting pod runs. */
+  /** The namespace of the submitting pod. */
   readonly namespace: string;
   readonly version: "5.7.0" | "5.5.0" | "4.5.4";
   readonly clusterName: string;
   /** `host:port` of the client Service. */
   readonly address: string;
-  /** What NetworkPolicies know the submitting pod by. */
+  /** The labels of the submitting pod, which NetworkPolicies select. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Further options of the submitting JVM. */
+  /** Additional options for the submitting JVM. */
   readonly javaOptions?: readonly string[];
 }
 
-/** Arguments of the sample job; its defaults stand in `test/sample-job`. */
+/** The arguments of the sample job. The defaults are in `test/sample-job`. */
 export interface SampleJob {
   readonly name: string;
-  /** Name of the map that it writes. */
+  /** The name of the map that the job writes to. */
   readonly map?: string;
   /** Numbers per second. */
   readonly rate?: number;
   readonly keys?: number;
   readonly snapshotMillis?: number;
-  /** Ballast of each key's state: `keys * stateBytes` is the size of a snapshot. */
+  /** The padding in each key's state. The size of a snapshot is `keys * stateBytes`. */
   readonly stateBytes?: number;
-  /** At this number it blocks, so that no snapshot of it ends any more, until it has gone on from one. */
+  /**
+   * The job blocks at this number, so that no further snapshot completes until the job has been resumed from a
+   * snapshot.
+   */
   readonly blockAt?: number;
   /** Split-brain protection. */
   readonly protected?: boolean;
-  /** Whether the engine starts it again by itself after it has lost a member. */
+  /** Whether the engine restarts the job automatically after a member is lost. */
   readonly autoScaling?: boolean;
 }
 
-/** What the job's map says. */
+/** The job's progress, as read from its output map. */
 export interface JobProgress {
-  /** How many numbers were counted, by the newest entry. */
+  /** How many numbers the job has counted, according to the newest entry. */
   readonly count: number;
-  /** Keys whose count is wrong: an update of their state was lost, or applied twice. */
+  /** The number of keys whose count is wrong because an update was lost or applied twice. */
   readonly bad: number;
-  /** Keys that were written so far. */
+  /** The number of keys written so far. */
   readonly keys: number;
-  /** When the numbers began, in milliseconds: another one means that the job started from nothing. */
+  /** When the job began to count, in milliseconds. A different value means that it restarted from empty state. */
   readonly origin: number;
 }
 
 const commandMillis = 180_000;
 
 /**
- * Submits the sample job as a user would: with the engine's own command line, in a short pod. Harmless when a job of
- * its name is there. `fromState`: it goes on from the exported snapshot of its name. @throws Error with what the command line said when it fails, or does not end in 3 minutes.
+ * Submits the sample job as a user would, with the engine's CLI in a short-lived pod. It has no effect if a job with
+ * this name exists. With `fromState`, the job resumes from the exported snapshot that has its name.
+ * @throws Error with the CLI's output if the CLI fails, or if it does not finish within 3 minutes.
  */
 export async function submitSampleJob(
   host: ClientHost,
@@ -68,13 +72,19 @@ export async function submitSampleJob(
   await commandLine(host, target, { name: `submit-${job.name}`, words: ["submit", ...words] }, progress);
 }
 
-/** The same by a command of `status.jobsToSubmit`, in which JAR stands for the jar and its arguments. @throws as `submitSampleJob` */
+/**
+ * Submits the sample job with a command from `status.jobsToSubmit`, in which JAR stands for the jar and its arguments.
+ * @throws as `submitSampleJob` does.
+ */
 export async function submitAsTold(host: ClientHost, target: JobTarget, told: string, job: SampleJob): Promise<void> {
   const [, ...words] = told.split(" ").flatMap((word) => (word === "JAR" ? [jarPath, ...argumentsOf(job)] : [word]));
   await commandLine(host, target, { name: `submit-${job.name}`, words }, () => undefined);
 }
 
-/** Suspends a job by its name, in the same way. Answers when it is SUSPENDED. @throws as `submitSampleJob` */
+/**
+ * Suspends a job by name with the engine's CLI, and resolves when the job is SUSPENDED.
+ * @throws as `submitSampleJob` does.
+ */
 export async function suspendJob(host: ClientHost, target: JobTarget, job: string): Promise<void> {
   const words = ["suspend", "-t", `${target.clusterName}@${target.address}`, job];
   await commandLine(host, target, { name: `suspend-${job}`, words }, () => undefined);
@@ -101,16 +111,19 @@ async function commandLine(
   }
 }
 
-/** A pod of the engine's own image that runs a command beside the sample job's jar. */
+/** A pod that runs a command in the engine image, with the sample job's jar mounted. */
 interface JarPod {
   readonly name: string;
   readonly command: readonly string[];
 }
 
-/** Where the jar is for that command. */
+/** The path of the jar in that pod. */
 export const jarPath = "/job/sample-job.jar";
 
-/** Brings the jar into the cluster, as a ConfigMap of the pod's name. @returns the pod, which is still to be made. */
+/**
+ * Uploads the jar as a ConfigMap with the pod's name.
+ * @returns the pod manifest, which the caller must create.
+ */
 export async function jarPod(host: ClientHost, target: JobTarget, { name, command }: JarPod, progress: Progress) {
   const image = await ensureImage(imageNames[target.version], progress);
   await host.importImage(image.tar);
@@ -138,7 +151,7 @@ const jarFile = "sample-job.jar";
 
 export const lineOf = ({ version }: JobTarget): EngineLine => (version.startsWith("5.") ? "platform" : "jet");
 
-/** As the job's program takes them. */
+/** Formats the fields as command-line arguments for the job. */
 export function argumentsOf(job: SampleJob): string[] {
   return Object.entries(job).map(([field, value]) => `${field}=${value}`);
 }
@@ -206,17 +219,21 @@ function podFor(name: string, image: string, command: readonly string[], target:
   };
 }
 
-/** Reads what the job wrote. Undefined before its first number. @throws Error for a value that is not the sample job's. */
+/**
+ * Reads the job's progress from its map. Returns undefined until the job has written its first number.
+ * @throws Error if a value was not written by the sample job.
+ */
 async function readProgress(client: EngineClient, map = "out"): Promise<JobProgress | undefined> {
   return progressOf((await client.entries(map)).map(([, value]) => value));
 }
 
-/** What the values `n:count:ok|BAD:origin` of the job's map say together. */
+/** Computes the progress from the map's values, which have the form `n:count:ok|BAD:origin`. */
 export function progressOf(values: readonly unknown[]): JobProgress | undefined {
   if (values.length === 0) return undefined;
   const entries = values.map(parseEntry);
   const origin = Math.max(...entries.map((entry) => entry.origin));
-  // While a job that started from nothing overwrites what the one before it left, only its own numbers count.
+  // A job that restarted from empty state gradually overwrites the previous job's entries. Count only the numbers of
+  // the newest job.
   const current = entries.filter((entry) => entry.origin === origin);
   return {
     count: Math.max(...current.map((entry) => entry.number)) + 1,
@@ -232,7 +249,10 @@ function parseEntry(value: unknown): { number: number; ok: boolean; origin: numb
   return { number: Number(number), ok: ok === "ok", origin: Number(origin) };
 }
 
-/** Waits until the job has counted at least `count` numbers and written every key. @throws Error when not in time. */
+/**
+ * Waits until the job has counted at least `count` numbers and written every key.
+ * @throws Error on timeout.
+ */
 export async function waitForCount(
   client: EngineClient,
   wanted: { readonly count: number; readonly keys: number; readonly map?: string; readonly timeoutMillis: number },

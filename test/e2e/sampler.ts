@@ -3,16 +3,16 @@ import { annotation } from "../../src/api/names.ts";
 import { until } from "../cluster/run.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 
-/** What the API server said at one moment. */
+/** The state that the API server returned at one point in time. */
 export interface Sample {
-  /** When its reads began. */
+  /** When the reads for this sample began. */
   readonly at: number;
   readonly ready: string | undefined;
-  /** Addresses behind the client Service, ready or not. Read before `formed`. */
+  /** The addresses behind the client Service, ready or not. They are read before `formed`. */
   readonly endpoints: readonly string[];
-  /** The operator has recorded a view of full size. */
+  /** Whether the operator has recorded a view that contains all members. */
   readonly formed: boolean;
-  /** Pods of the cluster: uid, whether it says Ready, and whether it runs. */
+  /** The cluster's pods, each with its UID, its readiness, and its address if it has one. */
   readonly pods: readonly {
     readonly name: string;
     readonly uid: string;
@@ -21,11 +21,11 @@ export interface Sample {
   }[];
 }
 
-/** What the members said at one moment. */
+/** The members' views at one point in time. */
 interface ViewSample {
-  /** When they were asked. */
+  /** When the members were queried. */
   readonly at: number;
-  /** Every one of the pods has a member whose view is all pods and nothing else. */
+  /** Whether every pod has a member whose view consists of exactly the cluster's pods. */
   readonly whole: boolean;
 }
 
@@ -35,17 +35,24 @@ interface Samples {
 }
 
 export interface Sampler {
-  /** Waits until the members, asked from now on, have one whole view. @throws Error when they have none in 2 minutes. */
+  /**
+   * Waits for a new sample in which all members have the same complete view.
+   * @throws Error after 2 minutes.
+   */
   whole(): Promise<void>;
-  /** Ends the sampling. @returns all samples in order. @throws what a read of the API server failed with. */
+  /**
+   * Stops sampling.
+   * @returns all samples in order.
+   * @throws the error of any failed read from the API server.
+   */
   stop(): Promise<Samples>;
 }
 
 const everyMillis = 500;
 
 /**
- * Reads a cluster of `size` members every half second until it is stopped, and asks its members themselves beside it: one
- * that is gone does not answer at once.
+ * Samples a cluster of `size` members every half second until the sampler is stopped. The members are queried in a
+ * separate loop, because a request to a missing member does not fail immediately.
  */
 export function sample(cluster: TestedCluster, size: number): Sampler {
   const samples = { status: [] as Sample[], views: [] as ViewSample[] };
@@ -124,7 +131,10 @@ async function isWhole(cluster: TestedCluster, size: number): Promise<boolean> {
   return views.every((view) => view?.hosts.join() === hosts.join());
 }
 
-/** The API server's proxy waits long for a pod that has gone. */
+/**
+ * Returns undefined if the request fails or takes too long. The API server's proxy waits a long time for a pod that no
+ * longer exists.
+ */
 function soon<T>(answer: Promise<T>): Promise<T | undefined> {
   const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), answerMillis).unref());
   return Promise.race([answer.catch(() => undefined), late]);

@@ -12,15 +12,19 @@ import { addresses, stateDirectory } from "../cluster/paths.ts";
 import { ensureImage } from "../images/images.ts";
 
 export interface Sidecar {
-  /** A native one starts before the pod's own containers and ends after them; a plain one starts and ends beside them. */
+  /**
+   * A native sidecar starts before the pod's own containers and stops after them. A plain sidecar starts and stops at
+   * the same time as they do.
+   */
   readonly kind: "native" | "plain";
-  /** How long the proxy needs before it takes connections. */
+  /** The delay before the proxy accepts connections. */
   readonly startSeconds: number;
 }
 
 /**
- * An admission webhook that puts a proxy into the path of each pod that the operator makes in a namespace, as a service mesh does.
- * @returns what removes it.
+ * Installs an admission webhook that injects a proxy into every pod that the operator creates in the namespace, as a
+ * service mesh does.
+ * @returns a function that removes the webhook.
  */
 export async function injectSidecars(namespace: string, sidecar: () => Sidecar): Promise<() => Promise<void>> {
   const image = await ensureImage("mesh-proxy", console.log);
@@ -38,7 +42,7 @@ export async function injectSidecars(namespace: string, sidecar: () => Sidecar):
   const url = `https://${addresses.host}:${(server.address() as AddressInfo).port}/`;
   const input = JSON.stringify(webhook(namespace, { url, caBundle: read("ca.crt").toString("base64") }));
   await clusterHost.kubectl(["apply", "-f", "-"], { input });
-  // The container that writes the packet rules needs NET_ADMIN.
+  // The container that installs the packet filter rules needs NET_ADMIN.
   await clusterHost.kubectl(["label", "namespace", namespace, "pod-security.kubernetes.io/enforce-"]);
   return async () => {
     await clusterHost.kubectl(["delete", "-f", "-"], { input });
@@ -51,7 +55,7 @@ function patchOf({ spec }: V1Pod, image: string, { kind, startSeconds }: Sidecar
     ...{ name: "mesh-init", image, command: ["nft", "-f", "/redirection.nft"] },
     securityContext: { runAsUser: 0, runAsNonRoot: false, capabilities: { add: ["NET_ADMIN"] } },
   };
-  // Under a shell: as the container's first process the proxy would not end at SIGTERM.
+  // Run the proxy under a shell, because it would not exit on SIGTERM as the container's first process.
   const script = `trap exit TERM; (busybox sleep ${startSeconds}; exec haproxy -f /proxy.cfg) & wait`;
   const proxy: V1Container = {
     ...{ name: "mesh-proxy", image, command: ["busybox", "sh", "-c", script] },

@@ -5,14 +5,14 @@ import { ensureImage, type ImageName } from "../images/images.ts";
 import type { ClientHost } from "./clients.ts";
 import type { JobTarget } from "./sample-job.ts";
 
-/** An engine of one member as an ordinary pod, without any operator, in a restricted namespace of its own. */
+/** A single engine member that runs as an ordinary pod, without an operator, in its own restricted namespace. */
 export interface SingleMember {
   readonly api: KubeApi;
   readonly namespace: string;
-  /** Address of the pod. */
+  /** The pod's IP address. */
   readonly address: string;
   readonly target: JobTarget;
-  /** Removes the namespace; does not wait for it to be gone. */
+  /** Deletes the namespace without waiting for it to disappear. */
   stop(): Promise<void>;
 }
 
@@ -23,7 +23,10 @@ const images: Record<JobTarget["version"], ImageName> = {
   "4.5.4": "hazelcast-jet-4.5.4",
 };
 
-/** Starts the engine's image with its own start script. @throws Error when the pod does not run within 3 minutes. */
+/**
+ * Starts the engine image with its own start script.
+ * @throws Error if the pod is not running within 3 minutes.
+ */
 export async function startSingleMember(host: ClientHost, version: JobTarget["version"]): Promise<SingleMember> {
   const image = await ensureImage(images[version], console.log);
   await host.importImage(image.tar);
@@ -62,7 +65,10 @@ async function runningAddress(api: KubeApi, path: string): Promise<string | unde
   return status.phase === "Running" ? status.podIP : undefined;
 }
 
-/** JSON is YAML. Resource upload is a setting of 5.x only: 4.x always allows it. */
+/**
+ * Returns the configuration as JSON, which is valid YAML. Resource upload is a setting only in 5.x; 4.x always allows
+ * it.
+ */
 function config(version: JobTarget["version"]): string {
   const groups = { HEALTH_CHECK: { enabled: true }, CLUSTER_READ: { enabled: true } };
   const network = {
@@ -85,7 +91,7 @@ function pod(image: string, version: JobTarget["version"]) {
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 10,
-      // The public images name their user, or none: Kubernetes wants a number.
+      // The public images specify their user by name or not at all, but Kubernetes requires a numeric ID.
       securityContext: {
         runAsNonRoot: true,
         runAsUser: 1000,

@@ -13,8 +13,8 @@ import { type EnginePod, signalMembers } from "./member-processes.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
 /**
- * Two clusters of one member and of the same name in two namespaces, and what people and accidents do to them. The
- * tests stand in the order of their life.
+ * Tests manual changes and accidents on two single-member clusters that have the same name in different namespaces. The
+ * tests run in order on the same clusters.
  */
 const namespaces = ["jet-e2e-east", "jet-e2e-west"] as const;
 const [version = newestEngine] = testedEngines;
@@ -64,7 +64,10 @@ test("two clusters of the same name in two namespaces form side by side, each wi
   westPod = (await west.pods())[0]!.metadata.uid;
 });
 
-/** What belongs to the operator, how somebody bends it, and the path of the JSON that comes back. */
+/**
+ * Manual edits to objects that the operator owns: the collection, the name, the JSON path that must be reverted, and
+ * the new value.
+ */
 const foreignEdits = [
   ["services", "twin", "/spec/selector", { app: "somebody-elses" }],
   ["services", "twin-members", "/spec/publishNotReadyAddresses", false],
@@ -73,7 +76,7 @@ const foreignEdits = [
   ["configmaps", "twin-config", "/data/hazelcast.yaml", "hazelcast: {}"],
 ] as const;
 
-test.each(foreignEdits)("a foreign edit of %s %s at %s is reverted", async (collection, name, path, value) => {
+test.each(foreignEdits)("reverts a manual edit of %s %s at %s", async (collection, name, path, value) => {
   const keys = path.split("/").slice(1);
   const at = (object: unknown) => keys.reduce((inner, key) => (inner as Record<string, unknown>)[key], object);
   const wanted = at(await read(collection, name));
@@ -87,7 +90,7 @@ test.each(foreignEdits)("a foreign edit of %s %s at %s is reverted", async (coll
 });
 
 test.each(["services", "networking.k8s.io/networkpolicies", "policy/poddisruptionbudgets", "configmaps"])(
-  "one of the %s that somebody deletes is made again",
+  "recreates a manually deleted object in %s",
   async (collection) => {
     const name = collection === "configmaps" ? "twin-config" : "twin";
     const { uid } = (await read(collection, name)).metadata;
@@ -98,7 +101,7 @@ test.each(["services", "networking.k8s.io/networkpolicies", "policy/poddisruptio
   },
 );
 
-test("children that lost their owner, as those of a restored backup have, are taken back, and nothing else happens", async () => {
+test("adopts children that lost their owner reference, as after restoring a backup, and changes nothing else", async () => {
   const pods = await uidsOf(east);
   const children = [
     ...["apps/statefulsets", "services", "configmaps", "serviceaccounts"],
@@ -118,9 +121,9 @@ test("children that lost their owner, as those of a restored backup have, are ta
   expect(await uidsOf(east)).toEqual(pods);
 });
 
-test("a pod that is told to end in its first second ends at once, and not with its grace period", async () => {
+test("a pod that is deleted in its first second exits immediately instead of using its grace period", async () => {
   const { spec } = (await read("apps/statefulsets", "twin")) as unknown as { spec: { template: object } };
-  // Without the labels of members: nobody else counts them for one.
+  // Omit the member labels, so that nothing counts these pods as members.
   const pods = Array.from({ length: 6 }, (_, index) => `early-${index}`).map((name) => ({
     ...{ apiVersion: "v1", kind: "Pod", ...spec.template },
     metadata: { name, namespace: east.namespace },
@@ -141,11 +144,11 @@ test("a pod that is told to end in its first second ends at once, and not with i
   );
   const left = async () =>
     (await Promise.all(pods.map(({ metadata }) => isThere(metadata.name)))).some(Boolean) ? undefined : true;
-  // A tenth of the grace period.
+  // The timeout is a tenth of the grace period.
   await until("all of them to be gone", left, { timeoutMillis: 66_000, everyMillis: 1_000 });
 }, 300_000);
 
-test("a ledger that somebody takes away is written again, and nothing else happens", async () => {
+test("rewrites a ledger that was removed, and changes nothing else", async () => {
   const pods = await east.pods();
   await east.kubectl("annotate", "statefulset", "twin", `${annotation.ledger}-`);
   const ledger = await until(
@@ -158,7 +161,7 @@ test("a ledger that somebody takes away is written again, and nothing else happe
   expect((await east.pods()).map(({ metadata }) => metadata.uid)).toEqual(pods.map(({ metadata }) => metadata.uid));
 });
 
-/** Every status that a cluster has from now on. */
+/** Records every status of the cluster from now on. */
 function followStatus(cluster: TestedCluster) {
   const told: JetClusterStatus[] = [];
   const clusters = watch(cluster.api, cluster.path.replace(/\/[^/]*$/, ""), () => {
@@ -168,7 +171,7 @@ function followStatus(cluster: TestedCluster) {
   return { told, stop: clusters.stop };
 }
 
-test("a StatefulSet deleted without its pod is made again, and status tells of the member all the while", async () => {
+test("recreates a StatefulSet that was deleted without its pod, and keeps the member in the status throughout", async () => {
   const [pod] = await uidsOf(east);
   const { uid } = (await read("apps/statefulsets", "twin")).metadata;
   const status = followStatus(east);
@@ -189,7 +192,7 @@ test("a StatefulSet deleted without its pod is made again, and status tells of t
   expect(told.filter(({ view, ...counts }) => view !== "True" || Object.values(counts).join() !== "1,1,1")).toEqual([]);
 });
 
-test("an operator that starts again writes no status where nothing has changed", async () => {
+test("a restarted operator writes no status if nothing has changed", async () => {
   const rests = (cluster: TestedCluster) =>
     cluster.waitFor(
       "rest",
@@ -204,7 +207,7 @@ test("an operator that starts again writes no status where nothing has changed",
   const followed = [east, west].map(followStatus);
   await clusterHost.kubectl(["delete", "pod", "-n", operator.namespace, await operator.pod()]);
   await operator.leads();
-  // The jobs count once they were listed twice.
+  // The operator trusts the job list only after it has read it twice.
   await new Promise((resolve) => setTimeout(resolve, 15_000));
   for (const { stop } of followed) stop();
   expect(followed.map(({ told }) => told.at(-1))).toEqual(before.map(({ status }) => status));
@@ -212,7 +215,7 @@ test("an operator that starts again writes no status where nothing has changed",
   expect(written).toEqual([]);
 });
 
-test("a StatefulSet scaled by hand goes back to the size that the JetCluster has", async () => {
+test("reverts a manually scaled StatefulSet to the size of the JetCluster", async () => {
   await east.kubectl("scale", "statefulset", "twin", "--replicas=2");
   await until(
     "the size to be put right",
@@ -222,7 +225,7 @@ test("a StatefulSet scaled by hand goes back to the size that the JetCluster has
   await east.ready(1);
 });
 
-test("a StatefulSet deleted with its pod is made again at its size", async () => {
+test("recreates a StatefulSet that was deleted with its pod at the same size", async () => {
   const { uid } = (await read("apps/statefulsets", "twin")).metadata;
   await east.kubectl("delete", "statefulset", "twin", "--wait=false");
   await until(
@@ -235,7 +238,7 @@ test("a StatefulSet deleted with its pod is made again at its size", async () =>
 });
 
 test.each(["kube-apiserver", "etcd"])(
-  "a restart of %s under the running operator costs nobody anything but a moment",
+  "a restart of %s replaces neither the operator pod nor any member",
   async (component) => {
     const pod = await operator.pod();
     const members = await Promise.all([east, west].map((each) => uidsOf(each)));
@@ -245,7 +248,7 @@ test.each(["kube-apiserver", "etcd"])(
     await until("the API server", isReady, soon);
     const since = Date.now();
     const policy = east.at("networking.k8s.io/networkpolicies", "twin");
-    // Ready may still be what the API server thought before etcd went.
+    // Retry the write, because the API server's readiness may date from before etcd stopped.
     await until("a write", async () => (await east.api.request("DELETE", policy)) ?? true, soon);
     await until("the operator to notice", async () => ((await isGone(east.api, policy)) ? undefined : true), soon);
     expect(await operator.pod()).toBe(pod);
@@ -254,12 +257,12 @@ test.each(["kube-apiserver", "etcd"])(
   },
 );
 
-test("the cluster of the same name next door has seen nothing of it", async () => {
+test("the cluster with the same name in the other namespace is unaffected", async () => {
   await west.ready(1);
   expect((await west.pods())[0]!.metadata.uid).toBe(westPod);
 });
 
-test("helm uninstall leaves clusters and their members, and the next operator goes on with them", async () => {
+test("helm uninstall leaves clusters and their members, and the next operator takes them over", async () => {
   await operator.uninstall();
   await new Promise((resolve) => setTimeout(resolve, 10_000));
   expect((await west.read()).metadata.deletionTimestamp).toBeUndefined();
@@ -269,7 +272,7 @@ test("helm uninstall leaves clusters and their members, and the next operator go
   expect((await west.pods())[0]!.metadata.uid).toBe(westPod);
 });
 
-test("a frozen member is not called safe", async () => {
+test("does not report a frozen member as safe", async () => {
   expect(signalMembers(await east.pods(), "SIGSTOP")).toBe(true);
   const frozen = await east.waitFor(
     "it to be unknown",
@@ -280,13 +283,13 @@ test("a frozen member is not called safe", async () => {
   signalMembers(await east.pods(), "SIGCONT");
 });
 
-test("the deletion of one leaves the other alone", async () => {
+test("deleting one cluster does not affect the other", async () => {
   await east.remove();
   await west.ready(1);
   expect((await west.pods())[0]!.metadata.uid).toBe(westPod);
 });
 
-test("a new JetCluster has the size of its spec, whatever the one of its name before had when it went unsaved", async () => {
+test("a new JetCluster has the size in its spec, regardless of the size of an unsaved predecessor with the same name", async () => {
   const claim = "twin-archive";
   const { metadata } = await read("persistentvolumeclaims", claim);
   const { stopped: _, ...stamp } = JSON.parse(metadata.annotations?.[annotation.stamp] ?? "{}");
@@ -300,14 +303,14 @@ test("a new JetCluster has the size of its spec, whatever the one of its name be
 
 let throughStop: readonly JetClusterStatus[] = [];
 
-test("what status names before a stop is what is missing after it, of every data structure and jobs of each guarantee", async () => {
+test("the status lists before a stop exactly what is missing after it, for every data structure and processing guarantee", async () => {
   const open = { ...spec, network: { policy: "None" as const } };
   const address = `twin.${west.namespace}.svc.cluster.local:${port.member}`;
   const target = { namespace: west.namespace, version, clusterName: "twin", address };
   await west.apply(open);
   await holdings(clusterHost, target, "fill");
   const before = await holdings(clusterHost, target, "show");
-  // Members are asked again after any edit; without one it may take ten minutes.
+  // Any edit makes the operator query the members again. Without one, that may take ten minutes.
   await west.apply({ ...open, deletion: { timeoutSeconds: 300 } });
   const told = await west.waitFor("what a stop would lose", ({ status }) =>
     Boolean(status?.notKept?.some(({ kind }) => kind === "PN counter")),
@@ -329,7 +332,7 @@ test("what status names before a stop is what is missing after it, of every data
   }
 });
 
-test("through that stop and the start after it nobody was told to set back what the operator had set", () => {
+test("the status never advises the user to revert the cluster state that the operator set during that stop and start", () => {
   expect(throughStop.map(({ clusterState }) => clusterState)).toContain("PASSIVE");
   const texts = throughStop.flatMap(({ conditions = [], blockedBy = [] }) => [
     ...conditions.flatMap(({ reason, message }) => [reason, message]),
@@ -338,7 +341,7 @@ test("through that stop and the start after it nobody was told to set back what 
   expect(texts.filter((text) => /ForeignClusterState|change-state/.test(text ?? ""))).toEqual([]);
 });
 
-test("what a deletion had no time to save is told by a warning, and by the next JetCluster of the name", async () => {
+test("a warning event and the next JetCluster with the same name report what a deletion had no time to save", async () => {
   const open = { ...spec, network: { policy: "None" as const } };
   await west.apply({ ...open, deletion: { timeoutSeconds: 1 } });
   await west.ready(1);

@@ -12,27 +12,34 @@ import type { Release } from "./operator-release.ts";
 import { submitSampleJob, waitForCount } from "./sample-job.ts";
 
 /**
- * A job with 200 MB of state: on one member the real engine loses entries of its snapshots without an error, on three it
- * does not. The tests stand in the order of the cluster's life.
+ * Tests a job with 200 MB of state. On one member, the real engine silently loses entries from the job's snapshots. On
+ * three members it does not. The tests run in order on one cluster.
  */
 const namespace = "jet-e2e-snapshots";
 const version = "5.7.0";
 const name = "large";
-/** 200 MB in some 1,900 chunks; every key gets a number every eight seconds, between two snapshots most of them. */
+/**
+ * The state is 200 MB in about 1,900 chunks. Every key is updated every eight seconds, so most keys change between two
+ * snapshots.
+ */
 const job = { name: "ledger", keys: 20_000, stateBytes: 10_000, rate: 2_500, snapshotMillis: 10_000, protected: false };
-/** No backups: on a busy machine members are slow to acknowledge so many of them, and snapshots fail. */
+/**
+ * Partition backups are disabled. On a busy machine, members acknowledge this many backups so slowly that snapshots
+ * fail.
+ */
 const spec = (replicas: number) => ({
   ...throwAway,
   replicas,
   version,
   backupCount: 0,
-  // As on a node of two processors: with a common pool of more threads the engine lost nothing (docs/decisions/0013).
+  // Emulate a node with two processors. With more threads in the common pool, the engine lost nothing
+  // (docs/decisions/0013).
   jvm: { heapPercent: 75, options: ["-Djava.util.concurrent.ForkJoinPool.common.parallelism=1"] },
   resources: { requests: { cpu: "50m", memory: "500Mi" }, limits: { memory: "2Gi" } },
   network: { policy: "None" as const },
 });
 const address = `${name}.${namespace}.svc.cluster.local:${port.member}`;
-/** Snapshots of 200 MB on a busy machine of two cores. */
+/** The time allowed for 200 MB snapshots on a busy machine with two cores. */
 const patience = 400_000;
 
 const jobs = createEngineJobs();
@@ -62,7 +69,7 @@ const large = ({ status }: JetCluster) => status?.jobs?.find((each) => each.name
 const checks = ({ status }: JetCluster) => status?.blockedBy?.map(({ check }) => check) ?? [];
 const refusedForIt = (seen: JetCluster) => checks(seen).includes("SnapshotIncomplete");
 
-/** Asks the one member itself, as a person with the engine's command line would. */
+/** Returns the target for querying the only member directly, as a user would with the engine's CLI. */
 async function asked() {
   const [pod] = await cluster.pods();
   return { address: { host: pod!.status.podIP!, port: port.member }, clusterName: name };
@@ -81,7 +88,7 @@ async function inStatus(wanted: JobStatus): Promise<void> {
   await until(`the job to be ${wanted}`, reached, { timeoutMillis: patience, everyMillis: 300 });
 }
 
-test("on one member the engine loses entries of its snapshots, and status says how many", async () => {
+test("reports how many snapshot entries the engine loses on one member", async () => {
   const losing = await cluster.waitFor("the loss", (seen) => large(seen)?.snapshot?.state === "Incomplete", patience);
   const { emitted = 0, stored = 0 } = large(losing)?.snapshot ?? {};
   console.log(`${emitted} entries given to its snapshots, ${stored} stored`);
@@ -93,7 +100,7 @@ test("on one member the engine loses entries of its snapshots, and status says h
   expect(await operator.metrics()).toMatch(/jetcluster_job_snapshot_entries\{.*job="ledger",kind="stored"\} \d+/);
 });
 
-test("a stop is refused for it, with what helps", async () => {
+test("refuses a stop while the snapshot is incomplete, and gives a remedy", async () => {
   await cluster.apply({ ...spec(1), suspend: true });
   const { status } = await cluster.waitFor("the refusal", refusedForIt, patience);
   const refusal = status?.blockedBy?.find(({ check }) => check === "SnapshotIncomplete");
@@ -103,7 +110,7 @@ test("a stop is refused for it, with what helps", async () => {
   await cluster.ready(1);
 });
 
-test("a restart is refused for it", async () => {
+test("refuses a restart while the snapshot is incomplete", async () => {
   const [pod] = await cluster.pods();
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}=first`);
   const { status } = await cluster.waitFor("the refusal", refusedForIt, patience);
@@ -113,13 +120,13 @@ test("a restart is refused for it", async () => {
   expect((await cluster.pods()).map(({ metadata }) => metadata.uid)).toEqual([pod!.metadata.uid]);
 });
 
-test("what its snapshots lack is really lost: after a suspension by a person keys begin from nothing", async () => {
+test("the missing entries are really lost: some keys restart from empty state after a manual suspend and resume", async () => {
   const reader = await startClient(clusterHost, { namespace, name: "reader", engine: { clusterName: name, address } });
   onTestFinished(() => reader.stop());
   await reader.waitConnected(60_000);
   const { id } = large(await cluster.read())!;
   let bad = 0;
-  // Most snapshots of this size lose entries, not all.
+  // Most snapshots of this size lose entries, but not all.
   for (let attempt = 0; attempt < 6 && bad === 0; attempt += 1) {
     const before = await waitForCount(reader, { count: 1, keys: job.keys, timeoutMillis: patience });
     known(await jobs.suspend(await asked(), id, signal));
@@ -133,7 +140,7 @@ test("what its snapshots lack is really lost: after a suspension by a person key
   expect(bad).toBeGreaterThan(0);
 });
 
-test("more members may come, and on three its snapshots are whole", { timeout: 1_000_000 }, async () => {
+test("allows a scale-up, after which the snapshots are complete on three members", { timeout: 1_000_000 }, async () => {
   await cluster.apply(spec(3));
   const whole = await cluster.waitFor(
     "whole snapshots",
@@ -144,22 +151,23 @@ test("more members may come, and on three its snapshots are whole", { timeout: 1
   expect(condition(whole, "JobsHealthy")).toMatchObject({ status: "True", reason: "JobsRunning" });
 });
 
-test("a shrink to one member, which would lose entries again, is refused", async () => {
+test("refuses a scale-down to one member, which would lose entries again", async () => {
   await cluster.apply(spec(1));
-  // It may have to be compared again first.
+  // The operator may first have to check the snapshots for completeness again.
   const refused = await cluster.waitFor("the refusal", (seen) => checks(seen).includes("SnapshotsTooLarge"), patience);
   expect((await cluster.pods()).length).toBe(3);
-  // Two would hold them, but a cluster has an odd number.
+  // Two members would be enough for the snapshots, but the cluster size must be odd.
   expect(refused.status?.blockedBy?.[0]?.remedy).toMatch(/\b3\b/);
   await cluster.apply(spec(3));
   await cluster.ready(3);
 });
 
-test("a restart of them one by one goes through", { timeout: 2_000_000 }, async () => {
+test("completes a rolling restart of the three members", { timeout: 2_000_000 }, async () => {
   const before = (await cluster.pods()).map(({ metadata }) => metadata.uid);
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}=second`);
   await cluster.waitFor("the roll", ({ status }) => status?.operation?.kind === "Roll", patience);
-  // Before each of them the job's snapshots are compared anew: it has restarted since the last one went.
+  // The operator checks the job's snapshots again before each member, because the job restarts whenever a member
+  // leaves.
   const rolled = await cluster.waitFor(
     "the end of the roll",
     ({ status }) => status?.operation === undefined && status?.lastOperation?.kind === "Roll",

@@ -1,7 +1,10 @@
 import process from "node:process";
 import { onTestFinished, vi } from "vitest";
 
-/** The helpers once more, for this lane's spare cluster, which goes when the test ends. They read their cluster's name when they are loaded. */
+/**
+ * Loads the helpers again for this lane's spare cluster, which is removed when the test ends. They must be reloaded
+ * because they read the cluster name at import time.
+ */
 export async function spareKubernetes() {
   const { JET_CLUSTER: lane = "a" } = process.env;
   const spare = { a: "b", c: "d", e: "f" }[lane];

@@ -14,15 +14,16 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
 /**
- * The network between members fails, and between nobody else. The tests stand in the order of one cluster's life: split
- * 2 | 1, healed, grown to five, split 3 | 2, healed.
+ * Tests network failures that affect only the connections between members. The tests run in order on one cluster, which
+ * is split 2 | 1, healed, scaled up to five, split 3 | 2, and healed.
  */
 const namespace = "jet-e2e-split";
 const version = testedEngines[0]!;
 const keys = 10;
 /**
- * Seconds; the defaults are minutes. With 10 s a member that joined on a busy machine was suspected, and the migration of a
- * partition that got no answer from it held all others up for its own 300 s.
+ * These timeouts are in seconds; the defaults are minutes. With 10 s, a member that joined on a busy machine was
+ * suspected of failure, and a partition migration that got no response from it blocked all others for its own timeout
+ * of 300 s.
  */
 const quickToNotice = {
   "hazelcast.heartbeat.interval.seconds": "1",
@@ -37,10 +38,10 @@ const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecI
   ...throwAway,
   replicas,
   version,
-  // Of five members the smaller side of a split may have two: docs/split-brain.md.
+  // With five members, the smaller side of a split can have two. See docs/split-brain.md.
   backupCount: 2,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
-  // Jobs are asked for from outside of all pods here, on both sides of a split.
+  // The test lists jobs on both sides of a split from outside the pod network.
   network: { policy: "None" },
   splitBrain: { settleSeconds: 10, minority: "Hold" },
   config: { properties: quickToNotice },
@@ -73,13 +74,13 @@ afterAll(async () => {
   await operator?.end();
 });
 
-/** Pods of a side: names and addresses. */
+/** The names and addresses of the pods on one side of a split. */
 interface Side {
   readonly pods: readonly string[];
   readonly addresses: readonly string[];
 }
 
-/** Cuts the network; the master is on the first side. */
+/** Splits the network. The master is on the first side. */
 async function split(sizes: readonly [number, number]): Promise<readonly [Side, Side]> {
   const members = [...((await cluster.read()).status?.members ?? [])];
   members.sort((a, b) => Number(b.master) - Number(a.master));
@@ -98,7 +99,7 @@ async function split(sizes: readonly [number, number]): Promise<readonly [Side, 
 const holders = ({ status }: JetCluster) =>
   (status?.views ?? []).map(({ heldBy }) => [...heldBy].sort().join(" ")).sort();
 
-/** Waits until status lists exactly these sides, each with its own members and no others. */
+/** Waits until the status lists exactly these sides, each with only its own members. */
 async function torn(sides: readonly Side[]): Promise<JetCluster> {
   const wanted = sides.map(({ pods }) => pods.join(" ")).sort();
   const seen = await cluster.waitFor(
@@ -113,7 +114,7 @@ async function torn(sides: readonly Side[]): Promise<JetCluster> {
   return seen;
 }
 
-/** Each job's status as this side of the split says. */
+/** Returns the status of each job as this side of the split reports it. */
 async function statuses({ addresses }: Side): Promise<Record<string, string>> {
   const asked = { address: { host: addresses[0]!, port: port.member }, clusterName: "torn" };
   const list = await jobs.list(asked, AbortSignal.timeout(20_000));
@@ -135,7 +136,7 @@ interface Set {
   readonly metadata: { readonly uid: string; readonly generation: number };
 }
 
-/** Everything whose change would be a step: the StatefulSet's spec, and which pods there are. */
+/** Captures the state that an operator action would change: the StatefulSet's spec and the set of pods. */
 async function untouched(): Promise<unknown> {
   const set = (await cluster.api.request("GET", cluster.at("apps/statefulsets", "torn"))) as Set;
   const pods = await cluster.pods();
@@ -146,7 +147,10 @@ async function untouched(): Promise<unknown> {
   };
 }
 
-/** Has the operator look at one edit after the other, and each for some passes. Gives what it wrote beyond the harmless. */
+/**
+ * Applies several disruptive edits in turn, and leaves each in place for a few reconciles. Returns the operator's
+ * writes that are not allowed during a split.
+ */
 async function temptations(size: number): Promise<string[]> {
   const since = Date.now();
   const edits: (() => Promise<unknown>)[] = [
@@ -169,7 +173,10 @@ async function temptations(size: number): Promise<string[]> {
   );
 }
 
-/** What the operator may write in a split: what it sees, its notes (no change of the StatefulSet's spec), no eviction. */
+/**
+ * The writes that the operator may make during a split: reporting what it observes, updating its annotations without
+ * changing the StatefulSet's spec, and blocking evictions.
+ */
 const harmless = [
   "patch statefulsets",
   "create events",
@@ -183,7 +190,7 @@ async function jobGoesOn(): Promise<void> {
   progress = await countedOn(reader!, progress);
 }
 
-test("three members with a protected and an unprotected job", async () => {
+test("runs a protected and an unprotected job on three members", async () => {
   await cluster.apply(spec(3));
   await cluster.ready(3);
   const target = { namespace, version, clusterName: "torn", address } as const;
@@ -199,14 +206,14 @@ test("three members with a protected and an unprotected job", async () => {
   });
 });
 
-test("split 2 | 1 with the master alone: both views are listed, one side runs the protected job, and nothing is done", async () => {
+test("in a 2 | 1 split with the master alone, lists both views, runs the protected job on one side, and defers all edits", async () => {
   const [few, many] = await split([1, 2]);
   await torn([few, many]);
   await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
-  // The engine's own doing: without protection a job runs on both sides.
+  // This is the engine's behavior: an unprotected job runs on both sides.
   await untilJobs(few, { guarded: "NOT_RUNNING", loose: "RUNNING" });
   const before = await untouched();
-  // No probe fails because of the split: else the kubelet would restart members.
+  // No probe may fail because of the split, or the kubelet would restart members.
   expect(before).toMatchObject({ ready: ["True", "True", "True"] });
   expect(await temptations(3)).toEqual([]);
   expect(await untouched()).toEqual(before);
@@ -215,13 +222,13 @@ test("split 2 | 1 with the master alone: both views are listed, one side runs th
   await cluster.apply(spec(3, { splitBrain: { settleSeconds: 10, minority: "SuspendJobs" } }));
   await untilJobs(few, { guarded: "NOT_RUNNING", loose: "SUSPENDED" });
   await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
-  // These edits take the wish back, too: what is suspended stays so while the split lasts.
+  // These edits also revert the SuspendJobs setting. Suspended jobs must stay suspended until the split heals.
   expect(await temptations(3)).toEqual([]);
   expect(await statuses(few)).toEqual({ guarded: "NOT_RUNNING", loose: "SUSPENDED" });
   expect(await untouched()).toEqual(before);
 });
 
-test("healed it is one cluster again, takes up the edit of its size, and the job has lost nothing", async () => {
+test("after the split heals, forms one cluster and applies the pending size change, and the job has lost nothing", async () => {
   await cluster.apply(spec(5, { splitBrain: { settleSeconds: 10, minority: "SuspendJobs" } }));
   await healNetwork();
   await cluster.ready(5);
@@ -229,11 +236,12 @@ test("healed it is one cluster again, takes up the edit of its size, and the job
   await jobGoesOn();
 });
 
-test("split 3 | 2 with the master among the three: nothing is done, and again no job runs on both sides", async () => {
+test("in a 3 | 2 split with the master in the majority, defers all edits and runs no job on both sides", async () => {
   const [many, few] = await split([3, 2]);
   await torn([few, many]);
   await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
-  // What two of five members have of a job may be too little of its record or snapshot: then it is not there, or suspended.
+  // Two of five members may hold too little of a job's record or snapshot. The job is then missing or suspended on that
+  // side.
   const here = await until("no job to run on the smaller side", async () => idle(await statuses(few)), aWhile);
   expect(here).not.toHaveProperty("guarded", "RUNNING");
   const before = await untouched();
@@ -249,7 +257,7 @@ test("split 3 | 2 with the master among the three: nothing is done, and again no
 
 const aWhile = { timeoutMillis: 120_000, everyMillis: 1_000 };
 
-/** The list, once no job in it runs or is about to. */
+/** Returns the list if none of its jobs is running or about to run, and undefined otherwise. */
 function idle(list: Record<string, string>): Record<string, string> | undefined {
   return Object.values(list).every((status) => status === "NOT_RUNNING" || status === "SUSPENDED") ? list : undefined;
 }

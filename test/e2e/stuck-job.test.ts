@@ -12,15 +12,16 @@ import type { Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
 /**
- * A job whose step waits for an answer that never comes, beside one that works. The engine neither suspends nor cancels it, and no
- * cluster with it becomes PASSIVE: the other one, and the rest, are to lose nothing by that.
+ * Runs a healthy job next to a job with a stage that blocks forever. The engine can neither suspend nor cancel the
+ * stuck job, and a cluster that runs it cannot become PASSIVE. The healthy job and the rest of the state must lose
+ * nothing because of this.
  */
 const namespace = "jet-e2e-stuck";
 const version = testedEngines[0]!;
 const labels = { "jet-e2e/client": "yes" };
 const keys = 10;
 const blockAt = 1_500;
-/** A member with a step that blocks ends with its pod's grace period, after eleven minutes. */
+/** A member with a blocked stage exits only at the end of its pod's grace period, after eleven minutes. */
 const endMillis = 900_000;
 const address = `shop.${namespace}.svc.cluster.local:5701`;
 const target = { namespace, version, clusterName: "shop", address, labels };
@@ -54,7 +55,7 @@ async function connect(): Promise<EngineClient> {
 
 const counted = (map: string, count: number) => waitForCount(reader!, { map, keys, count, timeoutMillis: 240_000 });
 
-/** Submits one that works for a while, and waits until it does not any more. */
+/** Submits a job that runs for a while, and waits until it blocks. */
 async function block(name: string): Promise<JobProgress> {
   await submitSampleJob(clusterHost, target, { name, map: name, keys, snapshotMillis: 1_000, blockAt });
   let last = await counted(name, 1);
@@ -69,7 +70,7 @@ async function block(name: string): Promise<JobProgress> {
   );
 }
 
-test("a cluster is stopped beside a job that never ends its last snapshot, and both jobs go on", {
+test("stops a cluster with a job that never completes its final snapshot, and resumes both jobs", {
   timeout: 1_800_000,
 }, async () => {
   await cluster.apply(spec(false));
@@ -96,7 +97,7 @@ test("a cluster is stopped beside a job that never ends its last snapshot, and b
   await countedOn(reader!, stuck, { map: "stuck" });
 });
 
-test("so is one that is deleted, and made again", { timeout: 1_800_000 }, async () => {
+test("resumes the jobs when a cluster with a stuck job is deleted and recreated", { timeout: 1_800_000 }, async () => {
   const again = await block("again");
   works = await counted("works", 200);
   await cluster.remove(endMillis);

@@ -3,14 +3,17 @@ import { until } from "../cluster/run.ts";
 import type { ClientHost } from "./clients.ts";
 import { argumentsOf, type JobTarget, jarPath, jarPod, lineOf, removeJarPod, type SampleJob } from "./sample-job.ts";
 
-/** A Java client that submits a job if it is absent, and writes what is absent in a map, again and again without end. */
+/**
+ * A Java client that loops forever, submitting a job if it is absent and writing the entries that are absent from a
+ * map.
+ */
 export interface SubmitLoop {
-  /** What it printed: a line for each round that failed. */
+  /** Returns the client's log, which has a line for each failed round. */
   log(): Promise<string>;
   stop(): Promise<void>;
 }
 
-/** The map whose absent entries it writes, with the keys from 0 on. */
+/** The map whose absent entries the client writes. The keys start at 0. */
 interface LoopMap {
   readonly map: string;
   readonly entries: number;
@@ -20,8 +23,9 @@ const name = "submit-loop";
 const engineHome = { platform: "/opt/hazelcast", jet: "/opt/hazelcast-jet" } as const;
 
 /**
- * Answers when its pod runs. How it fares stands in the map `loop`: `worked`, its rounds; `silentFrom` and `silentTo`, the
- * longest time without an answer of the cluster, in milliseconds since the epoch.
+ * Starts the client and resolves when its pod is running. The client reports statistics in the map `loop`. `worked` is
+ * the number of completed rounds. `silentFrom` and `silentTo` delimit the longest period without a response from the
+ * cluster, in milliseconds since the epoch.
  */
 export async function startSubmitLoop(
   host: ClientHost,

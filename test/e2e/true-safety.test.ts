@@ -54,9 +54,9 @@ afterAll(async () => {
   await operator?.end();
 });
 
-test("a map with fewer partition backups than spec.backupCount is named before it loses entries", async () => {
+test("a map with fewer partition backups than spec.backupCount is reported before it loses entries", async () => {
   await client.fill("orders", content);
-  // An edit of the spec makes the operator ask the members at once.
+  // An edit of the spec makes the operator query the members immediately.
   await edit({ splitBrain: { settleSeconds: 10 } });
   const named = await cluster.waitFor("the map", (now) =>
     /map orders/.test(condition(now, "MinorityLossSafe")?.message ?? ""),

@@ -17,7 +17,7 @@ import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 import { sample } from "./sampler.ts";
 
-// The spare cluster of this lane: it has a second node, which is drained and lost here.
+// Use this lane's spare cluster, because these tests need a second node, which they drain and disconnect.
 vi.hoisted(() => {
   const { JET_CLUSTER: lane = "a" } = process.env;
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
@@ -29,7 +29,10 @@ const keys = 10;
 const [first, second] = nodePlans;
 const address = `spread.${namespace}.svc.cluster.local:5701`;
 
-/** Evicted soon from a node that is lost, so that the pod is seen to stay Terminating; 5 minutes are the default. */
+/**
+ * Evict pods from a lost node quickly, so that the test can observe a pod that stays Terminating. The default is 5
+ * minutes.
+ */
 const leaveSoon = ["unreachable", "not-ready"].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
   operator: "Exists" as const,
@@ -43,7 +46,8 @@ const spec: JetClusterSpecInput = {
   version,
   backupCount: 1,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
-  // The API server, through which members are asked how they are, is let in by the policy on its own node only.
+  // The test reads member health through the API server, which a NetworkPolicy admits only to pods on the API server's
+  // own node.
   network: { policy: "None" },
   scheduling: {
     tolerations: leaveSoon,
@@ -56,7 +60,8 @@ const spec: JetClusterSpecInput = {
       },
     ],
   },
-  // Seconds; by default members are given up after a minute, and look for others after five.
+  // These timeouts are in seconds. By default, a member is considered lost after one minute, and members search for
+  // other clusters to merge with after five.
   config: {
     properties: {
       "hazelcast.heartbeat.interval.seconds": "1",
@@ -73,7 +78,7 @@ let operator: Release | undefined;
 let reader: EngineClient | undefined;
 let progress: JobProgress;
 let failed = false;
-/** A developer's cluster stays for the next run. */
+/** A cluster that a developer had already started is kept for the next run. */
 const wasUp = status().some(({ pid }) => pid !== undefined);
 let cluster: TestedCluster;
 
@@ -82,7 +87,7 @@ beforeAll(async () => {
   await reconnectNode(second);
   for (const { name } of [first, second]) await clusterHost.kubectl(["uncordon", name]);
   await engineImages(version);
-  // On the first node, with the API server: what is lost here is a node of members.
+  // Run the operator on the first node, with the API server, so that the lost node hosts only members.
   const values = [`--set=nodeSelector.kubernetes\\.io/hostname=${first.name}`];
   operator = await installOperator({ name: "nodes", watches: [namespace], values });
   cluster = testedCluster(namespace, "spread");
@@ -110,7 +115,7 @@ async function jobGoesOn(): Promise<void> {
   progress = await countedOn(reader!, progress);
 }
 
-test("three members on the second node, with a job", async () => {
+test("runs three members and a job on the second node", async () => {
   await clusterHost.kubectl(["cordon", first.name]);
   await cluster.apply(spec);
   await cluster.ready(3);
@@ -127,16 +132,16 @@ test("three members on the second node, with a job", async () => {
   await cluster.ready(3);
 });
 
-test("a drain takes one member at a time, each only when the cluster is whole, and the job keeps its count", async () => {
+test("a drain evicts one member at a time, only while the cluster is complete, and the job keeps its count", async () => {
   const there = await onNode(second.name);
   const since = Date.now();
   const sampler = sample(cluster, 3);
   onTestFailed(() => void sampler.stop());
   const health = sampleHealth(cluster);
   onTestFailed(() => void health.stop());
-  // Every member has said how it is before the first one goes.
+  // Wait until every member has a health sample before the first eviction.
   await new Promise((resolve) => setTimeout(resolve, 5_000));
-  // A user of its own: what the administrator does is not in the audit log.
+  // Drain as a separate user, because the administrator's requests are not in the audit log.
   const kubeconfig = await userKubeconfig("drainer", ["system:masters"]);
   const members = "--pod-selector=jet-operator.io/cluster=spread";
   const drain = [
@@ -162,7 +167,7 @@ test("a drain takes one member at a time, each only when the cluster is whole, a
   await clusterHost.kubectl(["uncordon", second.name]);
 });
 
-test("a node that is lost is named, nothing is force-deleted, and all is well when it is back", async () => {
+test("reports a lost node, force-deletes nothing, and recovers when the node returns", async () => {
   const members = (await cluster.read()).status?.members ?? [];
   const moved = members.find(({ master }) => !master)!.pod;
   await cluster.kubectl("delete", "pod", moved, "--wait=false");
@@ -189,8 +194,8 @@ test("a node that is lost is named, nothing is force-deleted, and all is well wh
   await jobGoesOn();
 });
 
-/** Without a volume on the lost node all that there is of the jobs is what the members hold. */
-test("a cluster that is deleted while a node does not report is saved by the others, and its job goes on when it is made again", async () => {
+/** The lost node has no volume, so the jobs' state exists only in the members. */
+test("saves a cluster that is deleted while a node is unreachable, and resumes its job when it is recreated", async () => {
   await reader?.stop();
   await cluster.remove();
   const kept = testedCluster(namespace, "kept");

@@ -15,7 +15,7 @@ import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
-// The spare cluster of this lane: it has a node in each of three zones, and one of them is lost here.
+// Use this lane's spare cluster, because these tests need a node in each of three zones and lose one of them.
 vi.hoisted(() => {
   const { JET_CLUSTER: lane = "a" } = process.env;
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
@@ -25,7 +25,7 @@ const namespace = "jet-e2e-zones";
 const version = testedEngines[0]!;
 const [first, ...others] = nodePlans;
 const content = { entries: 10_000, length: 20 };
-/** A resource of which each node has as much as the test says: room for so many members. */
+/** An extended resource with which the test limits how many members fit on each node. */
 const seat = "example.com/seat";
 
 const plain: JetClusterSpecInput = {
@@ -58,7 +58,7 @@ async function giveSeats(...seats: readonly number[]): Promise<void> {
   }
 }
 
-/** On the first node, which is not lost. */
+/** Connects a client that runs on the first node, which is never lost. */
 async function connect(): Promise<void> {
   const names = others.map(({ name }) => name);
   await clusterHost.kubectl(["cordon", ...names]);
@@ -86,7 +86,7 @@ beforeAll(async () => {
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
 afterAll(() => down({ purge: true }, console.log));
 
-test("where nobody can tell the zones, the wish for them is refused with what helps, and no member stops", async () => {
+test("refuses zoneAware with a remedy while the zones cannot be determined, and stops no member", async () => {
   const before = await podUids(cluster);
   expect(await plannedFor(cluster, zoned)).toEqual(expect.arrayContaining(["BackupStarted", "RestoreStarted"]));
   await cluster.apply(zoned);
@@ -100,7 +100,7 @@ test("where nobody can tell the zones, the wish for them is refused with what he
   expect(await podUids(cluster)).toEqual(before);
 });
 
-test("once they can be told, all members restart together, each in its zone, and the job goes on", async () => {
+test("restarts all members together once the zones are known, each in its zone, and resumes the job", async () => {
   await clusterHost.kubectl(["label", "node", first.name, `topology.kubernetes.io/zone=${first.zone}`]);
   const now = await cluster.ready(3);
   expect(zonesOf(now)).toEqual(["a", "b", "c"]);
@@ -109,7 +109,7 @@ test("once they can be told, all members restart together, each in its zone, and
   progress = await countedOn(client, progress);
 });
 
-test("a zone without room is named, and gets its member when there is some", async () => {
+test("reports a zone without capacity, and schedules its member once capacity is available", async () => {
   await giveSeats(1, 3, 1);
   await cluster.apply({ ...zoned, replicas: 5 });
   expect(await obstacleNaming(cluster, "topology spread")).toMatchObject({
@@ -122,7 +122,7 @@ test("a zone without room is named, and gets its member when there is some", asy
   expect(condition(now, "ZoneLossSafe")?.status).toBe("True");
 });
 
-test("in the engine's own partition table no two copies share a zone", async () => {
+test("no two replicas of a partition share a zone in the engine's partition table", async () => {
   const { items } = JSON.parse(await cluster.kubectl("get", "pods", "-o=json")) as {
     items: { spec: { nodeName: string }; status: { podIP: string } }[];
   };
@@ -132,7 +132,7 @@ test("in the engine's own partition table no two copies share a zone", async () 
   for (const line of table) expect(line.split(" ").map(nodeOf).sort()).toEqual(nodePlans.map(({ name }) => name));
 });
 
-test("a zone with two of five members fails: with one backup nothing is lost, and they come back in the other zones", async () => {
+test("loses nothing with one partition backup when a zone with two of five members fails, and reschedules them in the other zones", async () => {
   const lost = nodePlans[2];
   await giveSeats(3, 3, 2);
   await loseNode(lost);

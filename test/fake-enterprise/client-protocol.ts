@@ -1,3 +1,5 @@
+/** The subset of the Hazelcast client protocol that the fake member implements. */
+
 import type { Socket } from "node:net";
 import { partitionOf } from "../../src/engine/protocol/data.ts";
 import { type Field, intField, longField, uuidField } from "../../src/engine/protocol/fields.ts";
@@ -12,7 +14,10 @@ import { type Command, endpointOf, Refusal } from "./peers.ts";
 const partitions = 271;
 const serverVersion = "5.7.0";
 
-/** A client's connection, its greeting still unread. @param more replies by message, beside the member's own */
+/**
+ * Serves a client connection whose protocol header has not been read yet.
+ * @param more canned replies by message type, which take precedence over the member's handlers
+ */
 export function serveClient(member: Member, socket: Socket, more?: ReadonlyMap<number, Reply>): void {
   serveProtocol(socket, (question) => {
     const given = more?.get(question.type);
@@ -49,10 +54,10 @@ const ofJob =
   (member, question) =>
     reply(jobOf(member, question), member);
 
-/** By message; see docs/decisions/0010 and src/engine/protocol/messages.ts for the layouts. */
+/** Handlers by message type. See docs/decisions/0010 and src/engine/protocol/messages.ts for the message layouts. */
 const handlers: ReadonlyMap<number, Handler> = new Map<number, Handler>([
   [0x000100, authenticate],
-  // A ping.
+  // Ping.
   [0x000b00, () => ({})],
   [0x000300, members],
   [0x200e00, metadata],
@@ -106,7 +111,7 @@ function bytes(field: Field | undefined): Buffer {
   return field;
 }
 
-/** Parameters of a question begin here; this reader counts as answers are counted. */
+/** The offset of a request's parameters, counted from the same origin as the offsets in responses. */
 const parametersAt = 16;
 
 function idOf({ fixed }: Incoming): string {
@@ -150,7 +155,10 @@ function suspensionCause(job: Job): Reply {
   return { fields: [suspensionData(job) ?? null] };
 }
 
-/** Of a change nothing but the flag of protection is understood: behind header, interval and two flags. */
+/**
+ * The offset of the split-brain protection flag in a configuration update, after the header, the interval and two
+ * flags. No other field is read.
+ */
 const protectionAt = 17 + 4 + 2;
 
 async function updateConfig(member: Member, question: Incoming): Promise<Reply> {
@@ -159,7 +167,7 @@ async function updateConfig(member: Member, question: Incoming): Promise<Reply> 
   return { fields: [configData(await member.command<Job>(command, (each) => obey(member, each)))] };
 }
 
-/** The engine's own maps, raw; of these only the execution records are there. */
+/** Reads a raw entry from one of the engine's internal maps. Only the execution records are implemented. */
 function mapGet(member: Member, { fixed, fields }: Incoming): Reply {
   const [name, key] = [bytes(fields[0]).toString("utf8"), bytes(fields[1])];
   const partition = fixed.readInt32LE(12);

@@ -7,13 +7,16 @@ import { ask, type Command, Refusal, type Submission } from "./peers.ts";
 const answerMillis = 3_000;
 const illegalState = "java.lang.IllegalStateException";
 
-/** What became of a wish for another cluster state. */
+/** The result of a request to change the cluster state. */
 export interface StateChange {
   readonly changed: boolean;
   readonly state: ClusterState;
 }
 
-/** Carries a command out; only on the master. @throws Refusal with the engine's exception */
+/**
+ * Executes a command. Only the master may call this.
+ * @throws Refusal with the engine's exception
+ */
 export async function obey(member: Member, command: Command): Promise<unknown> {
   switch (command.kind) {
     case "changeState":
@@ -32,8 +35,9 @@ export async function obey(member: Member, command: Command): Promise<unknown> {
 }
 
 /**
- * PASSIVE waits for the jobs' last snapshots without any limit, and meanwhile the cluster's state is what it was (seen on
- * real engines). Then every member must agree: one that does not, and nothing has changed but that the jobs start again.
+ * Changes the cluster state. As observed on real engines, a change to PASSIVE first waits for the jobs' terminal
+ * snapshots without a time limit, and the state is unchanged during that wait. Every member must then agree. If one
+ * does not, the only effect is that the jobs restart.
  */
 async function changeState(member: Member, to: ClusterState): Promise<StateChange> {
   if (member.facts?.state === to) return { changed: false, state: to };
@@ -79,14 +83,17 @@ async function agreed(member: Member, to: ClusterState): Promise<void> {
   await Promise.all(others.map(({ address }) => ask(address, { kind: "prepare", to }, answerMillis)));
 }
 
-/** This member's own word on the change. @throws Refusal */
+/**
+ * This member's vote on a state change.
+ * @throws Refusal if it rejects the change
+ */
 export function prepare(member: Member, to: ClusterState): void {
   if (to === "PASSIVE" && member.controls.refusePassive) {
     throw new Refusal("com.hazelcast.transaction.TransactionException", `${member.address} refuses to become ${to}`);
   }
 }
 
-/** Leaving FROZEN or PASSIVE, the cluster gives up whom it misses. */
+/** Applies a state change. When the cluster leaves FROZEN or PASSIVE, it forgets its missing members. */
 function inState(facts: Facts, state: ClusterState): Facts {
   if (facts.state === state) return facts;
   const locked = state === "FROZEN" || state === "PASSIVE";
@@ -126,7 +133,7 @@ async function submit(member: Member, { name, guarantee, protection, intervalMil
   return id;
 }
 
-/** Answers at once: that the job is suspended shows later, after its last snapshot. */
+/** Returns immediately. The job becomes SUSPENDED later, after its terminal snapshot. */
 async function suspend(member: Member, id: string): Promise<void> {
   const job = jobOf(working(member), id);
   if (job.status !== "RUNNING") {
@@ -142,7 +149,7 @@ async function suspend(member: Member, id: string): Promise<void> {
   );
 }
 
-/** Silently nothing for one that is not suspended. */
+/** Does nothing if the job is not suspended. */
 async function resume(member: Member, id: string): Promise<void> {
   const job = jobOf(working(member), id);
   if (job.status !== "SUSPENDED") return;

@@ -4,7 +4,7 @@ import { isAbsolute } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
 
-/** The member does not start with this; the message is all that a person gets. */
+/** A configuration that prevents the member from starting. Only the message is shown to the user. */
 export class ConfigurationError extends Error {
   override readonly name = "ConfigurationError";
 }
@@ -15,7 +15,7 @@ interface Persistence {
   readonly autoRemoveStaleData: boolean;
 }
 
-/** What the member goes by. */
+/** The settings that the fake member uses. */
 export interface Configuration {
   readonly clusterName: string;
   readonly host: string;
@@ -23,18 +23,21 @@ export interface Configuration {
   readonly discovery:
     | { readonly kind: "dns"; readonly name: string }
     | { readonly kind: "list"; readonly hosts: readonly string[] };
-  /** Names of the REST groups that are on. */
+  /** The names of the enabled REST endpoint groups. */
   readonly restGroups: ReadonlySet<string>;
-  /** Undefined: nothing outlives the process. */
+  /** Undefined if persistence is disabled. */
   readonly persistence: Persistence | undefined;
-  /** Longest time in which a leaving member may hand over, in seconds. */
+  /** The time limit for a graceful shutdown. */
   readonly gracefulSeconds: number;
   readonly heartbeatSeconds: number;
-  /** How long it looks for others before it begins a cluster of its own. */
+  /** How long the member searches for others before it forms its own cluster. */
   readonly joinSeconds: number;
 }
 
-/** The persistence node of 5.7, each of its keys and no other: the engine checks its files against a schema. */
+/**
+ * Exactly the keys of the persistence section in 5.7. Unknown keys are rejected, because the engine validates its files
+ * against a schema.
+ */
 const persistenceSchema = z.strictObject({
   enabled: z.boolean().default(false),
   "base-dir": z.string().default("persistence"),
@@ -52,7 +55,7 @@ const persistenceSchema = z.strictObject({
 
 const enabled = z.looseObject({ enabled: z.boolean().default(false) });
 
-/** Of the rest only what this member understands; a real one knows hundreds of keys more. */
+/** Covers only the keys that the fake member uses. A real member has hundreds more. */
 const fileSchema = z.object({
   hazelcast: z.looseObject({
     "cluster-name": z.string().default("dev"),
@@ -85,8 +88,9 @@ const fileSchema = z.object({
 type Hazelcast = z.output<typeof fileSchema>["hazelcast"];
 
 /**
- * Reads what the operator's StatefulSet gives the real image: HAZELCAST_CONFIG, HZ_LICENSEKEY, and `-D` of JAVA_OPTS.
- * @throws ConfigurationError with the engine's reason where it is known.
+ * Reads the inputs that the operator's StatefulSet passes to the real image: HAZELCAST_CONFIG, HZ_LICENSEKEY, and the
+ * `-D` options in JAVA_OPTS.
+ * @throws ConfigurationError with the engine's message, where that is known
  */
 export function readConfiguration(env: Readonly<Record<string, string | undefined>>): Configuration {
   const file = env["HAZELCAST_CONFIG"];
@@ -135,7 +139,7 @@ function persistenceOf({ persistence, jet }: Hazelcast): Persistence | undefined
   }
   if (!lossless) throw new ConfigurationError("jobs would not be persisted: lossless-restart-enabled is false");
   if (!isAbsolute(persistence["base-dir"])) throw new ConfigurationError("persistence.base-dir is not absolute");
-  // The others start without some members' data, which this member does not do.
+  // The other policies start without the data of some members, which the fake does not implement.
   if (persistence["cluster-data-recovery-policy"] !== "FULL_RECOVERY_ONLY") {
     throw new ConfigurationError("this fake knows FULL_RECOVERY_ONLY alone");
   }
@@ -155,7 +159,7 @@ function discoveryOf({ network: { join } }: Hazelcast): Configuration["discovery
   throw new ConfigurationError("network.join: this fake joins by kubernetes.service-dns or by tcp-ip.member-list");
 }
 
-/** `-Dname=value` of a Java command line. */
+/** Parses the `-Dname=value` options of a Java command line. */
 function systemProperties(options: string): Record<string, string> {
   return Object.fromEntries([...options.matchAll(/-D([^=\s]+)=(\S*)/g)].map((found) => [found[1], found[2] ?? ""]));
 }

@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { z } from "zod";
 import { everybody, type Facts, factsSchema, type Job } from "./facts.ts";
 
-/** A member's own part of a job's snapshots, by id of the snapshot: the last two, as the engine has two maps a job. */
+/**
+ * A member's share of each job's snapshots, by job ID and snapshot ID. The last two are kept, because the engine has
+ * two snapshot maps per job.
+ */
 const shares = z.record(z.string(), z.record(z.string(), z.int()));
 export type Shares = z.output<typeof shares>;
 
@@ -14,8 +17,8 @@ export interface Saved {
 }
 
 /**
- * The member's directory below the base directory: `<uuid>/cluster/…` says who belongs to the cluster and which jobs
- * there are, `<uuid>/s00/…` has this member's part of the jobs' state, and nobody else's: without it the whole is lost.
+ * The member's directory below the persistence base directory. `<uuid>/cluster/…` records the cluster's members and
+ * jobs. `<uuid>/s00/…` holds only this member's share of the job state, so the state cannot be recovered without it.
  */
 export class Disk {
   readonly #baseDir: string;
@@ -24,7 +27,10 @@ export class Disk {
     this.#baseDir = baseDir;
   }
 
-  /** @returns undefined for an empty volume. @throws Error for one with content that is none of ours. */
+  /**
+   * @returns undefined for an empty volume
+   * @throws Error if the volume has content that the fake did not write
+   */
   read(): Saved | undefined {
     mkdirSync(this.#baseDir, { recursive: true });
     const [uuid] = readdirSync(this.#baseDir).filter((name) => /^[0-9a-f-]{36}$/.test(name));
@@ -33,7 +39,7 @@ export class Disk {
     return { uuid, facts: factsSchema.parse(json(files.facts)), shares: shares.parse(json(files.shares)) };
   }
 
-  /** Replaces what was there, each file at once. */
+  /** Replaces the stored data. Each file is replaced atomically. */
   write(uuid: string, facts: Facts): void {
     const before = this.read();
     const kept = before?.uuid === uuid && before.facts.listVersion === facts.listVersion ? before.shares : {};
@@ -67,7 +73,10 @@ function nextShares(before: Shares, uuid: string, facts: Facts): Shares {
   );
 }
 
-/** The count, divided over everybody; the first has the rest. Shares of a member that is missing stay as they are on its volume. */
+/**
+ * Divides the count evenly among all members, and gives the remainder to the first. A missing member's shares stay
+ * unchanged on its volume.
+ */
 function shareOf(value: number, uuid: string, facts: Facts): number {
   const all = everybody(facts);
   const each = Math.floor(value / all.length);
@@ -75,8 +84,8 @@ function shareOf(value: number, uuid: string, facts: Facts): number {
 }
 
 /**
- * The job's state put together from all members' parts: the newest snapshot of which every part is there.
- * @throws Error when there is none: a member's volume is from another time.
+ * Reassembles a job's state from the newest snapshot for which every member's share is present.
+ * @throws Error if there is no such snapshot, which means that a member's volume is from a different point in time
  */
 export function assembled(job: Job, parts: readonly Shares[]): Job {
   const { snapshot } = job;
@@ -87,7 +96,7 @@ export function assembled(job: Job, parts: readonly Shares[]): Job {
     const value = found.reduce((sum, part) => sum + part, 0);
     return { ...job, snapshot: { ...snapshot, id, value } };
   }
-  // The members ended while they wrote the first one: there is none yet.
+  // The members stopped while writing the first snapshot, so the job has none yet.
   if (snapshot.id === 0) return withoutSnapshot(job);
   throw new Error(`State for job '${job.name ?? job.id}' is corrupted: parts of its last snapshots are missing`);
 }

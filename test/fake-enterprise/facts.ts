@@ -1,8 +1,9 @@
 import { z } from "zod";
 
 /**
- * What the members of a cluster know together. The master alone changes it and sends every change to all others, so that
- * the next oldest can take over; with persistence each keeps it on its volume.
+ * This file defines the state that all members of a fake cluster share. Only the master changes it, and it sends every
+ * change to the other members so that the next oldest can take over. With persistence, each member stores the state on
+ * its volume.
  */
 
 export const clusterStates = ["ACTIVE", "NO_MIGRATION", "FROZEN", "PASSIVE"] as const;
@@ -21,7 +22,7 @@ export const jobStatuses = [
 
 const snapshot = z.object({
   id: z.int(),
-  /** What the job had counted. */
+  /** The job's count at the time of the snapshot. */
   value: z.int(),
   /** Milliseconds since the epoch. */
   startedAt: z.number(),
@@ -29,14 +30,14 @@ const snapshot = z.object({
   keys: z.int(),
 });
 
-/** One run of a job, from its start on some members to its end. */
+/** One execution of a job on a fixed set of members. */
 const execution = z.object({
   id: z.int(),
-  /** The count it went on from: the last snapshot's. */
+  /** The count at which the execution started, taken from the last snapshot. */
   from: z.int(),
   members: z.int(),
   startedAt: z.number(),
-  /** The count of its last snapshot when it ended; absent while it runs, and for one that ended without. */
+  /** The count of its terminal snapshot. Absent while it runs, and if it ended without one. */
   to: z.int().optional(),
 });
 
@@ -51,12 +52,12 @@ const job = z.object({
   submittedAt: z.number(),
   quorum: z.int(),
   executed: z.boolean(),
-  /** Of a suspended job: the engine's words, empty for a user's wish. */
+  /** For a suspended job, the engine's cause. Empty if the user requested the suspension. */
   suspension: z.string().optional(),
   snapshot: snapshot.optional(),
-  /** Entries given to snapshots since the last execution began. */
+  /** The number of entries emitted to snapshots since the last execution started. */
   emitted: z.int(),
-  /** All of them, the oldest first: a lost or doubled one shows in the counts. */
+  /** All executions, oldest first. Their counts reveal lost or duplicated progress. */
   executions: z.array(execution),
   resumes: z.int(),
 });
@@ -64,20 +65,20 @@ const job = z.object({
 const member = z.object({
   uuid: z.string(),
   address: z.string(),
-  /** Of the process: one that was started again has another, whatever it read from its volume. */
+  /** Identifies the process. A restarted member has a new value, even if it recovers its UUID from its volume. */
   boot: z.string(),
 });
 
 export const factsSchema = z.object({
-  /** Grows by one with each change. */
+  /** Incremented on each change. */
   version: z.int(),
   clusterId: z.string(),
   state: z.enum(clusterStates),
-  /** In join order: the first is the master. */
+  /** In join order. The first member is the master. */
   members: z.array(member),
-  /** Left while nobody may join but these: in FROZEN or PASSIVE. */
+  /** The UUIDs of members that left in FROZEN or PASSIVE. Only these may join in those states. */
   missing: z.array(z.string()),
-  /** Grows with each change of who belongs to the cluster, the missing ones included. */
+  /** Incremented whenever the set of members, including missing ones, changes. */
   listVersion: z.int(),
   jobs: z.array(job),
 });
@@ -87,7 +88,10 @@ export type Job = z.output<typeof job>;
 export type Snapshot = z.output<typeof snapshot>;
 export type SeenMember = z.output<typeof member>;
 
-/** Everybody whose data the cluster has, by uuid, sorted: who must be back at a start of the whole. */
+/**
+ * Returns the sorted UUIDs of all members that hold data, including missing ones. All of them must return for a full
+ * cluster restart.
+ */
 export function everybody({ members, missing }: Facts): string[] {
   return [...members.map(({ uuid }) => uuid), ...missing].sort();
 }

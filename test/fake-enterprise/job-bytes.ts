@@ -1,7 +1,10 @@
 import { deflateSync } from "node:zlib";
 import type { Job, SeenMember } from "./facts.ts";
 
-/** Serialised objects as 5.7.0 sends them (test/fixtures/engine/5.7.0/jobs.json); big endian, unlike the frames around. */
+/**
+ * This file serializes objects as 5.7.0 sends them (test/fixtures/engine/5.7.0/jobs.json). They are big-endian, unlike
+ * the enclosing frames.
+ */
 const noHash = 0;
 const identifiedType = -2;
 const stringType = -11;
@@ -36,7 +39,7 @@ const identified = (factory: number, classId: number, ...fields: Buffer[]) =>
   Buffer.concat([int(identifiedType), byte(1), int(factory), int(classId), ...fields]);
 const data = (...parts: Buffer[]) => Buffer.concat([int(noHash), ...parts]);
 
-/** What follows the flag of protection in the configuration of a job without anything special; taken from a real one. */
+/** The bytes after the split-brain protection flag in a default job configuration, captured from a real engine. */
 const configTail = Buffer.from(
   "00000000ffffffe000000000ffffffe000000000ffffffe00000000000000000ffffffff0100ffffffffffffffff0000000000000000",
   "hex",
@@ -68,7 +71,9 @@ function javaEnum(className: string, constant: string): Buffer {
   ]);
 }
 
-/** Chunks of a snapshot: far fewer than what an engine has been seen to lose some of. */
+/**
+ * The number of chunks in a snapshot. It is far below the counts at which a real engine has been seen to lose chunks.
+ */
 const chunks = 3;
 const neverStarted = -(2n ** 63n);
 
@@ -99,12 +104,12 @@ function suspensionObject(job: Job): Buffer {
   return identified(jetFactory, 43, textObject(job.suspension === "" ? undefined : job.suspension));
 }
 
-/** Undefined for a job that is not suspended. */
+/** Returns undefined if the job is not suspended. */
 export function suspensionData(job: Job): Buffer | undefined {
   return job.suspension === undefined ? undefined : data(suspensionObject(job));
 }
 
-/** The metrics of one vertex that gives each member's part of the state to the snapshots. */
+/** Returns the metrics of a single vertex that emits each member's share of the state to the snapshots. */
 export function metricsData(job: Job, members: readonly SeenMember[]): Buffer {
   const running = job.status === "RUNNING" || job.status === "COMPLETING";
   const each = Math.floor(job.emitted / members.length);
@@ -137,7 +142,10 @@ function metricsBlob(job: Job, member: string, emitted: number): Buffer {
   return Buffer.concat([version, int(dictionary.length), dictionary, int(1), deflateSync(record)]);
 }
 
-/** Words in order, each given as how much of the one before it begins with, and the rest. */
+/**
+ * Encodes sorted words. Each is stored as the length of the prefix that it shares with the previous word, followed by
+ * the remainder.
+ */
 function dictionaryOf(words: readonly string[]): Buffer {
   const entries = words.map((word, index) => {
     const before = words[index - 1] ?? "";

@@ -1,20 +1,23 @@
 import type { Facts, Job, Snapshot } from "./facts.ts";
 import type { Member } from "./member.ts";
 
-/** Entries that a job gives to each snapshot. */
+/** The number of entries that a job emits to each snapshot. */
 const keysPerSnapshot = 10;
 const tickMillis = 100;
-/** A job starts when nothing has kept it from it for so long. */
+/** A job starts once nothing has blocked it for this long. */
 const quietMillis = 1_000;
-/** `scale-up-delay-millis` of the engine, its default: then a job takes new members in. */
+/** The default of the engine's `scale-up-delay-millis`, after which a job restarts to include new members. */
 const scaleUpMillis = 10_000;
 
-/** Members without which a protected job does not start. */
+/** Returns the number of members that a job with split-brain protection needs in order to start. */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + 1;
 }
 
-/** The job with one more snapshot of what it has counted; unchanged without a guarantee, which takes none. */
+/**
+ * Returns the job with a new snapshot of its count. A job without a processing guarantee takes no snapshots and is
+ * returned unchanged.
+ */
 function snapshotted(job: Job, value: number): Job {
   if (job.guarantee === "NONE") return job;
   const now = Date.now();
@@ -23,7 +26,10 @@ function snapshotted(job: Job, value: number): Job {
   return { ...job, snapshot, emitted: job.emitted + keysPerSnapshot };
 }
 
-/** The job after its execution has ended gracefully: with a last snapshot, from which the next one goes on. */
+/**
+ * Returns the job after a graceful end of its execution, with a terminal snapshot from which the next execution
+ * resumes.
+ */
 export function ended(job: Job, count: number | undefined, status: Job["status"]): Job {
   if (count === undefined) return interrupted(job, status);
   const { snapshot, ...saved } = snapshotted(job, count);
@@ -33,7 +39,7 @@ export function ended(job: Job, count: number | undefined, status: Job["status"]
   return { ...saved, ...(snapshot && { snapshot }), executions, status };
 }
 
-/** The job after its execution has broken off: what it counted since its last snapshot is gone. */
+/** Returns the job after its execution was aborted. Progress since the last snapshot is lost. */
 export function interrupted(job: Job, status: Job["status"]): Job {
   return { ...job, status };
 }
@@ -44,10 +50,10 @@ function begun(job: Job, members: number): Job {
   return { ...job, status: "RUNNING", executed: true, emitted: 0, executions: [...job.executions, execution] };
 }
 
-/** A job that has not ended and is not suspended runs as soon as it may, as the engine has it. */
+/** As in the engine, a job that is neither finished nor suspended starts as soon as it can. */
 const waiting: readonly Job["status"][] = ["NOT_RUNNING", "STARTING"];
 
-/** Runs the jobs of the cluster while this member is its master. Answers when `stopped` says so. */
+/** Runs the cluster's jobs whenever this member is the master. Resolves when `stopped` returns true. */
 export async function coordinate(member: Member, stopped: () => boolean): Promise<void> {
   let quietSince = Date.now();
   let members = "";
@@ -93,7 +99,7 @@ async function tick(member: Member, id: string, timing: Timing): Promise<void> {
 
 async function count(member: Member, job: Job, rescale: boolean): Promise<void> {
   const before = member.counts.get(job.id);
-  // Another member was master when it began: what it had counted since its last snapshot went with it.
+  // The execution started under another master, so its progress since the last snapshot is lost.
   if (before === undefined) return replace(member, interrupted(job, "NOT_RUNNING"));
   const now = before + 1;
   member.counts.set(job.id, now);
@@ -104,7 +110,7 @@ async function count(member: Member, job: Job, rescale: boolean): Promise<void> 
   }
 }
 
-/** Puts the changed job in the place of the old one. */
+/** Replaces the job that has the same ID in the cluster's shared state. */
 export function replace(member: Member, job: Job, first?: "others"): Promise<void> {
   const next = (facts: Facts) => ({ ...facts, jobs: facts.jobs.map((each) => (each.id === job.id ? job : each)) });
   return member.change(next, first);

@@ -6,7 +6,9 @@ import type { Member } from "./member.ts";
 import { accept, admit, type Pong, release } from "./membership.ts";
 import { peerGreeting, type Question, serve } from "./peers.ts";
 
-/** One port for all, as the engine has it: the first three characters say which protocol follows. */
+/**
+ * Serves all protocols on one port, as the engine does. The first three bytes of a connection identify its protocol.
+ */
 export async function listen(member: Member, rest: HttpServer, shutdown: () => void): Promise<Server> {
   const server = createServer((socket) => {
     socket.on("error", () => undefined);
@@ -28,7 +30,7 @@ export async function listen(member: Member, rest: HttpServer, shutdown: () => v
   return server;
 }
 
-/** Reads three bytes and no more. */
+/** Reads exactly three bytes from the socket and passes them to the callback. */
 export function greet(socket: Socket, then: (greeting: string) => void): void {
   const look = () => {
     const bytes: Buffer | null = socket.read(3);

@@ -7,7 +7,7 @@ import { ask } from "./peers.ts";
 import { createRest } from "./rest.ts";
 import { start, ValidationFailed } from "./starting.ts";
 
-/** Of a process that SIGTERM's own handler has ended, as the engine's. */
+/** The exit code after SIGTERM, the same as the engine's. */
 const terminated = 143;
 const answerMillis = 3_000;
 
@@ -27,7 +27,7 @@ async function run(): Promise<void> {
   process.on("SIGINT", () => void end(terminated));
   const rest = createRest(member, {
     shutdown: () => void end(0),
-    // The state of the cluster is not kept: the next start finds what it was.
+    // The shutdown does not persist a new cluster state, so the next start recovers the previous one.
     shutdownAll: async () => {
       const others = member.view.filter(({ uuid }) => uuid !== member.uuid);
       await Promise.allSettled(others.map(({ address }) => ask(address, { kind: "shutdown" }, answerMillis)));
@@ -42,7 +42,7 @@ async function run(): Promise<void> {
   process.exit(1);
 }
 
-// In a bundle of the image's format nothing may be awaited at the top.
+// The image's bundle is CommonJS, which does not allow top-level await.
 run().catch((error: unknown) => {
   const known = error instanceof ConfigurationError || error instanceof ValidationFailed;
   console.error(known ? `${error.name}: ${error.message}` : error);

@@ -7,39 +7,39 @@ import type { Hello } from "./recovery.ts";
 
 export type Phase = "New" | "Recovering" | "Joined" | "Leaving" | "Ended";
 
-/** What a test makes a member do that an engine does only by misfortune. */
+/** Faults that a test can inject, which a real engine shows only by chance. */
 export interface Controls {
-  /** Says no when the cluster is to become PASSIVE. */
+  /** Makes the member reject a change to PASSIVE. */
   refusePassive: boolean;
-  /** The jobs' last snapshots take for ever: PASSIVE waits for them, as the engine does. */
+  /** Blocks the jobs' snapshots indefinitely. As in the engine, a change to PASSIVE waits for them. */
   holdSnapshots: boolean;
 }
 
 const answerMillis = 3_000;
 
-/** This member and what it knows; every part of the program has it in its hands. */
+/** The state of this member, which all parts of the program share. */
 export class Member {
   readonly configuration: Configuration;
   readonly controls: Controls = { refusePassive: false, holdSnapshots: false };
-  /** By uuid of the member that was heard, milliseconds since the epoch. */
+  /** When each other member last responded, by UUID, in milliseconds since the epoch. */
   readonly heard = new Map<string, number>();
-  /** Counts of the jobs that run, by id; the master alone counts. */
+  /** The current count of each running job, by job ID. Only the master counts. */
   readonly counts = new Map<string, number>();
   readonly boot: string = randomUUID();
   phase: Phase = "New";
   uuid: string = randomUUID();
   facts: Facts | undefined;
-  /** This member's own part of the jobs' state, as it lay on its volume. */
+  /** This member's share of the job state, as read from its volume. */
   shares: Shares = {};
-  /** Backups are being made anew until then. */
+  /** Partition backups are being rebuilt until this time. */
   unsafeUntil = 0;
-  /** The cluster is on its way to PASSIVE; the master's. */
+  /** Set on the master while the cluster is changing to PASSIVE. */
   enteringPassive: Promise<void> | undefined;
   readonly #disk: Disk | undefined;
   readonly #log: (line: string) => void;
   #changes: Promise<unknown> = Promise.resolve();
 
-  /** @throws Error for a volume that cannot be read. */
+  /** @throws Error if the volume cannot be read */
   constructor(configuration: Configuration, log: (line: string) => void) {
     this.configuration = configuration;
     this.#log = log;
@@ -70,7 +70,7 @@ export class Member {
     return { ...this.self, clusterName: this.configuration.clusterName, phase, facts: this.facts };
   }
 
-  /** Members as this one sees them: before it has joined, itself alone. */
+  /** The member list as this member sees it. Before joining, it contains only this member. */
   get view(): readonly SeenMember[] {
     return this.isJoined && this.facts ? this.facts.members : [this.self];
   }
@@ -85,12 +85,12 @@ export class Member {
 
   get isSafe(): boolean {
     if (this.phase === "Recovering") return false;
-    // Before it has joined the engine says so of a cluster that it thinks it is alone in.
+    // Before joining, the engine considers itself a cluster of one and reports that it is safe.
     if (!this.isJoined || !this.facts) return true;
     return this.facts.missing.length === 0 && Date.now() > this.unsafeUntil;
   }
 
-  /** Takes the facts over and keeps them. */
+  /** Adopts and persists the shared cluster state. */
   take(facts: Facts): void {
     const before = this.facts;
     this.facts = facts;
@@ -100,7 +100,7 @@ export class Member {
     this.#disk?.write(this.uuid, facts);
   }
 
-  /** Begins anew with an empty volume and another uuid. */
+  /** Wipes the volume and starts over with a new UUID. */
   beginAnew(): void {
     this.#disk?.wipe();
     this.uuid = randomUUID();
@@ -109,7 +109,7 @@ export class Member {
     this.phase = "New";
   }
 
-  /** One change after the other: `work` may make several and ask others in between. */
+  /** Runs `work` exclusively, so that it can make several changes and query other members without interleaving. */
   alone<T>(work: () => Promise<T>): Promise<T> {
     const next = this.#changes.then(work, work);
     this.#changes = next.catch(() => undefined);
@@ -117,8 +117,10 @@ export class Member {
   }
 
   /**
-   * The master's way to change the facts: its own first, then all others', those that do not answer left to the heartbeat.
-   * @param first "others" for a snapshot: it is one only when every member has kept its part.
+   * Changes the shared cluster state. The master updates its own copy and then those of the other members. Members that
+   * do not respond are left to the heartbeat.
+   * @param first "others" reverses the order, because a snapshot is complete only when every member has stored its
+   * share
    */
   async change(next: (facts: Facts) => Facts, first: "own" | "others" = "own"): Promise<void> {
     if (!this.facts) throw new Refusal("com.hazelcast.core.HazelcastInstanceNotActiveException", "not joined");
@@ -137,7 +139,10 @@ export class Member {
     await Promise.allSettled(others.map(({ address }) => ask(address, question, answerMillis)));
   }
 
-  /** Passes a command on to the master; one that waits for snapshots may take as long as it likes. */
+  /**
+   * Executes a command on the master, forwarding it if necessary. There is no timeout, because a command may wait for
+   * snapshots.
+   */
   async command<T>(command: Command, here: (command: Command) => Promise<unknown>): Promise<T> {
     const master = this.view[0];
     if (!this.isJoined || !master) {

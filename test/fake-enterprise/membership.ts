@@ -6,10 +6,13 @@ import { type Admission, admission, type Hello } from "./recovery.ts";
 
 const pingMillis = 1_000;
 const answerMillis = 3_000;
-/** As the engine's `hazelcast.connection.monitor.max.faults`: a closed port so many times in a row is a member that has gone. */
+/**
+ * Like the engine's `hazelcast.connection.monitor.max.faults`: a member is considered gone after this many consecutive
+ * failed connections.
+ */
 const faults = 3;
 
-/** The cluster with one more member: protected jobs now need more than half of a larger whole. */
+/** Adds a member. The quorum of jobs with split-brain protection rises to a majority of the larger cluster. */
 function withMember(facts: Facts, joiner: SeenMember): Facts {
   const returning = facts.missing.includes(joiner.uuid);
   const members = [...facts.members, joiner];
@@ -24,7 +27,7 @@ function withMember(facts: Facts, joiner: SeenMember): Facts {
   };
 }
 
-/** In FROZEN and PASSIVE one that left is missing; else it is nobody any more. */
+/** Removes members. In FROZEN and PASSIVE they are recorded as missing, and in other states they are forgotten. */
 function withoutMembers(facts: Facts, gone: readonly string[]): Facts {
   const remembers = facts.state === "FROZEN" || facts.state === "PASSIVE";
   return {
@@ -35,7 +38,7 @@ function withoutMembers(facts: Facts, gone: readonly string[]): Facts {
   };
 }
 
-/** The master's answer to one that wants in. */
+/** Handles a join request on the master. */
 export function admit(member: Member, joiner: Hello): Promise<Admission> {
   return member.alone(async () => {
     const { facts } = member;
@@ -51,7 +54,10 @@ export function admit(member: Member, joiner: Hello): Promise<Admission> {
   });
 }
 
-/** Takes over what the master says. @throws Refusal for what is older than what this member has, or another's. */
+/**
+ * Adopts the cluster state that the master sent.
+ * @throws Refusal if it is older than this member's state or belongs to another cluster
+ */
 export function accept(member: Member, facts: Facts): void {
   const self = facts.members.find(({ uuid, boot }) => uuid === member.uuid && boot === member.boot);
   const refuse = (why: string) => new Refusal("java.lang.IllegalStateException", why);
@@ -64,18 +70,18 @@ export function accept(member: Member, facts: Facts): void {
   const { facts: known } = member;
   if (!known || known.clusterId !== facts.clusterId) throw refuse("a member of another cluster");
   if (facts.version < known.version) throw refuse(`version ${facts.version} is older than ${known.version}`);
-  // Dropped by the others: on its way out that is what it asked for.
+  // The other members have removed this one, which is expected while it is leaving.
   if (!self) member.phase = "Ended";
   else member.take(facts);
 }
 
-/** What `ping` is answered with. */
+/** The response to `ping`. */
 export interface Pong {
   readonly boot: string;
   readonly joined: boolean;
 }
 
-/** Asks all others whether they are there, until `stopped` says so; the oldest that is left drops those that are not. */
+/** Pings all other members until `stopped` returns true. The oldest remaining member removes those that are gone. */
 export async function watch(member: Member, stopped: () => boolean): Promise<void> {
   const misses = new Map<string, number>();
   while (!stopped()) {
@@ -109,7 +115,7 @@ async function isGone(member: Member, other: SeenMember, misses: Map<string, num
   }
 }
 
-/** Members that died took nobody's leave: jobs go on from their last periodic snapshot. */
+/** Removes members that died without a graceful shutdown. Jobs restart from their last periodic snapshot. */
 async function drop(member: Member, gone: readonly string[]): Promise<void> {
   const there = member.facts?.members.filter(({ uuid }) => gone.includes(uuid)) ?? [];
   if (there.length === 0) return;
@@ -124,7 +130,7 @@ function isAtWork(status: string): boolean {
   return status === "RUNNING" || status === "COMPLETING";
 }
 
-/** The master lets one go: jobs take a last snapshot first. */
+/** Handles a leave request on the master. Jobs take a terminal snapshot first. */
 export function release(member: Member, uuid: string): Promise<void> {
   return member.alone(async () => {
     if (!member.isMaster) throw new Refusal("java.lang.IllegalStateException", "not the master");
@@ -141,7 +147,10 @@ function quiesced(member: Member, facts: Facts): Facts {
   return { ...facts, jobs };
 }
 
-/** Leaves gracefully, as on SIGTERM: the master hands over to the next, any other asks to be let go. */
+/**
+ * Leaves the cluster gracefully, as on SIGTERM. The master hands over to the next member, and any other member sends a
+ * leave request.
+ */
 export async function leave(member: Member): Promise<void> {
   if (!member.isJoined) return;
   member.phase = "Leaving";
@@ -159,7 +168,10 @@ export async function leave(member: Member): Promise<void> {
   }
 }
 
-/** Its own volume keeps the last word of the whole: in PASSIVE the list of the others is the same. */
+/**
+ * Sends the new member list to the others without storing it, so this member's volume keeps the last state of the full
+ * cluster. In PASSIVE, the list version of the others stays the same.
+ */
 async function handOver(member: Member): Promise<void> {
   const { facts } = member;
   if (!facts) return;

@@ -4,24 +4,24 @@ import type { ClusterState, Facts } from "./facts.ts";
 import type { Hello } from "./recovery.ts";
 
 /**
- * What members say to each other: a protocol of this fake's own, for the engine's is nobody's business but the engine's.
- * One connection a question: `FEM`, the question as one line of JSON, the answer as another.
+ * A request between fake members. The fake has its own member protocol, because the engine's is internal. Each request
+ * uses a new connection: the header `FEM`, one line of JSON for the request, and one for the response.
  */
 export type Question =
   | { readonly kind: "hello" }
   | { readonly kind: "join"; readonly joiner: Hello }
-  /** The master's new facts. */
+  /** The master's updated cluster state. */
   | { readonly kind: "facts"; readonly from: string; readonly facts: Facts }
   | { readonly kind: "ping"; readonly from: string }
   | { readonly kind: "leave"; readonly uuid: string }
-  /** Is this member ready for another cluster state? */
+  /** Checks whether the member agrees to a change of the cluster state. */
   | { readonly kind: "prepare"; readonly to: ClusterState }
-  /** The members' own part of the jobs' state, read at their start. */
+  /** Requests the member's share of the job state, as read at its start. */
   | { readonly kind: "shares" }
   | { readonly kind: "command"; readonly command: Command }
   | { readonly kind: "shutdown" };
 
-/** What only the master does; any member passes it on. */
+/** An operation that only the master executes. Other members forward it. */
 export type Command =
   | { readonly kind: "changeState"; readonly to: ClusterState }
   | { readonly kind: "submit"; readonly job: Submission }
@@ -36,7 +36,7 @@ export interface Submission {
   readonly intervalMillis: number;
 }
 
-/** An exception of the engine, by its Java class, or a member's refusal. */
+/** An engine exception, identified by its Java class, or a member's rejection of a request. */
 export class Refusal extends Error {
   readonly className: string;
 
@@ -46,7 +46,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The other member does not answer. `gone`: nobody listens at that address. */
+/** Thrown when another member does not respond. `gone` means that nothing is listening at its address. */
 export class Silence extends Error {
   readonly gone: boolean;
 
@@ -63,8 +63,8 @@ type Reply =
   | { readonly refused: { readonly className: string; readonly message: string } };
 
 /**
- * Asks one member. `timeoutMillis` undefined: for as long as it takes.
- * @throws Refusal with what it said; Silence when it said nothing.
+ * Sends a request to one member. It waits indefinitely if `timeoutMillis` is undefined.
+ * @throws Refusal if the member rejects the request; `Silence` if it does not respond
  */
 export function ask(address: string, question: Question, timeoutMillis: number | undefined): Promise<unknown> {
   const { host, port } = endpointOf(address);
@@ -80,7 +80,7 @@ export function ask(address: string, question: Question, timeoutMillis: number |
     socket.once("error", (error: NodeJS.ErrnoException) => end(error.message, isGone(error.code)));
     socket.once("connect", () => socket.write(`${peerGreeting}${JSON.stringify(question)}\n`));
     const lines = createInterface({ input: socket });
-    // The interface passes the socket's errors on.
+    // The readline interface re-emits the socket's errors, which are handled above.
     lines.on("error", () => undefined);
     lines.once("line", (line) => {
       clearTimeout(timer);
@@ -97,7 +97,7 @@ function isGone(code: string | undefined): boolean {
   return code === "ECONNREFUSED" || code === "EHOSTUNREACH" || code === "ECONNRESET";
 }
 
-/** Answers the question that comes on a connection whose greeting has been read. */
+/** Responds to the request on a connection whose protocol header has already been read. */
 export function serve(socket: Socket, answer: (question: Question) => Promise<unknown>): void {
   const lines = createInterface({ input: socket });
   lines.on("error", () => undefined);
@@ -116,7 +116,7 @@ async function replyTo(line: string, answer: (question: Question) => Promise<unk
   }
 }
 
-/** `[10.244.0.5]:5701` → host and port. */
+/** Splits an address such as `[10.244.0.5]:5701` into host and port. */
 export function endpointOf(address: string): { host: string; port: number } {
   const [, host = "", port = "0"] = /^\[(.*)\]:(\d+)$/.exec(address) ?? [];
   return { host, port: Number(port) };

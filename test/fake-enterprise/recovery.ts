@@ -1,26 +1,29 @@
 import { everybody, type Facts } from "./facts.ts";
 
-/** What a member says of itself to one that looks for others. */
+/** A member's description of itself, which it sends to members that are searching for a cluster. */
 export interface Hello {
   readonly uuid: string;
   readonly address: string;
   readonly boot: string;
   readonly clusterName: string;
   readonly phase: "New" | "Recovering" | "Joined";
-  /** What it read from its volume, or knows as a member. */
+  /** The cluster state that the member read from its volume or received after joining. */
   readonly facts: Facts | undefined;
 }
 
 export type Decision =
-  /** Ask the master of a cluster that runs. */
+  /** Send a join request to the master of a running cluster. */
   | { readonly kind: "join"; readonly master: string }
-  /** Begin a cluster: nobody has anything on its volume. */
+  /** Form a new cluster, because no member has persisted data. */
   | { readonly kind: "form" }
-  /** Everybody is back: the first of them puts the cluster together. */
+  /** All members are back, and the first of them reassembles the cluster. */
   | { readonly kind: "recover"; readonly members: readonly Hello[] }
   | { readonly kind: "wait"; readonly why: string };
 
-/** What a starting member does with what it found. `settled`: no new member has turned up for a while. */
+/**
+ * Decides what a starting member does, given the members that it discovered. `settled` means that no new member has
+ * appeared for a while.
+ */
 export function decide(self: Hello, others: readonly Hello[], settled: boolean): Decision {
   const found = others.filter(({ clusterName, uuid }) => clusterName === self.clusterName && uuid !== self.uuid);
   const joined = found.find(({ phase }) => phase === "Joined");
@@ -34,7 +37,10 @@ export function decide(self: Hello, others: readonly Hello[], settled: boolean):
   return first === self ? { kind: "form" } : { kind: "wait", why: `${first?.address} is to begin` };
 }
 
-/** FULL_RECOVERY_ONLY: every member of the newest list, each with the data of that list. */
+/**
+ * Implements FULL_RECOVERY_ONLY: every member of the newest member list must be present, with data from that list
+ * version.
+ */
 function decideRecovery(self: Hello, found: readonly Hello[]): Decision {
   const candidates = [self, ...found].filter(
     ({ phase, facts }) => phase === "Recovering" && facts?.clusterId === self.facts?.clusterId,
@@ -65,17 +71,17 @@ function compareAddresses(a: string, b: string): number {
   return numbers(a) < numbers(b) ? -1 : 1;
 }
 
-/** What the master says to one that asks to join. */
+/** The master's response to a join request. */
 export type Admission =
   | { readonly kind: "admit" }
-  /** Ask again later. */
+  /** The joiner should retry later. */
   | { readonly kind: "refuse"; readonly why: string }
-  /** It has data of the past: it may come as a new member, without them. */
+  /** The joiner's data is stale. It may join as a new member after discarding that data. */
   | { readonly kind: "stale" };
 
 /**
- * Nobody joins a FROZEN or PASSIVE cluster but the members it misses, with what they had. An ACTIVE one takes everybody,
- * but not what they bring from the past: their partitions have been given to others.
+ * Decides on a join request. A FROZEN or PASSIVE cluster admits only its missing members, with their data intact. An
+ * ACTIVE cluster admits any member but not its old data, because its partitions have been reassigned.
  */
 export function admission(facts: Facts, joiner: Hello): Admission {
   if (facts.members.some(({ uuid }) => uuid === joiner.uuid)) {

@@ -5,7 +5,10 @@ import { clusterStates } from "./facts.ts";
 import type { Member } from "./member.ts";
 import { Refusal } from "./peers.ts";
 
-/** An answer as 5.7.0 gives it (test/fixtures/engine/5.7.0); undefined: it closes the connection without a word. */
+/**
+ * A response as 5.7.0 sends it (test/fixtures/engine/5.7.0). Undefined means that the connection is closed without a
+ * response.
+ */
 type Answer =
   | { readonly status: number; readonly json?: unknown; readonly headers?: Record<string, string> }
   | undefined;
@@ -16,18 +19,19 @@ interface Question {
   readonly body: string;
 }
 
-/** What this member can be told to do by its own hand. */
+/** The shutdown actions that the REST API can trigger. */
 export interface RestActions {
-  /** Leaves gracefully and ends. */
+  /** Leaves the cluster gracefully and exits. */
   shutdown(): void;
-  /** All members do. */
+  /** Shuts down all members. */
   shutdownAll(): Promise<void>;
 }
 
 /**
- * The engine's REST on connections that are handed to it, and below `/fake` what only this fake has.
- * @param keepsConnections as the engine does. Not where members end while clients with pools of connections ask them: they would ask in
- * the very moment in which this end gives one up.
+ * Creates a server for the engine's REST API, plus the fake's own endpoints under `/fake`. The caller passes
+ * connections to it.
+ * @param keepsConnections enables keep-alive, as in the engine. Leave it off when members exit while clients with
+ * connection pools query them, because a client could reuse a connection just as the server closes it.
  */
 export function createRest(member: Member, actions: RestActions, keepsConnections = false): Server {
   const server = createServer(async (request, response) => {
@@ -89,7 +93,7 @@ function healthOf(member: Member) {
   };
 }
 
-/** Before it has joined the engine says what it would be alone: ACTIVE, one member, safe (seen on real engines). */
+/** As observed on real engines, a member that has not joined yet reports a safe, ACTIVE cluster of one. */
 function clusterStateOf(member: Member): string {
   return member.isJoined ? (member.facts?.state ?? "ACTIVE") : "ACTIVE";
 }
@@ -143,7 +147,10 @@ function membersOf(member: Member) {
 
 const failed = (status: number, message: string): Answer => ({ status, json: { status: "fail", message } });
 
-/** Commands of management: cluster name and a password that is ignored first, as parameters joined by `&`. */
+/**
+ * Handles a management command. The body is a list of parameters joined by `&`, starting with the cluster name and a
+ * password that is ignored.
+ */
 async function manage(member: Member, actions: RestActions, command: string, body: string): Promise<Answer> {
   const needed = command === "changeState" ? 3 : 2;
   const [name, , state = "", ...rest] = body.split("&").map(decodeURIComponent);
@@ -195,7 +202,7 @@ const submission = z.strictObject({
 });
 const controls = z.strictObject({ refusePassive: z.boolean().optional(), holdSnapshots: z.boolean().optional() });
 
-/** What only the fake has: README.md says how it is used. */
+/** Handles the endpoints that only the fake has. README.md describes their use. */
 async function fake(member: Member, { method, path, body }: Question): Promise<Answer> {
   try {
     if (path === "/fake/jobs" && method === "POST") {

@@ -8,15 +8,24 @@ import { type Admission, decide, type Hello } from "./recovery.ts";
 
 const lookMillis = 250;
 const answerMillis = 2_000;
-/** Who answered this short a time ago, or may just have started, and does not now is busy, not gone. */
+/**
+ * A member that does not respond counts as busy rather than gone for this long after its last response, or after the
+ * search began.
+ */
 const busyMillis = 15_000;
 
-/** The members of the volumes are not all there: the process ends, and whoever started it may start it again. */
+/**
+ * Thrown when the members recorded on the volumes are not all present. The process exits, and its supervisor may
+ * restart it.
+ */
 export class ValidationFailed extends Error {
   override readonly name = "ValidationFailed";
 }
 
-/** Looks for others until this member is one of a cluster. @throws ValidationFailed */
+/**
+ * Searches for other members until this member has joined or formed a cluster.
+ * @throws ValidationFailed
+ */
 export async function start(member: Member): Promise<void> {
   const began = Date.now();
   const limit = member.configuration.persistence?.validationSeconds;
@@ -37,9 +46,9 @@ export async function start(member: Member): Promise<void> {
   member.log(`joined as ${member.uuid}: {${member.view.map(({ address }) => address).join(", ")}}`);
 }
 
-/** @returns why it is not one yet; undefined when it is. */
+/** @returns the reason why the member has not joined yet, or undefined once it has */
 async function tryOnce(member: Member, found: readonly Hello[], settled: boolean): Promise<string | undefined> {
-  // A joining member is made one by the master's facts, at any moment.
+  // The master's state update can complete the join at any moment.
   if (member.isJoined) return undefined;
   const decision = decide(member.hello(), found, settled);
   switch (decision.kind) {
@@ -75,7 +84,10 @@ async function join(member: Member, master: string): Promise<string | undefined>
   }
 }
 
-/** Everybody is back: the newest facts, and the jobs' state from everybody's part of it. */
+/**
+ * Recovers the cluster once all members are back, from the newest cluster state and every member's share of the job
+ * state.
+ */
 async function recover(member: Member, members: readonly Hello[]): Promise<string | undefined> {
   const facts = members.reduce<Facts | undefined>(
     (newest, { facts: each }) => (each && each.version > (newest?.version ?? 0) ? each : newest),
@@ -98,7 +110,7 @@ async function recover(member: Member, members: readonly Hello[]): Promise<strin
   }
 }
 
-/** What ran when the cluster went runs no more. */
+/** Marks a job that was running when the cluster stopped as NOT_RUNNING. */
 function stopped(job: Facts["jobs"][number]): Facts["jobs"][number] {
   const over = ["SUSPENDED", "FAILED", "COMPLETED"].includes(job.status);
   return over ? job : { ...job, status: "NOT_RUNNING", emitted: 0 };
@@ -107,7 +119,7 @@ function stopped(job: Facts["jobs"][number]): Facts["jobs"][number] {
 interface Search {
   readonly began: number;
   readonly known: Set<string>;
-  /** By host. */
+  /** When each host last responded. */
   readonly heardAt: Map<string, number>;
   changedAt: number;
 }
@@ -124,7 +136,10 @@ async function others(member: Member, search: Search): Promise<Hello[]> {
   return found;
 }
 
-/** A busy machine's member may be late: a cluster that begins without it would be a second one. */
+/**
+ * Queries one host. A slow response on a busy machine extends the search, because forming a cluster without that member
+ * would result in two clusters.
+ */
 async function helloOf(host: string, port: number, search: Search): Promise<Hello | undefined> {
   try {
     const hello = (await ask(`[${host}]:${port}`, { kind: "hello" }, answerMillis)) as Hello;
@@ -138,10 +153,10 @@ async function helloOf(host: string, port: number, search: Search): Promise<Hell
   }
 }
 
-/** The system's own resolver: the name has no cluster domain, the pod's search list completes it. */
+/** Uses the system resolver, because the name has no cluster domain and relies on the pod's DNS search list. */
 async function hostsOf({ configuration: { discovery } }: Member): Promise<readonly string[]> {
   if (discovery.kind === "list") return discovery.hosts;
-  // A name that leads nowhere yet: nobody is there, asked again.
+  // A name that does not resolve yet means no members. The caller retries.
   const found = await lookup(discovery.name, { all: true, family: 4 }).catch(() => []);
   return found.map(({ address }) => address);
 }

@@ -12,17 +12,18 @@ const repository = join(import.meta.dirname, "../..");
 const state = join(cacheDirectory, "buildah");
 const reference = "localhost/jet-operator:dockerfile";
 
-/** What the shipped Dockerfile made. */
+/** The image built from the shipped Dockerfile. */
 export interface BuiltImage extends Image {
   readonly config: ImageConfig;
-  /** Copies a path of the image's file system to this machine. */
+  /** Copies a path from the image's file system to this machine. */
   extract(path: string, target: string): Promise<void>;
 }
 
 /**
- * Builds the shipped Dockerfile with buildah, from our stand-in for the public Node image. Its `npm ci` fetches from the
- * registry through this machine's network; steps whose input did not change come from the cache. `tar` is where the
- * image is written to. @throws CommandFailed with the build's output when a step fails.
+ * Builds the shipped Dockerfile with buildah, on a local substitute for the public Node image. Its `npm ci` reaches the
+ * registry through this machine's network. Steps with unchanged inputs are cached.
+ * @param tar the file to write the image to
+ * @throws CommandFailed with the build output if a step fails
  */
 export async function buildDockerfile(tar: string, progress: Progress): Promise<BuiltImage> {
   await ensureBuildah(progress);
@@ -35,7 +36,7 @@ export async function buildDockerfile(tar: string, progress: Progress): Promise<
   return { reference, tar, config: inspected.OCIv1.config, extract };
 }
 
-/** chroot: what a step runs sees this machine's network, and needs no container runtime. */
+/** With chroot isolation, build steps use this machine's network and need no container runtime. */
 const offline = ["--pull-never", "--layers", "--isolation", "chroot"];
 
 async function ensureBuildah(progress: Progress): Promise<void> {
@@ -44,7 +45,7 @@ async function ensureBuildah(progress: Progress): Promise<void> {
   await buildah("pull", `oci-archive:${base.tar}:24-slim`);
 }
 
-/** Writes a program `buildah` into `folder` that builds as we do here, whoever calls it. */
+/** Writes a `buildah` wrapper script into `folder`, so that any caller builds with the options used here. */
 export async function writeBuildah(folder: string, progress: Progress): Promise<void> {
   await ensureBuildah(progress);
   const [program, ...options] = own().map((word) => `'${word}'`);
@@ -65,7 +66,7 @@ async function extract(path: string, target: string): Promise<void> {
   }
 }
 
-/** Keeps its images under our cache directory, and none of this machine's in reach. */
+/** Returns a buildah command that stores its images in the cache directory, separate from this machine's own images. */
 function own(): string[] {
   const places = ["--root", join(state, "storage"), "--runroot", join(state, "run")];
   return ["buildah", ...places, "--storage-driver", "overlay"];

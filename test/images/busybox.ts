@@ -5,7 +5,10 @@ import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, copyProgram } from "./image-writer.ts";
 
-/** A small pod for tests: this machine's busybox with all its applets. Its user is a number, as `runAsNonRoot` wants it. */
+/**
+ * A small image for test pods, with this machine's busybox and all its applets. Its user is numeric, as `runAsNonRoot`
+ * requires.
+ */
 export async function busyboxRecipe(): Promise<Recipe> {
   const program = "/bin/busybox";
   await ensurePackages(() => undefined, { busybox: program });

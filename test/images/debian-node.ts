@@ -8,8 +8,8 @@ import { contentKey, copyInto } from "./image-writer.ts";
 const trusted = "/etc/ssl/certs/ca-certificates.crt";
 
 /**
- * Stands in for the public image `node:24-slim`, which cannot be had without a registry: Debian's smallest system, this
- * Node, this machine's npm and the certificate authorities that this machine trusts.
+ * A substitute for the public image `node:24-slim`, which is unavailable without a registry. It contains a minimal
+ * Debian, and this machine's Node, npm and trusted CA certificates.
  */
 export async function debianNodeRecipe(): Promise<Recipe> {
   const npm = await npmDirectory();
@@ -45,7 +45,7 @@ export async function debianNodeRecipe(): Promise<Recipe> {
   };
 }
 
-/** Where the npm lies that runs on this machine. */
+/** Returns the installation directory of this machine's npm. */
 async function npmDirectory(): Promise<string> {
   const program = (await run(["sh", "-c", "command -v npm"])).trim();
   return dirname(dirname(realpathSync(program)));

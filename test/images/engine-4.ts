@@ -9,11 +9,11 @@ import { mavenArtifact } from "./maven.ts";
 
 const version = "4.5.4";
 const home = "/opt/hazelcast-jet";
-/** Scripts and configuration in the form of the distribution, which Maven Central does not have. */
+/** Scripts and configuration that mirror the distribution, which is not available on Maven Central. */
 const ownFiles = join(import.meta.dirname, "jet-4");
 const engine = `com.hazelcast.jet:hazelcast-jet:${version}`;
 
-/** What the distribution has in lib/ beside the engine, in the versions that the engine's parent POM names. */
+/** The other libraries in the distribution's lib/, in the versions from the engine's parent POM. */
 const libraries = [
   "org.apache.logging.log4j:log4j-api:2.17.0",
   "org.apache.logging.log4j:log4j-core:2.17.0",
@@ -23,7 +23,7 @@ const libraries = [
   "javax.cache:cache-api:1.1.1",
 ];
 
-/** The content of the public image `hazelcast/hazelcast-jet:4.5.4-slim`, on our small Java runtime. */
+/** Reproduces the public image `hazelcast/hazelcast-jet:4.5.4-slim` on the rig's small Java runtime. */
 export async function jetRecipe(): Promise<Recipe> {
   const files = readdirSync(ownFiles, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -49,7 +49,7 @@ async function layOut(target: string, work: string, progress: Progress): Promise
     copyFileSync(await mavenArtifact(artifact, progress), join(lib, `${name}-${artifactVersion}.jar`));
   }
   writeFileSync(join(lib, "hazelcast-download.properties"), "hazelcastDownloadId=docker\n");
-  // The distribution takes these two from the engine's jar as well.
+  // The distribution also takes these two files from the engine's jar.
   const defaults = ["hazelcast-jet-default.yaml", "hazelcast-jet-client-default.yaml"];
   await run(["jar", "xf", await mavenArtifact(engine, progress), ...defaults], { cwd: work });
   renameSync(join(work, "hazelcast-jet-default.yaml"), join(target, "config/hazelcast-jet.yaml"));
@@ -65,7 +65,7 @@ const start = [
   "jet-start",
 ].join(" && ");
 
-/** As the public image has it, apart from the place of Java: it names no user, so it is root's. */
+/** Matches the public image, except for the location of Java. It sets no user, so it runs as root. */
 const imageConfig: ImageConfig = {
   Cmd: ["bash", "-c", start],
   ExposedPorts: { "5701/tcp": {} },

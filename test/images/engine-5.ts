@@ -18,11 +18,11 @@ import { contentKey, copyProgram, type ImageConfig } from "./image-writer.ts";
 import { javaHome, javaRoot, javaRootKey } from "./java-root.ts";
 import { mavenArtifact } from "./maven.ts";
 
-/** The only 5.x distribution that Maven Central has; of later versions there are jars. */
+/** The only 5.x distribution on Maven Central. Later versions are available only as jars. */
 const distribution = "5.5.0";
 const home = "/opt/hazelcast";
 
-/** The content of the public image `hazelcast/hazelcast:<version>`, on our small Java runtime. */
+/** Reproduces the public image `hazelcast/hazelcast:<version>` on the rig's small Java runtime. */
 export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe> {
   return {
     reference: `docker.io/hazelcast/hazelcast:${version}`,
@@ -40,7 +40,10 @@ export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe
   };
 }
 
-/** As the public image has it, apart from the place of Java: also its user, a name that `runAsNonRoot` cannot judge. */
+/**
+ * Matches the public image, except for the location of Java. That includes the non-numeric user, which `runAsNonRoot`
+ * cannot verify.
+ */
 const imageConfig: ImageConfig = {
   Cmd: ["hz", "start"],
   WorkingDir: home,
@@ -61,7 +64,7 @@ const imageConfig: ImageConfig = {
   ],
 };
 
-/** Lays the official slim distribution out at `target`. */
+/** Unpacks the official slim distribution to `target`. */
 async function unpackDistribution(target: string, work: string, progress: Progress): Promise<void> {
   const zip = await mavenArtifact(`com.hazelcast:hazelcast-distribution:${distribution}:zip:slim`, progress);
   const unpacked = join(work, "distribution");
@@ -69,14 +72,14 @@ async function unpackDistribution(target: string, work: string, progress: Progre
   await run(["jar", "xf", zip], { cwd: unpacked });
   mkdirSync(join(target, ".."), { recursive: true });
   renameSync(join(unpacked, `hazelcast-${distribution}-slim`), target);
-  // jar does not keep modes.
+  // jar does not preserve file modes.
   for (const name of readdirSync(join(target, "bin"))) chmodSync(join(target, "bin", name), 0o755);
 }
 
-/** Without it the engine's own command line tools do nothing; the public image has it. */
+/** The public image includes curl, and the engine's command-line tools do not work without it. */
 async function addCurl(root: string, progress: Progress): Promise<void> {
   await ensurePackages(progress, { curl: "/usr/bin/curl" });
-  // As in the layer below: a directory in their place would hide what is there.
+  // Repeat the symlinks of the base layer, because directories in their place would hide its content.
   for (const name of ["bin", "lib", "lib64"]) symlinkSync(`usr/${name}`, join(root, name));
   for (const name of ["bin", "lib", "lib64"]) mkdirSync(join(root, "usr", name), { recursive: true });
   await copyProgram("/usr/bin/curl", root, "usr/bin/curl");
@@ -95,7 +98,7 @@ async function replaceEngine(target: string, version: string, progress: Progress
     rmSync(join(target, "lib", `${artifact}-${distribution}.jar`));
     copyFileSync(jar, join(target, "lib", `${artifact}-${version}.jar`));
   }
-  // The XML files name the schema of their version, and the engine refuses another's.
+  // The XML files refer to the schema of their version, and the engine rejects the schema of any other version.
   const [older, newer] = [distribution, version].map((full) => full.split(".").slice(0, 2).join("."));
   const config = join(target, "config");
   for (const file of readdirSync(config, { recursive: true, encoding: "utf8" }).filter((name) =>

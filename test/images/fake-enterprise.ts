@@ -10,8 +10,8 @@ const sources = join(repository, "test/fake-enterprise");
 const home = "/opt/hazelcast";
 
 /**
- * Stands in for the public image `hazelcast/hazelcast-enterprise:5.7.0`, which needs a license and a registry: the fake
- * member of test/fake-enterprise behind the same command and environment.
+ * A substitute for the public image `hazelcast/hazelcast-enterprise:5.7.0`, which needs a license and a registry. It
+ * runs the fake member from test/fake-enterprise with the same command and environment.
  */
 export function fakeEnterpriseRecipe(): Recipe {
   const files = [sources, join(repository, "src/engine/protocol")].flatMap((directory) =>
@@ -26,7 +26,7 @@ export function fakeEnterpriseRecipe(): Recipe {
     key: contentKey([nodeRootKey()], [import.meta.filename, ...files, ...others]),
     async build(root) {
       await bundleFakeMember(join(root, home, "bin/hz"));
-      // The public image's start script needs it, and so does our command before it.
+      // The public image's start script needs bash, and so does the operator's command that runs before it.
       await copyProgram("/bin/bash", root, "usr/bin/bash");
       await copyProgram("/bin/sleep", root, "usr/bin/sleep");
       for (const directory of ["logs", "config"]) mkdirSync(join(root, home, directory));
@@ -35,7 +35,10 @@ export function fakeEnterpriseRecipe(): Recipe {
   };
 }
 
-/** The member as one program file. The start script's name has no ending, so that Node takes it for a CommonJS module. */
+/**
+ * Bundles the fake member into one executable file. The start script has no file extension, so Node treats it as a
+ * CommonJS module.
+ */
 export async function bundleFakeMember(file: string): Promise<void> {
   mkdirSync(dirname(file), { recursive: true });
   await build({

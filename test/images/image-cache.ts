@@ -17,24 +17,24 @@ import { cacheDirectory } from "../cluster/paths.ts";
 import { contentKey, type ImageConfig, type Layer, packLayer, writeImage } from "./image-writer.ts";
 
 export interface Image {
-  /** Full name with tag, as pods name it. */
+  /** The full image name with its tag, as used in pod specs. */
   readonly reference: string;
-  /** Absolute path of the image's file, to be imported into a node. */
+  /** Absolute path of the image archive, for importing into a node. */
   readonly tar: string;
 }
 
-/** How one image is made. */
+/** Describes how to build one image. */
 export interface Recipe {
   readonly reference: string;
-  /** Changes whenever anything that goes into the image changes. */
+  /** The cache key. It changes whenever any input of the image changes. */
   readonly key: string;
-  /** Fills `root`, the uppermost layer; `work` is for files that are not part of the image. */
+  /** Fills `root`, the top layer. `work` is for files that are not part of the image. */
   build(root: string, work: string, progress: Progress): Promise<{ config: ImageConfig; base?: Layer }>;
 }
 
 export const imageDirectory = join(cacheDirectory, "images");
 
-/** The image from the cache, or made now and kept. Safe to call from several processes at once. */
+/** Returns the image from the cache, building it first if necessary. Several processes can call this concurrently. */
 export async function cachedImage(recipe: Recipe, progress: Progress): Promise<Image> {
   const name = recipe.reference.replaceAll(/[^a-zA-Z0-9.-]+/g, "_");
   const tar = await cachedPath(name, contentKey([recipe.key], [writer]), ".tar", async (target, work) => {
@@ -50,7 +50,7 @@ export async function cachedImage(recipe: Recipe, progress: Progress): Promise<I
   return { reference: recipe.reference, tar };
 }
 
-/** A layer from the cache, or made now from the directory that `make` fills. */
+/** Returns a layer from the cache, building it first if necessary from the directory that `make` fills. */
 export async function cachedLayer(name: string, key: string, make: (root: string) => Promise<void>): Promise<Layer> {
   const directory = await cachedPath(name, contentKey([key], [writer]), "", async (target, work) => {
     const root = join(work, "root");
@@ -64,12 +64,13 @@ export async function cachedLayer(name: string, key: string, make: (root: string
   return { ...packed, file: join(directory, "layer.tar") };
 }
 
-/** What the writer makes of equal content is part of every key. */
+/** The image writer's source is part of every cache key, because it determines the output. */
 const writer = join(import.meta.dirname, "image-writer.ts");
 
 /**
- * A file or directory `<name>-<key><suffix>` of the cache. When it is not there, `make` writes it at the path that it is
- * given, and it is moved to its place only then. Older keys of the same name go when they were not asked for in a day.
+ * Returns the cached file or directory `<name>-<key><suffix>`. If it is missing, `make` writes it to a temporary path,
+ * and it is then moved into place. Entries with the same name and other keys are removed once they have been unused for
+ * a day.
  */
 export async function cachedPath(
   name: string,

@@ -25,11 +25,11 @@ export interface ImageConfig {
 }
 
 export interface ImageContent {
-  /** Full name with tag, as pods name it. */
+  /** The full image name with its tag, as used in pod specs. */
   readonly reference: string;
-  /** Directory that becomes the uppermost layer. */
+  /** The directory that becomes the top layer. */
   readonly root: string;
-  /** A layer below, which several images may share: it is packed once, and the node stores it once. */
+  /** A base layer that several images can share. It is packed once, and the node stores it once. */
   readonly base?: Layer;
   readonly config: ImageConfig;
   /** File to write. */
@@ -41,14 +41,14 @@ interface Descriptor {
   readonly size: number;
 }
 
-/** A packed directory, and where it lies. */
+/** A directory packed as a tar file. */
 export interface Layer extends Descriptor {
   readonly file: string;
 }
 
 /**
- * Writes directories as an image in OCI layout, without a registry or a container engine. Times and owners are fixed, so
- * that equal content gives an equal image. The file appears at once, complete.
+ * Writes directories as an image in OCI layout, without a registry or a container engine. Timestamps and owners are
+ * fixed, so that the same content produces the same image. The file is written atomically.
  */
 export async function writeImage(image: ImageContent): Promise<void> {
   mkdirSync(dirname(image.tar), { recursive: true });
@@ -80,7 +80,7 @@ const archive = ["tar", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "
 const long = { timeoutMillis: 300_000 };
 const manifestType = "application/vnd.oci.image.manifest.v1+json";
 
-/** Packs a directory into `file`, equal content into equal bytes. */
+/** Packs a directory into `file` reproducibly. */
 export async function packLayer(directory: string, file: string): Promise<Layer> {
   await run([...archive, "-cf", file, "-C", directory, "."], long);
   const [digest = ""] = (await run(["sha256sum", file], long)).split(" ");
@@ -96,7 +96,7 @@ function addManifest(blobs: string, config: ImageConfig, layers: readonly Descri
     config,
     // Layers are not compressed, so the digest of the content is the digest of the blob.
     rootfs: { type: "layers", diff_ids: layers.map((layer) => layer.digest) },
-    // Optional in the format, but buildah refuses to build on an image that does not account for each layer.
+    // History is optional in the format, but buildah refuses to build on an image that lacks an entry for each layer.
     history: layers.map(() => ({ created: "1970-01-01T00:00:00Z", created_by: "jet-operator image writer" })),
   });
   return addJson(blobs, {
@@ -114,19 +114,22 @@ function addJson(blobs: string, content: object): Descriptor {
   return { digest: `sha256:${digest}`, size: Buffer.byteLength(text) };
 }
 
-/** Copies a program with the shared libraries that it names, at the paths where it looks for them. */
+/** Copies a program and its shared libraries. The libraries keep the paths at which the program expects them. */
 export async function copyProgram(program: string, root: string, target: string): Promise<void> {
   copyInto(program, root, target);
   for (const library of await sharedLibraries(program)) copyInto(library, root, library);
 }
 
-/** Paths of the libraries that the dynamic linker finds for a program or library; none for a static one. */
+/** Returns the paths of the shared libraries of a program or library. The list is empty for a static binary. */
 export async function sharedLibraries(file: string): Promise<string[]> {
   const listed = await run(["ldd", file]).catch(() => "");
   return [...listed.matchAll(/(?:=>\s*|^\s*)(\/[^\s]+)\s+\(0x/gm)].map((match) => match[1] ?? "");
 }
 
-/** Copies one file to a path inside `root`. @throws Error when the file is not there. */
+/**
+ * Copies one file to a path inside `root`.
+ * @throws Error if the file does not exist
+ */
 export function copyInto(file: string, root: string, target: string): void {
   if (!existsSync(file)) throw new Error(`${file} is not there`);
   const to = join(root, target);
@@ -134,7 +137,7 @@ export function copyInto(file: string, root: string, target: string): void {
   copyFileSync(file, to);
 }
 
-/** Short digest of texts and files that an image is made from: its key in the cache. */
+/** Returns a cache key: a short digest of the texts and files that an image is built from. */
 export function contentKey(texts: readonly string[], files: readonly string[] = []): string {
   const hash = createHash("sha256");
   for (const text of texts) hash.update(text).update("\0");

@@ -26,7 +26,10 @@ const recipes = {
 
 export type ImageName = keyof typeof recipes;
 
-/** An image that the throw-away cluster runs, from the cache or made now. @throws Error when a tool that makes it fails. */
+/**
+ * Returns an image for the test cluster, building it unless it is cached.
+ * @throws Error if a build tool fails
+ */
 export async function ensureImage(name: ImageName, progress: Progress): Promise<Image> {
   return cachedImage(await recipes[name](), progress);
 }

@@ -6,12 +6,13 @@ import { run } from "../cluster/run.ts";
 import { cachedLayer } from "./image-cache.ts";
 import { contentKey, copyProgram, type Layer, sharedLibraries } from "./image-writer.ts";
 
-/** Where the Java runtime lies in the images. */
+/** The location of the Java runtime in the images. */
 export const javaHome = "/opt/java";
 
 /**
- * The layer below all Java images: a small Java runtime made from this machine's JDK, bash for the
- * engines' start scripts, busybox for the rest of what they call, and the C library. @throws when there is no JDK.
+ * Returns the base layer of all Java images. It contains a small Java runtime built from this machine's JDK, bash for
+ * the engines' start scripts, busybox for the other commands that they call, and the C library.
+ * @throws if there is no JDK
  */
 export async function javaRoot(progress: Progress): Promise<Layer> {
   await ensurePackages(progress, { busybox: "/bin/busybox" });
@@ -23,7 +24,7 @@ export async function javaRoot(progress: Progress): Promise<Layer> {
   });
 }
 
-/** Changes with the JDK and with how the layer is made. */
+/** Returns the layer's cache key, which changes with the JDK and with this file. */
 export async function javaRootKey(): Promise<string> {
   return contentKey(
     [await run(["jlink", "--version"]), await run(["java", "-version", "-Xinternalversion"])],
@@ -31,7 +32,7 @@ export async function javaRootKey(): Promise<string> {
   );
 }
 
-/** `java.se` because the engine's own script asks for it. */
+/** `java.se` is included because the engine's start script requires it. */
 const modules = [
   "java.se",
   "jdk.crypto.ec",
@@ -46,7 +47,7 @@ const modules = [
   "jdk.zipfs",
 ];
 
-/** Libraries of java.desktop: they would bring X11 with them, and nobody draws here. */
+/** The native libraries of java.desktop. They are unused, and their dependencies would pull in X11. */
 const drawing =
   /lib(awt|awt_headless|awt_xawt|fontmanager|freetype|harfbuzz|javajpeg|jawt|jsound|lcms|mlib_image|splashscreen)\.so$/;
 
@@ -92,7 +93,8 @@ async function addJava(root: string): Promise<void> {
   );
   await addLibraries(root, home);
   symlinkSync(`${javaHome}/bin/java`, join(root, "usr/bin/java"));
-  // The runtime checks the time stamps of what its archive of classes was made from; in an image all are 0.
+  // The JVM validates its class data sharing archive against the timestamps of its source files, which are all 0 in an
+  // image.
   await run(["find", home, "-exec", "touch", "-h", "-d", "@0", "{}", "+"]);
   await run([join(home, "bin/java"), "-Xshare:dump"], { timeoutMillis: 120_000 });
 }

@@ -6,13 +6,16 @@ import { run } from "../cluster/run.ts";
 import { cachedPath } from "./image-cache.ts";
 import { contentKey } from "./image-writer.ts";
 
-/** Pinned, so that a run does not depend on what Maven's own defaults are today. */
+/** Pinned, so that a run does not depend on Maven's current defaults. */
 const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
 
-/** A JVM that lives for seconds spends most of its CPU time in the optimising compiler, unless that is turned off. */
+/** Disables the optimizing compiler, which would take most of the CPU time of a JVM that runs for only seconds. */
 const mavenOptions = `-XX:TieredStopAtLevel=1 ${process.env["MAVEN_OPTS"] ?? ""}`;
 
-/** A file that Maven Central has: `group:artifact:version[:type[:classifier]]`. Fetched once, then offline. */
+/**
+ * Returns the path of a Maven Central artifact, given as `group:artifact:version[:type[:classifier]]`. It is downloaded
+ * once and then cached.
+ */
 export async function mavenArtifact(coordinates: string, progress: Progress): Promise<string> {
   const [, artifact = "", version = "", type = "jar", classifier] = coordinates.split(":");
   const file = `${artifact}-${version}${classifier ? `-${classifier}` : ""}.${type}`;

@@ -6,7 +6,10 @@ import { contentKey, copyProgram } from "./image-writer.ts";
 
 const programs = { haproxy: "/usr/sbin/haproxy", nftables: "/usr/sbin/nft", busybox: "/bin/busybox" };
 
-/** A server `*` is where the connection was going before it was redirected. Ports, user and source address are Istio's. */
+/**
+ * The server address `*` is the connection's original destination before redirection. The ports, user and source
+ * address match Istio's.
+ */
 const proxyConfig = `global
   maxconn 500
   nbthread 1
@@ -26,14 +29,20 @@ frontend health
   bind :15021
 `;
 
-/** Not what comes from the node's bridge, which ends in .1: a mesh lets the kubelet's probes past its proxy. */
+/**
+ * Traffic from the node's bridge, whose address ends in .1, is not redirected, because a mesh lets the kubelet's probes
+ * bypass its proxy.
+ */
 const redirection = `table ip mesh {
   chain inbound { type nat hook prerouting priority -100; ip saddr & 0.0.0.255 != 0.0.0.1 tcp dport 5701 redirect to :15006; }
   chain outbound { type nat hook output priority -100; meta skuid != 1337 tcp dport 5701 redirect to :15001; }
 }
 `;
 
-/** What a service mesh puts into a pod, without its control plane and TLS: a TCP proxy, and rules that lead the engine's port through it. */
+/**
+ * A service mesh sidecar without a control plane or TLS: a TCP proxy, and rules that redirect the engine's port through
+ * it.
+ */
 export async function meshProxyRecipe(): Promise<Recipe> {
   await ensurePackages(() => undefined, programs);
   return {

@@ -20,7 +20,7 @@ export function nodeClientRecipe(): Recipe {
         bundle: true,
         platform: "node",
         format: "esm",
-        // The client's modules are CommonJS, and ask for Node's own by require.
+        // The client's modules are CommonJS and load Node's built-in modules with `require`.
         banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
         outfile: join(root, "app/client.mjs"),
         logLevel: "error",

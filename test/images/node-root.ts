@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { cachedLayer } from "./image-cache.ts";
 import { contentKey, copyProgram, type Layer } from "./image-writer.ts";
 
-/** The layer below the images of our own programs: this Node and the C library. */
+/** Returns the base layer of the project's own images, which contains this machine's Node and the C library. */
 export async function nodeRoot(): Promise<Layer> {
   return cachedLayer("node-root", nodeRootKey(), async (root) => {
     mkdirSync(join(root, "etc"), { recursive: true });
@@ -16,7 +16,7 @@ export async function nodeRoot(): Promise<Layer> {
   });
 }
 
-/** Changes with Node and with how the layer is made. */
+/** Returns the layer's cache key, which changes with the Node version and with this file. */
 export function nodeRootKey(): string {
   return contentKey([process.version], [import.meta.filename]);
 }

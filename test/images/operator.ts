@@ -6,12 +6,12 @@ import { contentKey, type ImageConfig } from "./image-writer.ts";
 import { nodeRoot, nodeRootKey } from "./node-root.ts";
 
 const repository = join(import.meta.dirname, "../..");
-/** Where the shipped Dockerfile puts the bundle as well. */
+/** The shipped Dockerfile puts the bundle in the same directory. */
 const home = "/app";
 
 /**
- * The operator's image from the sources as they are now, tagged by their content: a new state of them has a new name.
- * The shipped Dockerfile makes the same from the public Node image; a test compares them.
+ * The operator image built from the current sources. Its tag is a hash of the sources, so every change gives it a new
+ * name. The shipped Dockerfile builds the same content on the public Node image, and a test compares the two.
  */
 export function operatorRecipe(): Recipe {
   const key = contentKey([nodeRootKey()], [import.meta.filename, ...bundledFiles()]);
@@ -25,7 +25,10 @@ export function operatorRecipe(): Recipe {
   };
 }
 
-/** Stands for the operator's next release: its members' pods differ in one number, of which no value of the chart knows. */
+/**
+ * Simulates the operator's next release. Its member pods differ in one liveness probe setting, which no chart value
+ * controls.
+ */
 export function nextOperatorRecipe(): Recipe {
   const present = operatorRecipe();
   const ending = "-next";
@@ -56,7 +59,7 @@ function bundledFiles(): string[] {
   ];
 }
 
-/** How the image starts. */
+/** The image's entrypoint, user and environment. */
 export const operatorImageConfig: ImageConfig = {
   Entrypoint: [
     ...["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=25"],
@@ -68,7 +71,8 @@ export const operatorImageConfig: ImageConfig = {
   Env: [
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "NODE_ENV=production",
-    // One arena, and fixed thresholds instead of growing ones: freed memory goes back to the system (13 MB at rest).
+    // With one arena and fixed rather than dynamic thresholds, malloc returns freed memory to the system (13 MB when
+    // idle).
     "MALLOC_ARENA_MAX=1",
     "MALLOC_TRIM_THRESHOLD_=131072",
     "MALLOC_MMAP_THRESHOLD_=131072",

@@ -4,7 +4,10 @@ import { contentKey, copyProgram } from "./image-writer.ts";
 
 const program = "/usr/bin/catatonit";
 
-/** The sandbox container that holds a pod's namespaces and reaps orphans. containerd asks for it by this name. */
+/**
+ * The sandbox container, which holds a pod's namespaces and reaps orphaned processes. containerd is configured with
+ * this image name.
+ */
 export async function pauseRecipe(): Promise<Recipe> {
   await ensurePackages(() => undefined, { catatonit: program });
   return {

@@ -33,7 +33,7 @@ export async function releasedSources(commit: string, directory: string): Promis
   symlinkSync(join(repository, "node_modules"), join(directory, "node_modules"));
 }
 
-/** The operator's image as an earlier release had it. */
+/** The operator image of an earlier release. */
 export function releasedOperatorRecipe(commit: string): Recipe {
   return {
     reference: `jet.local/jet-operator:${commit}`,

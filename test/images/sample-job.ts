@@ -14,12 +14,15 @@ const builds: Record<EngineLine, { readonly engine: string; readonly release: st
   jet: { engine: "com.hazelcast.jet:hazelcast-jet:4.5.4", release: "11" },
 };
 
-/** Distributions have it beside the engine. */
+/** The distributions ship this library with the engine. */
 const cacheApi = "javax.cache:cache-api:1.1.1";
 
 const sources = join(import.meta.dirname, "../sample-job");
 
-/** The sample job as users hand it to the engine's command line: a jar with a main class. @returns its absolute path. */
+/**
+ * Builds the sample job as a jar with a main class, the form in which users submit jobs with the engine's CLI.
+ * @returns the absolute path of the jar
+ */
 export async function sampleJobJar(line: EngineLine, progress: Progress): Promise<string> {
   const { engine, release } = builds[line];
   const files = [...javaFiles("common"), ...javaFiles(line)];

@@ -7,7 +7,7 @@ import { identifier } from "./rule-language.ts";
  */
 export type Agreement =
   | { readonly kind: "Equal"; readonly value: boolean | number | string }
-  /** The value has no effect in a pod. */
+  /** Any value is accepted, because the key has no effect in a pod. */
   | { readonly kind: "Any"; readonly type: "boolean" | "integer" }
   /** A section with `enabled: false`. The engine ignores its other keys. */
   | { readonly kind: "Disabled" }

@@ -1,6 +1,6 @@
 import type { Decision } from "./decision.ts";
 
-/** What a change of the key means to a running cluster, in a sentence for the API's documentation. */
+/** Describes, for the API documentation, how a change of the key affects a running cluster. */
 export function consequenceText(decision: Decision): string {
   switch (decision.kind) {
     case "OneByOne":

@@ -1,48 +1,59 @@
 import type { Agreement, SpecAgreement } from "./agreement.ts";
 
 /**
- * What a change of an engine configuration key means for a running cluster. Every key of the first two levels has a decision in
- * `hazelcast.ts` or `hazelcast-jet.ts`. The CRD schema, the choice between a rolling and a full restart, and the documentation are
- * derived from them.
+ * How the operator handles a change of an engine configuration key in a running cluster. Every key of the first two
+ * levels has a policy in `hazelcast.ts` or `hazelcast-jet.ts`. The CRD schema, the choice between a rolling and a full
+ * restart, and the documentation are derived from these policies.
  */
 export type Decision =
-  /** Members may differ in it: they are restarted one by one. */
+  /** Members may have different values, so a change causes a rolling restart. */
   | { readonly kind: "OneByOne" }
-  /** All members must agree on it: they stop and start together. */
+  /** All members must have the same value, so a change causes a full restart. */
   | Together
-  /** The operator alone writes it. */
+  /** Only the operator sets the key. */
   | Owned
   | Section
-  /** Users' own names, such as those of maps. Members may differ in what is below a name, but for the keys listed here. */
+  /**
+   * A section whose keys are names that the user chooses, such as map names. A change below a name causes a rolling
+   * restart, except for the keys listed here.
+   */
   | { readonly kind: "Named"; readonly keys: Keys };
 
 export type Keys = Readonly<Record<string, Decision>>;
 
-/** What counts is the key below it. One that is not listed is a newer engine's, and taken for `Together`. */
+/**
+ * A section in which each key has its own policy. An unlisted key is assumed to belong to a newer engine version, and a
+ * change of it causes a full restart.
+ */
 export interface Section {
   readonly kind: "Section";
   readonly keys: Keys;
-  /** What the engine does with a key that it does not know: start without it, or not start. */
+  /** How the engine treats an unknown key in this section: it either ignores the key or refuses to start. */
   readonly otherKeys: "Ignored" | "Refused";
 }
 
 export interface Together {
   readonly kind: "Together";
-  /** Whether members with the new value can read what was saved with the old one. `KeptAtFirst`: only where there was none before. */
+  /**
+   * Whether members with the new value can read state that was saved with the old value. `KeptAtFirst` means that they
+   * can only if the key was not set before.
+   */
   readonly state: "Kept" | "KeptAtFirst" | "Lost";
-  /** Why members may not differ in it. */
+  /** Why all members must have the same value. */
   readonly because: string;
-  /** The engine's default: written out it changes nothing. */
+  /** The engine's default value. Setting it explicitly does not count as a change. */
   readonly standard: string | undefined;
 }
 
 export interface Owned {
   readonly kind: "Owned";
-  /** The engine's own type of the key: a rule of the schema sees only what is declared. */
+  /**
+   * The type of the key in the engine. The schema must declare it, because a CEL rule can only read declared fields.
+   */
   readonly type: "object" | "string" | "boolean" | "integer";
   /** What the user should do instead, starting with a verb. */
   readonly instead: string;
-  /** The values that are accepted. If this and `acceptsIf` are both absent, the key is always refused. */
+  /** The values that are accepted. If this and `acceptsIf` are both absent, the key is always rejected. */
   readonly accepts?: Agreement;
   readonly acceptsIf?: SpecAgreement;
 }
@@ -59,7 +70,7 @@ export const together = (because: string, standard?: string): Together => ({
   standard,
 });
 
-/** As `together`, and what members hold or have saved cannot be read with the new value. */
+/** Like `fullRestart`, but members with the new value also cannot read existing or saved state. */
 export const losesState = (because: string, standard?: string): Together => ({
   ...together(because, standard),
   state: "Lost",
@@ -71,5 +82,5 @@ export const owned = (
   accepted: Pick<Owned, "accepts" | "acceptsIf"> = {},
 ): Owned => ({ kind: "Owned", type, instead, ...accepted });
 
-/** What is done with a key that is not in the table. */
+/** The policy for a key that is not in the table. */
 export const unknownKey = together("the operator does not know this key, so it assumes that all members must share it");

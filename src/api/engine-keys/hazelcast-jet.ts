@@ -1,7 +1,7 @@
 import { sameAsHotRestartMode, sameAsSpec } from "./agreement.ts";
 import { type Keys, oneByOne, owned, section, together } from "./decision.ts";
 
-/** `hazelcast-jet.yaml` of stand-alone Jet 4.x, below its root key `hazelcast-jet`. */
+/** The keys of `hazelcast-jet.yaml` in standalone Jet 4.x, below the root key `hazelcast-jet`. */
 export const hazelcastJetKeys: Keys = {
   instance: section({
     "backup-count": owned("integer", "use spec.backupCount", { acceptsIf: sameAsSpec("backupCount") }),

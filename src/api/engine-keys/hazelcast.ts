@@ -189,7 +189,7 @@ const operations: Keys = {
   }),
 };
 
-/** Data structures by their names. */
+/** Sections that configure data structures by name. */
 const structures: Keys = {
   map: named({ "partition-strategy": otherPartition, "partition-attributes": otherPartition }),
   cache: named(),
@@ -219,5 +219,5 @@ const structures: Keys = {
   }),
 };
 
-/** `hazelcast.yaml` of 4.5 and 5.x, below its root key `hazelcast`. */
+/** The keys of `hazelcast.yaml` in versions 4.5 and 5.x, below the root key `hazelcast`. */
 export const hazelcastKeys: Keys = { ...members, ...operations, ...structures };

@@ -1,17 +1,20 @@
 import { type Decision, type Keys, type Owned, unknownKey } from "./decision.ts";
 
-/** Keys from the root of a configuration file downwards. */
+/** The path of a key, starting at the root of a configuration file. */
 export type KeyPath = readonly string[];
 
 type Consequence = Exclude<Decision, { kind: "Section" } | { kind: "Named" }>;
 
-/** What a change of the value at `path` means, whether the table has that very key or one above it. */
+/**
+ * Returns the policy for a change of the value at `path`. It comes from the table entry for that key or for one of its
+ * parents.
+ */
 export function consequenceOf(keys: Keys, [first, ...rest]: KeyPath): Consequence {
   const decision = first !== undefined && Object.hasOwn(keys, first) ? keys[first] : undefined;
   if (!decision) return unknownKey;
   switch (decision.kind) {
     case "Section":
-      // An empty section says nothing.
+      // An empty section sets no value, so a rolling restart is enough.
       return rest.length === 0 ? { kind: "OneByOne" } : consequenceOf(decision.keys, rest);
     case "Named": {
       const [, key] = rest;
@@ -29,7 +32,7 @@ interface Decided<D> {
   readonly decision: D;
 }
 
-/** Every key of the table that has a decision of its own, and users' names as a whole. */
+/** Lists every key of the table that has its own policy. A section of user-defined names counts as one key. */
 function decidedKeys(keys: Keys, above: KeyPath = []): Decided<Decision>[] {
   return Object.entries(keys).flatMap(([key, decision]) => {
     const path = [...above, key];

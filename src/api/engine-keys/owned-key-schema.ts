@@ -11,7 +11,7 @@ export type Node = Readonly<Record<string, unknown>>;
 
 export const openObject: Node = { type: "object", "x-kubernetes-preserve-unknown-fields": true, maxProperties: 256 };
 
-/** Completes the sentence "It is accepted only …". Undefined if no value is accepted. */
+/** Completes the sentence "It is accepted only …". Returns undefined if no value is accepted. */
 export function acceptedText({ accepts, acceptsIf }: Owned): string | undefined {
   const parts = [accepts && `as ${agreementText(accepts)}`, acceptsIf?.text].filter((part) => part !== undefined);
   return parts.length === 0 ? undefined : parts.join(" ");
@@ -23,7 +23,10 @@ function refusal(path: KeyPath, decision: Owned): string {
   return `${path.join(".")} is managed by the operator${condition}: ${decision.instead}`;
 }
 
-/** @param path of the key, starting at `config` */
+/**
+ * Builds the schema of a key that the operator manages.
+ * @param path The path of the key, starting at `config`.
+ */
 export function ownedKeySchema(path: KeyPath, decision: Owned): Node {
   const { type, accepts, acceptsIf } = decision;
   const base = type === "object" ? openObject : { type, ...(type === "string" && { maxLength: 1_024 }) };
@@ -36,7 +39,7 @@ export function ownedKeySchema(path: KeyPath, decision: Owned): Node {
   };
 }
 
-/** A rule can only read keys that the schema declares. */
+/** Declares the keys that the agreement mentions, because a CEL rule can only read keys that the schema declares. */
 function declaredKeys(agreement: Agreement): Node {
   if (agreement.kind === "Disabled") return { properties: { enabled: { type: "boolean", description } } };
   if (agreement.kind !== "Keys") return {};
@@ -52,7 +55,10 @@ function nodeOf(agreement: Agreement): Node {
   return { ...openObject, ...declaredKeys(agreement) };
 }
 
-/** Rules for the root of the schema, because the cluster name can come from `metadata.name`. */
+/**
+ * Builds the rules that compare managed keys with other fields. They are attached to the root of the schema, because
+ * the cluster name can come from `metadata.name`.
+ */
 export function specAgreementRules(file: string, keys: Keys): Rule[] {
   return ownedKeysOf(keys).flatMap(({ path, decision }) => {
     if (!decision.acceptsIf) return [];

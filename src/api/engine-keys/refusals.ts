@@ -2,13 +2,16 @@ import type { Rule } from "../fields.ts";
 import type { Node } from "./owned-key-schema.ts";
 import { isThere, member, valueOfKey } from "./rule-language.ts";
 
-/** Valid engine settings that cannot work in a JetCluster. A JetCluster that already has them may keep them. */
+/**
+ * Rules that reject valid engine settings that cannot work in a JetCluster. A JetCluster that already has such a
+ * setting may keep it.
+ */
 
 const group = ["config", "hazelcast", "partition-group"];
 const groupType = [...group, "group-type"];
 const cpMembers = ["config", "hazelcast", "cp-subsystem", "cp-member-count"];
 
-/** A rule sees the value only of a key that has a type. */
+/** Schemas for the keys that the rules below read. A CEL rule can only read the value of a key that has a type. */
 export const looked: Readonly<Record<string, Node>> = {
   "partition-group.group-type": {
     ...{ type: "string", maxLength: 64, nullable: true, "x-kubernetes-preserve-unknown-fields": true },
@@ -21,10 +24,13 @@ export const looked: Readonly<Record<string, Node>> = {
   },
 };
 
-/** Each of them takes a group from what the discovery knows of a member, and by DNS it knows nothing. */
+/** These group types derive a member's group from discovery metadata, which DNS discovery does not provide. */
 const needData = ["ZONE_AWARE", "NODE_AWARE", "PLACEMENT_AWARE", "SPI"];
 
-/** Partition groups that members cannot tell: there is one backup at most, whatever is asked for (seen on real engines). */
+/**
+ * Whether the spec enables partition groups that members cannot determine. The cluster then keeps at most one partition
+ * backup, whatever the configured count (observed on real engines).
+ */
 export function hasUntoldGroups({ config }: { readonly config?: { readonly hazelcast?: object } }): boolean {
   const hazelcast: Readonly<Record<string, unknown>> = { ...config?.hazelcast };
   const { enabled, "group-type": type }: Readonly<Record<string, unknown>> = {
@@ -33,15 +39,16 @@ export function hasUntoldGroups({ config }: { readonly config?: { readonly hazel
   return String(enabled) === "true" && needData.includes(String(type).toUpperCase());
 }
 
-/** Of no type: it can only be compared. */
+/** The `enabled` key has no declared type, so CEL can only compare it with other values. */
 const isEnabled = (object: string) =>
   `has(${object}.enabled) && (${object}.enabled == true || ${object}.enabled == 'true')`;
 const type = member("self", groupType);
 const needsData = `(${isThere("self", groupType)} && ${type}.matches('(?i)^(${needData.join("|")})$') && ${isEnabled(`dyn(${member("self", group)})`)})`;
 
 /**
- * Whether the old spec had such a value in this section. What it costs to look at an old value is not known beforehand: it may only be
- * compared, or the API server refuses the rule.
+ * Returns a CEL expression that is true if this section of the old spec satisfies `condition`, in which the section is
+ * called `o`. The condition may only compare values. The API server cannot estimate the cost of other operations on an
+ * old value and would reject the rule.
  */
 function had(section: string, isSo: string): string {
   const there = "oldSelf.hasValue() && has(oldSelf.value().config) && has(oldSelf.value().config.hazelcast)";
@@ -55,7 +62,7 @@ const hasConsensus = `(${isThere("self", cpMembers)} && ${isSome(member("self", 
 const oldCount = valueOfKey("o", "cp-member-count");
 const hadConsensus = had("cp-subsystem", `${oldCount} != null && ${isSome(oldCount)}`);
 
-/** From 5.5 on the open-source engine does not start with it. */
+/** True for versions before 5.5. From 5.5 on, the open-source engine does not start with the CP subsystem enabled. */
 const freeConsensus = "(has(self.version) && self.version.matches('^(4|5[.][2-4])[.]'))";
 
 export const cannotWork: readonly Rule[] = [

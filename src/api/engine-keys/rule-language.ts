@@ -1,35 +1,39 @@
-/** Names of the engine's keys in the API server's rule language (CEL), in which `-` and reserved words cannot stand. */
+/**
+ * Helpers that refer to engine keys in CEL, the API server's rule language. A CEL identifier cannot contain `-` or be a
+ * reserved word.
+ */
 
 const reserved = new Set(["import", "namespace", "package", "in", "as", "if", "for", "var", "function", "return"]);
 
-/** A key as an identifier, escaped as the API server does it. */
+/** Escapes a key as a CEL identifier, in the same way as the API server. */
 export function identifier(key: string): string {
   return reserved.has(key) ? `__${key}__` : key.replaceAll("__", "__underscores__").replaceAll("-", "__dash__");
 }
 
-/** Where a rule says that the fault is, below the field that carries it. */
+/** Formats the `fieldPath` of a rule: the location of the error, relative to the field that has the rule. */
 export function fieldPath(path: readonly string[]): string {
   return path.map((key) => (/^[a-zA-Z]+$/.test(key) ? `.${key}` : `['${key}']`)).join("");
 }
 
-/** `object.a.b`. */
+/** Returns a CEL field selection such as `object.a.b`. */
 export const member = (object: string, path: readonly string[]) => [object, ...path.map(identifier)].join(".");
 
-/** Whether `object` has the field at `path`, and each one above it. */
+/** Returns a CEL expression that is true if `object` has the field at `path` and all of its parents. */
 export function isThere(object: string, path: readonly string[]): string {
   return path.map((_, index) => `has(${member(object, path.slice(0, index + 1))})`).join(" && ");
 }
 
 /**
- * Whether `object`, of no declared type, has the key. What comes out of an optional value has the engine's own names, everything else the
- * escaped ones (seen on API servers of 1.34), so both are asked for.
+ * Returns a CEL expression that is true if the untyped `object` has the key. It checks both spellings, because a value
+ * taken from an optional has the engine's original key names and any other value has the escaped names (observed on
+ * Kubernetes 1.34).
  */
 export function hasKey(object: string, key: string): string {
   const escaped = `has(${object}.${identifier(key)})`;
   return identifier(key) === key ? escaped : `(${escaped} || ${object}[?'${key}'].hasValue())`;
 }
 
-/** Its value; null where there is none. */
+/** Returns a CEL expression for the value of the key, or for null if the key is absent. */
 export function valueOfKey(object: string, key: string): string {
   const name = identifier(key);
   const otherwise = name === key ? "null" : `${object}[?'${key}'].orValue(null)`;

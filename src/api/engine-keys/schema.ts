@@ -7,18 +7,22 @@ import { type Misspelling, misspellingsOf } from "./spellings.ts";
 type Properties = Readonly<Record<string, Node>>;
 
 /**
- * What is in it is the engine's to judge. Nothing of it gets a type that it did not have in the first release; `nullable`, or the API
- * server would drop an empty key from what it has stored, and the spec would seem to have changed.
+ * The schema of a key whose content only the engine validates. A key that had no type in the first release must not get
+ * one. Without `nullable`, the API server would drop an empty key from a stored object, and the spec would appear to
+ * have changed.
  */
 const anything: Node = { "x-kubernetes-preserve-unknown-fields": true, nullable: true };
 
-/** Sections that have keys of the operator were declared before all others, without `nullable`. */
+/**
+ * Sections that contain operator-managed keys are not `nullable`. They were declared without it before the other
+ * sections were added.
+ */
 const hasOwned = (keys: Keys) => Object.values(keys).some(({ kind }) => kind === "Owned");
 
 /**
- * Every key of the table: a rule sees only what the schema declares.
- * @param path of the section, starting at `config`
- * @param special schemas of their own for some keys, by path
+ * Declares every key of the table, because a CEL rule can only read what the schema declares.
+ * @param path The path of the section, starting at `config`.
+ * @param special Custom schemas for individual keys, by path.
  */
 export function propertiesOf(path: KeyPath, keys: Keys, special: Readonly<Record<string, Node>>): Properties {
   return Object.fromEntries(
@@ -26,7 +30,7 @@ export function propertiesOf(path: KeyPath, keys: Keys, special: Readonly<Record
   );
 }
 
-/** Declared only so that the rule which refuses them can say what to write. */
+/** Declares misspelled keys, only so that the rule that rejects them can suggest the correct spelling. */
 export function misspeltProperties(misspellings: readonly Misspelling[]): Properties {
   return Object.fromEntries(misspellings.map(({ name, key }) => [name, { ...anything, description: `Use ${key}.` }]));
 }

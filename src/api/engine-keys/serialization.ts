@@ -2,10 +2,16 @@ import { equal } from "./agreement.ts";
 import { type Keys, losesState, oneByOne, owned, section, together } from "./decision.ts";
 
 const byteOrder = "remove it, because the operator can only read data in the default byte order";
-/** What was written before keeps the type that it was written with, and is read by it. */
+/**
+ * Saved state stays readable, because existing data keeps the type that it was written with and is deserialized by that
+ * type.
+ */
 const types = together("members with different serializers cannot read each other's data");
 
-/** Section `serialization` of `hazelcast.yaml`: the form of all that members send each other, hold and save. */
+/**
+ * The `serialization` section of `hazelcast.yaml`. It determines the format of all data that members exchange, hold and
+ * save.
+ */
 export const serialization: Keys = {
   "byte-order": owned("string", byteOrder, { accepts: equal("BIG_ENDIAN") }),
   "use-native-byte-order": owned("boolean", byteOrder, { accepts: equal(false) }),

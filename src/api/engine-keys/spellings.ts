@@ -1,6 +1,6 @@
 import type { Keys } from "./decision.ts";
 
-/** A name that the engine does not know, and what its writer meant. */
+/** A key name that the engine does not recognize, together with the key that the user probably meant. */
 export interface Misspelling {
   readonly name: string;
   /** The correct spelling. */
@@ -8,7 +8,10 @@ export interface Misspelling {
   readonly says: string;
 }
 
-/** `partitionGroup` and `partition_group` for `partition-group`, of the keys of one section. */
+/**
+ * Lists the likely misspellings of the keys of one section, such as `partitionGroup` and `partition_group` for
+ * `partition-group`.
+ */
 export function misspellingsOf(keys: Keys): Misspelling[] {
   return Object.entries(keys).flatMap(([key, decision]) => {
     const says = decision.kind === "Owned" ? decision.instead : `write ${key}`;

@@ -4,23 +4,23 @@ import type { Keys } from "./decision.ts";
 import { fieldPath, hasKey, identifier, isThere, member, valueOfKey } from "./rule-language.ts";
 import { type Misspelling, misspellingsOf } from "./spellings.ts";
 
-/** The newest line of the engine whose keys are all in the table: a later one may have more. */
+/** The newest minor version of the engine whose keys are all in the table. A later version may have more keys. */
 export const newestKnownLine = "5.7";
 const [major, minor] = newestKnownLine.split(".").map(Number) as [number, number];
 const isNewer = `has(self.version) && !self.version.matches('^(4|${major}[.][0-${minor}])[.]')`;
 
-/** Stand-alone Jet passes over what it does not know in `hazelcast.yaml`, and at the root of `hazelcast-jet.yaml`. */
+/** Standalone Jet ignores unknown keys anywhere in `hazelcast.yaml` and at the root of `hazelcast-jet.yaml`. */
 const passesOver = "has(self.version) && self.version.startsWith('4.')";
 const isPassedOver = ([, file, section]: readonly string[]) => file === "hazelcast" || section === undefined;
 
-/** Told so, the engine starts with keys that it does not know. */
+/** This JVM option can turn off schema validation, so that the engine starts despite unknown keys. */
 const unchecked = "-Dhazelcast.config.schema.validation.enabled=";
 const isLenient = `has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('${unchecked}'))`;
 
 /**
- * Rules of the spec that refuse what is no key of the engine, section by section; where the engine passes over such a key, only other
- * spellings of known ones. What a JetCluster has already may stay. The rule language does not see keys that the schema lacks, but counts
- * them.
+ * Builds the spec rules that reject unknown engine keys, one rule for each section. Where the engine ignores unknown
+ * keys, only misspellings of known keys are rejected. A JetCluster may keep the unknown keys that it already has. CEL
+ * cannot see undeclared keys, so the rules count them instead.
  */
 export function unknownKeyRules(where: readonly string[], keys: Keys): Rule[] {
   const sections = Object.entries(keys).flatMap(([key, decision]) =>
@@ -29,7 +29,9 @@ export function unknownKeyRules(where: readonly string[], keys: Keys): Rule[] {
   return [noOtherKey(where, keys), ...sections];
 }
 
-/** The message for a key that is present in another spelling, and `otherwise` if there is no such key. */
+/**
+ * Returns a CEL expression for the advice about a misspelled key. It evaluates to `otherwise` if no key is misspelled.
+ */
 function whatWasMeant(path: readonly string[], misspellings: readonly Misspelling[], otherwise: string): string {
   if (misspellings.length === 0) return otherwise;
   const texts = [...groupBy(misspellings, ({ says }) => says)].map(([advice, spellings]) => {
@@ -40,9 +42,10 @@ function whatWasMeant(path: readonly string[], misspellings: readonly Misspellin
 }
 
 /**
- * The message that names the unknown keys. CEL hides undeclared keys, except in a value that was selected from an optional one. The API
- * server only accepts the cost of iterating over that value if it is bound with `map`; `maxProperties` limits the real cost. If the
- * expression fails, the API server uses the rule's static message.
+ * Returns a CEL expression for the message that names the unknown keys. CEL hides undeclared keys, except in a value
+ * that was selected from an optional. The API server only accepts the cost of iterating over that value if it is bound
+ * with `map`; `maxProperties` limits the real cost. If the expression fails, the API server uses the rule's static
+ * message.
  */
 function whichKeys(path: readonly string[], names: readonly string[]): string {
   const [config, file, section] = path;
@@ -55,7 +58,8 @@ function whichKeys(path: readonly string[], names: readonly string[]): string {
 function noOtherKey(path: readonly string[], keys: Keys): Rule {
   const names = Object.keys(keys);
   const misspellings = misspellingsOf(keys);
-  // Of the new spec and, where there is one, the old; both as optional values, so that both are seen in the same way.
+  // Count in the new spec and, if there is one, in the old spec. Both are optionals, so that CEL exposes their keys in
+  // the same way.
   const specs = "(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)])";
   const unknown = `size(o) - ${countOf(names.map((key) => hasKey("o", key)))}`;
   const misspelt = countOf(misspellings.map(({ name }) => hasKey("o", name)));
@@ -74,7 +78,10 @@ function noOtherKey(path: readonly string[], keys: Keys): Rule {
 const countOf = (conditions: readonly string[]) =>
   conditions.length === 0 ? "0" : `[${conditions.join(", ")}].filter(known, known).size()`;
 
-/** `count`, in which the section at `path` is called `o`; 0 where there is none. */
+/**
+ * Returns a CEL expression that evaluates `count` with the section at `path` bound to `o`. It yields 0 if the section
+ * is absent.
+ */
 function inSection(object: string, [config = "", file = "", section]: readonly string[], count: string) {
   const top = `[dyn(${object}.${config}.${file})]`;
   const keys = section === undefined ? top : `${top}.map(o, ${valueOfKey("o", section)})`;

@@ -2,14 +2,14 @@ import { parseArgs } from "node:util";
 
 export interface Arguments {
   readonly command: (typeof commands)[number];
-  /** Where the volume is mounted. */
+  /** The mount path of the volume. */
   readonly directory: string;
-  /** As it was given: `7`, or `7-<nonce>` where a number alone is not enough. */
+  /** The value as the user gave it: `7`, or `7-<nonce>` if the number alone is ambiguous. */
   readonly generation: string | undefined;
   readonly json: boolean;
 }
 
-/** The line names what was given and what is accepted. */
+/** An invalid command line. The message names the given value and the accepted values. */
 export class UsageError extends Error {
   constructor(problem: string) {
     super(problem);

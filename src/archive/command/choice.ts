@@ -4,14 +4,23 @@ import { UsageError } from "./arguments.ts";
 
 type Found = GenerationName & { readonly content: Content };
 
-/** @param place names the volume in errors. @param found newest first. @throws ArchiveError when there is none at all */
+/**
+ * Returns the newest complete generation, or the newest of all if none is complete.
+ * @param place names the volume in errors
+ * @param found sorted newest first
+ * @throws ArchiveError if there are no generations
+ */
 export function newestComplete<T extends Found>(place: string, found: readonly T[]): T {
   const newest = found.find(({ content }) => content.kind === "complete") ?? found[0];
   if (!newest) throw new ArchiveError(place, "holds no generation");
   return newest;
 }
 
-/** @param wanted `7`, or `7-<nonce>`. @throws ArchiveError when it is not there, UsageError when there are several */
+/**
+ * Returns the generation that the user named.
+ * @param requested `7` or `7-<nonce>`
+ * @throws ArchiveError if no generation matches, UsageError if several match
+ */
 export function named<T extends Found>(place: string, found: readonly T[], wanted: string, flag = "--generation"): T {
   const fitting = found.filter(({ number, nonce }) => wanted === String(number) || wanted === `${number}-${nonce}`);
   const [one, ...others] = fitting;

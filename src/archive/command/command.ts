@@ -14,16 +14,16 @@ import { listText } from "./list.ts";
 import { showText } from "./show.ts";
 
 export interface Output {
-  /** What was asked for. */
+  /** Writes the command's result. */
   print(text: string): void;
-  /** What is wrong. */
+  /** Writes errors and diagnostics. */
   complain(text: string): void;
 }
 
 /**
- * Looks at a volume without a cluster, and changes nothing on it.
- * @param argv after the program's name
- * @returns the exit code: 0; 1 when something is damaged, missing or cannot be read; 2 for arguments that are not accepted
+ * Runs a read-only command that inspects a volume. It does not need a cluster.
+ * @param argv the arguments after the program name
+ * @returns the exit code: 0 on success, 1 if something is damaged, missing or unreadable, 2 for invalid arguments
  */
 export async function runCommand(argv: readonly string[], output: Output): Promise<number> {
   if (argv.includes("--help")) {

@@ -1,11 +1,11 @@
 import type { Content, GenerationName } from "../generations.ts";
 import { archivedIn, type Manifest } from "../manifest.ts";
 
-/** A generation in a line, for people and programs. */
+/** A summary of a generation, used for table rows and JSON output. */
 export interface GenerationFacts {
   readonly number: number;
   readonly nonce: string;
-  /** `complete`: every file is there, but it was not read back after it was written. */
+  /** `complete` means that all files exist but were not read back after they were written. */
   readonly state: "verified" | "complete" | "interrupted" | "unreadable";
   readonly problem?: string;
   readonly content?: {
@@ -16,9 +16,9 @@ export interface GenerationFacts {
     readonly jobs: number;
     readonly maps: number;
     readonly entries: number;
-    /** Of keys and values. */
+    /** The total size of the keys and values. */
     readonly bytes: number;
-    /** On the volume. */
+    /** The size of the files on the volume. */
     readonly storedBytes: number;
   };
 }

@@ -24,7 +24,7 @@ export function inventoryLine(inventory: Inventory): string {
   return `${JSON.stringify(inventory)}\n`;
 }
 
-/** @param presumedKind applies if there is no manifest to tell the kind */
+/** @param presumedKind the kind to report if there is no manifest */
 function itemOf(found: Found, presumedKind: InventoryItem["kind"]): InventoryItem {
   const { content: totals, ...facts } = factsOf(found);
   if (found.content.kind !== "complete" || !totals) return { kind: presumedKind, ...facts };

@@ -3,7 +3,7 @@ import { sizeText } from "../../terminal/size.ts";
 import { table } from "../../terminal/table.ts";
 import type { ArchivedMap, ArchivedStructure, Manifest } from "../manifest.ts";
 
-/** @param digest of the manifest's file. */
+/** @param digest the digest of the manifest file */
 export function showText(manifest: Manifest, digest: string): string {
   const { generation, engine, cluster, createdAt, jobs, maps, structures = [], notArchived, live } = manifest;
   const facts = table([

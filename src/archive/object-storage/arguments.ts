@@ -14,9 +14,9 @@ interface Common {
 }
 
 interface Transfer extends Common {
-  /** Where the volume is mounted, or a directory on it that is laid out as one. */
+  /** The mount path of the volume, or a directory on it with the same layout. */
   readonly directory: string;
-  /** Which archive: `7`, or `7-<nonce>`. Absent: the newest good one. */
+  /** The archive to transfer, as `7` or `7-<nonce>`. Defaults to the newest valid one. */
   readonly name: string | undefined;
 }
 
@@ -26,7 +26,7 @@ export type StorageTask =
   | (Transfer & { readonly does: "upload"; readonly retention: Retention; readonly bytesPerSecond: number | undefined })
   | (Transfer & {
       readonly does: "download";
-      /** Whose volume it is. Absent: that of the archives. */
+      /** The owner of the volume. Defaults to the owner of the archives in the bucket. */
       readonly owner: VolumeOwner | undefined;
       /** An empty prefix is a result and not an error. */
       readonly allowEmpty: boolean;
@@ -83,7 +83,7 @@ const accepted = {
   download: { ...transferred, owner: text, "allow-empty": yes },
 };
 
-/** @throws UsageError that names what was given and what is accepted */
+/** @throws UsageError that names the given value and the accepted values */
 export function parseStorageTask([command = "", ...argv]: readonly string[]): StorageTask {
   if (command !== "list" && command !== "inventory" && command !== "upload" && command !== "download") {
     throw new UsageError(`command "${command}": inventory, list, upload and download are accepted for object storage`);
@@ -158,7 +158,7 @@ function nonceOf(flag: string, given: string | undefined): string | undefined {
   );
 }
 
-/** A part of 8 MiB would take minutes at less. */
+/** Enforces a minimum rate, because one 8 MiB part would take minutes at a lower one. */
 function rateOf(given: string | undefined): number | undefined {
   if (given === undefined || /^[1-9]\d{5,8}$/.test(given)) return given === undefined ? undefined : Number(given);
   throw new UsageError(`--bytes-per-second "${given}": 100000 to 999999999 is accepted`);

@@ -27,22 +27,24 @@ export interface StoredObject {
   readonly changedAt: Date;
 }
 
-/** Parts of an object that nobody has put together: they are in no list of objects, and cost as much. */
+/**
+ * A multipart upload that was never completed. Its parts do not appear in object listings, but cost as much as objects.
+ */
 export interface UnfinishedUpload {
   readonly key: string;
   readonly id: string;
   readonly begunAt: Date;
 }
 
-/** How often the rest of an object is asked for when connections end without a byte of it. */
+/** A download fails after this many consecutive connection losses without any new bytes. */
 const mostLosses = 5;
 const lossPauseMillis = 500;
-/** For what is cleaned up after a failure or a signal. */
+/** The timeout for aborting a multipart upload after a failure or a signal. */
 const abortMillis = 5_000;
 
 /**
- * What S3 does, in one place. The library repeats requests that fail for a reason that may pass; all that it throws in the end names the
- * key, and no credentials.
+ * Wraps all S3 operations. The SDK retries transient failures. Errors that remain name the object's key and never
+ * contain credentials.
  */
 export class Bucket {
   readonly name: string;
@@ -50,7 +52,7 @@ export class Bucket {
   readonly #pace: Pace | undefined;
   readonly #silenceMillis: number;
 
-  /** @param pace of what is sent */
+  /** @param pace limits the upload rate */
   constructor(name: string, client: S3Client, pace?: Pace, silenceMillis = usualSilenceMillis) {
     this.name = name;
     this.#client = client;
@@ -62,7 +64,10 @@ export class Bucket {
     return `s3://${this.name}/${key}`;
   }
 
-  /** All pages. @throws StorageError */
+  /**
+   * Iterates over all pages of the listing.
+   * @throws StorageError
+   */
   async *objects(prefix: string, signal: AbortSignal): AsyncGenerator<StoredObject, void, void> {
     let token: string | undefined;
     do {
@@ -78,7 +83,10 @@ export class Bucket {
     } while (token !== undefined);
   }
 
-  /** All pages. @throws StorageError */
+  /**
+   * Iterates over all pages of the listing.
+   * @throws StorageError
+   */
   async *unfinishedUploads(prefix: string, signal: AbortSignal): AsyncGenerator<UnfinishedUpload, void, void> {
     let after: Pick<ListMultipartUploadsCommandInput, "KeyMarker" | "UploadIdMarker"> | undefined = {};
     while (after) {
@@ -94,7 +102,10 @@ export class Bucket {
     }
   }
 
-  /** The store checks the bytes against the checksum that goes with them. @throws StorageError */
+  /**
+   * Uploads an object with a checksum, which the store verifies.
+   * @throws StorageError
+   */
   async put(key: string, bytes: Buffer | string, signal: AbortSignal): Promise<void> {
     await this.#pace?.(bytes.length, signal);
     const object = { Bucket: this.name, Key: key, ...checkedBody(bytes) };
@@ -102,9 +113,10 @@ export class Bucket {
   }
 
   /**
-   * One part after the other, each checked by the store. There is no object before all have come, and after a failure no part of it.
-   * @param parts of 5 MiB at least, but for the last one
-   * @throws StorageError, and whatever `parts` throws
+   * Uploads the parts sequentially, each with a checksum that the store verifies. The object appears only after all
+   * parts have arrived. After a failure, the upload is aborted.
+   * @param parts at least 5 MiB each, except for the last one
+   * @throws StorageError, and any error of `parts`
    */
   async putParts(key: string, parts: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
     const id = await this.#begin(key, signal);
@@ -120,7 +132,7 @@ export class Bucket {
       }
       await this.#complete(key, id, done, signal);
     } catch (error) {
-      // What is left then is aborted before a later upload.
+      // If this abort fails, a later upload cleans up the parts.
       await this.abort({ key, id }, AbortSignal.timeout(abortMillis)).catch(() => {});
       throw error;
     }
@@ -135,7 +147,8 @@ export class Bucket {
   }
 
   /**
-   * All bytes of an object. The library repeats requests, but no answer that ends in the middle: here the rest of it is asked for.
+   * Yields all bytes of an object. The SDK retries requests but not truncated responses, so this method resumes them
+   * with a range request.
    * @throws StorageError
    */
   async *read(key: string, signal: AbortSignal): AsyncGenerator<Buffer, void, void> {
@@ -164,7 +177,10 @@ export class Bucket {
     }
   }
 
-  /** One by one: some stores cannot remove several at once. It is no error if there is none. @throws StorageError */
+  /**
+   * Deletes a single object, because some stores do not support batch deletion. A missing object is not an error.
+   * @throws StorageError
+   */
   async remove(key: string, signal: AbortSignal): Promise<void> {
     const object = { Bucket: this.name, Key: key };
     await this.#ask(key, signal, (options) => this.#client.send(new DeleteObjectCommand(object), options)).catch(
@@ -185,7 +201,8 @@ export class Bucket {
     try {
       await this.#ask(key, signal, (options) => this.#client.send(new CompleteMultipartUploadCommand(upload), options));
     } catch (error) {
-      // The answer to a first request was lost, and this is that of the second one. The list of objects tells whether it is so.
+      // NoSuchUpload is expected if the first request succeeded, its response was lost, and the SDK retried. The object
+      // listing confirms this later.
       if ((error as StorageError).code !== "NoSuchUpload") throw error;
     }
   }
@@ -229,7 +246,10 @@ function requireListing({ Name, KeyCount, IsTruncated, Contents }: ListObjectsV2
   throw new StorageError(place, "NotAListing", problem);
 }
 
-/** The library's own limit does not hold for the body of an answer that began at once. */
+/**
+ * Yields a response body and fails if it is idle for too long. The SDK's own timeout does not cover the body of a
+ * response that started promptly.
+ */
 async function* untilSilent(body: Readable, millis: number): AsyncGenerator<Buffer, void, void> {
   const silence = setTimeout(() => body.destroy(new Error(`nothing came for ${millis / 1_000} s`)), millis);
   try {

@@ -8,17 +8,17 @@ import { type Patience, retriesOf, usualPatience, usualSilenceMillis } from "./p
 import { proxyVariables } from "./proxy.ts";
 
 export interface StorageAccess {
-  /** Absent: Amazon's, for the region. */
+  /** Defaults to the Amazon S3 endpoint for the region. */
   readonly endpoint?: string;
-  /** Absent: the store is asked for it. */
+  /** Defaults to the region that the store reports. */
   readonly region?: string;
-  /** The bucket is the first part of the path, not of the host's name. */
+  /** Whether the bucket name is the first path segment instead of part of the host name. */
   readonly pathStyle?: boolean;
-  /** A file with the certificates, in PEM, that the store's is signed by. Absent: those of Node. */
+  /** A PEM file with the CA certificates for the store. Defaults to Node's built-in CAs. */
   readonly authorities?: string;
   /**
-   * A directory with a file each for `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and perhaps `AWS_SESSION_TOKEN`, as a mounted Secret is.
-   * Absent: what the library finds by itself, in variables, or by the identity of the pod.
+   * A directory, such as a mounted Secret, with the files `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and optionally
+   * `AWS_SESSION_TOKEN`. By default, the SDK finds credentials in environment variables or through the pod's identity.
    */
   readonly credentials?: string;
   /** Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those variables into every pod. */
@@ -27,14 +27,17 @@ export interface StorageAccess {
 }
 
 const connectionTimeout = 10_000;
-/** The library asks again five minutes before credentials end, so for each request: the old ones of a renewed Secret may be revoked. */
+/**
+ * The SDK refreshes credentials five minutes before they expire, so this lifetime makes it reread them for every
+ * request. That is needed because the old credentials of a rotated Secret may be revoked.
+ */
 const credentialsMillis = 60_000;
 
 /**
- * The rule: backups work with the stores and bucket settings that people have, without tuning. The client therefore
+ * Creates the S3 client. Backups must work with common stores and bucket settings without tuning. The client therefore
  * uses only the part of the S3 protocol that compatible stores share, and applies every transport option to every
  * request, whatever its size.
- * @throws ArchiveError when the CA file cannot be read, UsageError for an invalid proxy URL
+ * @throws ArchiveError if the CA file cannot be read, UsageError for an invalid proxy URL
  */
 export async function openClient(access: StorageAccess): Promise<S3Client> {
   const { endpoint, pathStyle = false, credentials: directory, patience = usualPatience } = access;

@@ -23,13 +23,19 @@ import { withFieldNames } from "./field-names.ts";
 import { listStored, type Storage, storageOwner } from "./stored-generations.ts";
 import { problemIn, removeSuperseded, upload } from "./upload.ts";
 
-/** As a save tells of its archive, so that whoever made the Job reads both alike; a restore needs generation, nonce and digest. */
+/**
+ * The result of a transfer. It extends the result of a save, so that the Job's creator can parse both in the same way.
+ * A restore needs the generation, nonce and digest.
+ */
 interface Transferred extends Saved {
   /** `s3://bucket/prefix/generation-<number>-<nonce>` */
   readonly location: string;
-  /** So many older ones in the bucket went. */
+  /** The number of older generations that were removed from the bucket. */
   readonly removed?: number;
-  /** Why what is old or unfinished could not be removed. The upload is good nevertheless, and the next one tries again. */
+  /**
+   * The reason why old or unfinished uploads could not be removed. The upload is still valid, and the next one retries
+   * the cleanup.
+   */
   readonly notRemoved?: string;
 }
 
@@ -45,13 +51,13 @@ const interruptedExitCode = 143;
 export interface StorageOptions {
   readonly output: Output;
   readonly signal: AbortSignal;
-  /** Of a pod: the kubelet makes this file part of its status. */
+  /** The path of the pod's termination message file, which the kubelet copies into the pod's status. */
   readonly lastWords: string | undefined;
 }
 
 /**
- * Brings archives to object storage and back, and lists what is there.
- * @param argv after the program's name
+ * Uploads, downloads or lists archives in object storage.
+ * @param argv the arguments after the program name
  * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments, 143 if `signal` interrupted it
  */
 export async function runStorageCommand(argv: readonly string[], options: StorageOptions): Promise<number> {

@@ -18,9 +18,9 @@ import { keyOf, manifestText, type Storage, type StoredGeneration } from "./stor
 import { filesAtOnce } from "./upload.ts";
 
 /**
- * Brings a generation to a volume, under its number and nonce, and reads it back there. An existing copy is kept if it is
- * intact, and replaced otherwise.
- * @throws ArchiveError; nothing of it is left on the volume then
+ * Downloads a generation to a volume under its original number and nonce, and verifies it there. An existing copy is
+ * kept if it is intact, and replaced otherwise.
+ * @throws ArchiveError, after removing the partial download
  */
 export async function download(
   storage: Storage,
@@ -41,7 +41,7 @@ export async function download(
     await getFiles(storage, generation, content, signal);
     const written = await writeManifest(generation, await manifestText(storage, stored, signal));
     if (written !== digest) throw new ArchiveError(place, "its manifest changed during the download");
-    // Every byte was unpacked when it was saved.
+    // Comparing digests is enough, because all blocks were decompressed and checked when the archive was saved.
     await requireVerified(generation, manifest, { signal, wasVerified: true });
     await markVerified(generation, digest);
   } catch (error) {

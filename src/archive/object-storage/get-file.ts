@@ -3,7 +3,7 @@ import { ArchiveError, ioError } from "../errors.ts";
 import type { Bucket } from "./bucket.ts";
 
 /**
- * Brings an object to a new file, which is on the disk when this resolves, but for the directory's entry.
+ * Downloads an object to a new file and syncs the file to disk. The directory entry is not synced.
  * @throws ArchiveError
  */
 export async function getFile(

@@ -1,15 +1,20 @@
-/** Where a cluster's archives are in a bucket. Below the prefix it is laid out as an archive volume. */
+/**
+ * The location of a cluster's archives in a bucket. The layout below the prefix is the same as on an archive volume.
+ */
 export interface StorageLocation {
   readonly bucket: string;
-  /** Empty, or with a slash at its end. */
+  /** Either empty or ending with a slash. */
   readonly prefix: string;
 }
 
-/** @param given as `s3://bucket/prefix`. @returns undefined for anything else */
+/**
+ * @param given a URL of the form `s3://bucket/prefix`
+ * @returns undefined for any other input
+ */
 export function parseLocation(given: string): StorageLocation | undefined {
   const [, bucket, path = ""] = /^s3:\/\/([A-Za-z0-9][\w.-]{1,253}[A-Za-z0-9])(?:\/(.*))?$/.exec(given) ?? [];
   const names = path.split("/").filter((name) => name !== "");
-  // Clients and proxies take these for ways up.
+  // Reject dot segments, because clients and proxies resolve them as relative paths.
   if (bucket === undefined || names.some((name) => name === "." || name === "..")) return undefined;
   return { bucket, prefix: names.map((name) => `${name}/`).join("") };
 }

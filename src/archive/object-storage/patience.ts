@@ -1,23 +1,27 @@
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
 
 export interface Patience {
-  /** Of one request. */
+  /** The maximum number of attempts for one request. */
   readonly attempts: number;
-  /** The pauses after it are twice as long each, up to 20 s. */
+  /** The delay before the first retry. It doubles with each retry, up to 20 seconds. */
   readonly firstPauseMillis: number;
-  /** A connection that is silent for so long is given up. */
+  /** A connection is closed after it has been idle for this long. */
   readonly silenceMillis?: number;
 }
 
-/** Without a byte in either direction. While Amazon's store puts parts together it sends spaces; others are silent. */
+/**
+ * The default time without traffic in either direction. Amazon S3 sends whitespace while it assembles the parts of an
+ * upload, but other stores send nothing.
+ */
 export const usualSilenceMillis = 120_000;
 
-/** An outage of one to two minutes. */
+/** Tolerates an outage of one to two minutes. */
 export const usualPatience: Patience = { attempts: 12, firstPauseMillis: 500 };
 
 /**
- * Before anything has answered: then a wrong endpoint is more likely than an outage, and somebody may be waiting. It is 8 s at least, for the
- * network of a new pod may not let it out at once.
+ * The attempt limit until a first request has succeeded. At that point a wrong endpoint is more likely than an outage,
+ * and a user may be waiting. The attempts still span at least 8 seconds, because a new pod may not have network access
+ * immediately.
  */
 const attemptsAtFirst = 6;
 const longestPauseMillis = 20_000;
@@ -25,9 +29,9 @@ const longestPauseMillis = 20_000;
 type RetryStrategy = NonNullable<S3ClientConfig["retryStrategy"]>;
 
 /**
- * Repeats what the library says may pass: no answer, HTTP 500 to 504, and refusals that ask for fewer requests. Its own strategy has an
- * allowance of 35 failures for all requests at once, which files that are brought side by side use up in seconds: an upload of hours would
- * end with the restart of a proxy.
+ * Retries the errors that the SDK classifies as transient: no response, HTTP 500 to 504, and throttling. The SDK's own
+ * strategy shares a budget of 35 failures among all requests, which parallel transfers exhaust in seconds. A proxy
+ * restart would then fail an upload that has run for hours.
  */
 export function retriesOf({ attempts, firstPauseMillis }: Patience): RetryStrategy {
   let hasAnswered = false;
@@ -38,11 +42,11 @@ export function retriesOf({ attempts, firstPauseMillis }: Patience): RetryStrate
       const count = last.getRetryCount() + 1;
       const most = hasAnswered || errorType === "THROTTLING" ? attempts : Math.min(attempts, attemptsAtFirst);
       const mayPass = errorType === "THROTTLING" || errorType === "TRANSIENT";
-      // Thrown instead of it is what the request failed with.
+      // The SDK discards this error and throws the request's original error.
       if (!mayPass || count >= most) throw new Error("not tried again");
       const longest = Math.min(firstPauseMillis * 2 ** (count - 1), longestPauseMillis);
       const asked = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), longestPauseMillis);
-      // By chance shorter, so that clients that were refused together do not come back together.
+      // Shorten the delay randomly, so that clients that were rejected together do not retry together.
       return token(count, Math.max(asked, longest * (1 + Math.random()) * 0.5));
     },
     recordSuccess() {

@@ -4,14 +4,14 @@ import { ArchiveError, ioError } from "../errors.ts";
 import { encodeFooter, type FileTotals } from "../format.ts";
 import type { Bucket } from "./bucket.ts";
 
-/** One is in memory for each file that is on its way. */
+/** One part is held in memory for each file that is being uploaded. */
 const usualPartBytes = 8 * 1024 * 1024;
-/** S3 takes no more of one object. */
+/** The S3 limit on the number of parts of one object. */
 const mostParts = 10_000;
 
 /**
- * Brings a map file to the bucket. It is read once, and compared with the manifest on the way: of a file that has changed since it was
- * verified nothing arrives.
+ * Uploads a map file. The file is read once and compared with the manifest during the upload, so no object is created
+ * for a file that has changed since it was verified.
  * @throws ArchiveError
  */
 export async function putFile(
@@ -37,7 +37,7 @@ export async function putFile(
   }
 }
 
-/** The last part comes when the whole file is known to be the manifest's. */
+/** Yields the parts of a file. The last part is yielded only after the whole file is known to match the manifest. */
 async function* partsOf(file: FileHandle, path: string, expected: FileTotals, partBytes: number) {
   const footer = encodeFooter(expected);
   const contentBytes = expected.storedBytes - footer.length;
@@ -55,7 +55,7 @@ async function* partsOf(file: FileHandle, path: string, expected: FileTotals, pa
   async function endsAsExpected(part: Buffer): Promise<boolean> {
     if (digest.digest("hex") !== expected.digest) return false;
     const { size } = await file.stat();
-    // A footer may lie in the last two parts.
+    // The footer may span the last two parts.
     const end = part.length < footer.length ? await bytesAt(file, path, contentBytes, footer.length) : part;
     return size === expected.storedBytes && end.subarray(-footer.length).equals(footer);
   }

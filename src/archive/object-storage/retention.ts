@@ -1,28 +1,34 @@
 import type { StoredGeneration } from "./stored-generations.ts";
 
 export interface Retention {
-  /** So many good generations stay. */
+  /** The number of complete generations to keep. */
   readonly keep?: number;
-  /** Good generations that are older go. */
+  /** Complete generations that are older than this many days are removed. */
   readonly days?: number;
-  /** Nonce of the one that the operator has noted as good, which stays: a newer one may be of a cluster that had just lost a part. */
+  /**
+   * The nonce of the generation that the operator has recorded as good. It is kept, because a newer one may come from a
+   * cluster that had just lost part of its data.
+   */
   readonly noted?: string;
   /** Nonce of the backup that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;
-/** What came later may belong to an upload that is under way. */
+/** An unfinished upload counts as abandoned after this time. A more recent one may still be in progress. */
 export const abandonedMillis = dayMillis;
 
 /**
- * What is older than all that stay. Only good generations count, and the newest of them stays however old it is: so what is damaged or was
- * interrupted makes nothing else go, and without a good one nothing goes at all. Where nothing bounds them only interrupted ones go.
- *
- * Those of an earlier JetCluster of the same name neither count nor go: one that was made again empty, after its namespace or its Kubernetes
- * was lost, would push out all that is left of it.
- * @param all newest first
- * @param uploaded nonce of the one that was just brought, which stays: the clock that dated the others may be ahead
+ * Returns the generations to remove, all of which are older than every retained one. Only complete generations count
+ * toward the limits, and the newest of them is kept regardless of age. A damaged or interrupted generation therefore
+ * never displaces another, and nothing is removed unless a complete one exists. Without limits, only interrupted
+ * generations are removed.
+ * Generations of an earlier JetCluster with the same name are neither counted nor removed. Otherwise a cluster that was
+ * recreated empty, after the loss of its namespace or Kubernetes cluster, would displace the only remaining copies of
+ * its data.
+ * @param all sorted newest first
+ * @param uploaded the nonce of the generation that was just uploaded. It is always kept, because the clock that dated
+ * the others may be ahead.
  */
 export function superseded(
   all: readonly StoredGeneration[],

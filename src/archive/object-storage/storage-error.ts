@@ -1,8 +1,8 @@
 import { ArchiveError } from "../errors.ts";
 
-/** The store said no, could not be reached, or went on failing when it was asked again. */
+/** The store rejected a request, was unreachable, or kept failing after retries. */
 export class StorageError extends ArchiveError {
-  /** As S3 names it, e.g. `NoSuchKey`; of the operating system where there was no answer. */
+  /** The S3 error code, such as `NoSuchKey`, or the operating system's code if there was no response. */
   readonly code: string;
   /** The HTTP status, if the store responded. */
   readonly status: number | undefined;
@@ -31,7 +31,7 @@ const full = "the store is full: give it room, or remove backups that are not ne
 const trust = "set --ca to the CA that signed the store's certificate";
 const bucketInHost = "check --endpoint, and set --path-style if the store does not have a host name for each bucket";
 
-/** What helps, by the code of S3 or of the operating system. */
+/** Remedies by S3 or operating system error code. */
 const remedies: Readonly<Record<string, string>> = {
   AccessDenied: rights,
   Forbidden: rights,
@@ -84,7 +84,7 @@ interface Failure {
 
 /**
  * @param place `s3://bucket/key`
- * @param secrets what no message may show, wherever it comes from: some servers repeat the request
+ * @param secrets values to redact from the message, because some servers echo the request
  */
 export function storageError(place: string, error: unknown, secrets: readonly string[]): StorageError {
   const {

@@ -20,17 +20,20 @@ export interface Storage extends Pick<StorageLocation, "prefix"> {
   readonly bucket: Bucket;
 }
 
-/** A generation as the bucket has it. Complete is verified: each file was compared with the manifest on its way, and the manifest came last. */
+/**
+ * A generation in a bucket. A complete one also counts as verified, because each file was compared with the manifest
+ * during the upload and the manifest was uploaded last.
+ */
 export interface StoredGeneration extends GenerationName {
   readonly content: Content;
   readonly objects: readonly StoredObject[];
-  /** When it was saved; without a manifest, when the last object of it came. */
+  /** The time of the save or, if there is no manifest, the time at which the last object was uploaded. */
   readonly madeAt: Date;
 }
 
-/** The store has put it away, as a rule of the bucket says, or somebody has just removed it. */
+/** Error codes that affect only one object: a lifecycle rule has archived it, or it was just deleted. */
 const ofOneObject = ["InvalidObjectState", "NoSuchKey"];
-/** An owner has a line of text, but the store may have anything. */
+/** A size limit for the owner file. A valid one is tiny, but the bucket may contain anything under that key. */
 const maxIdentityBytes = 64 * 1024;
 
 /** @returns undefined if the owner file was never written, or if a lifecycle rule has expired or archived it. @throws ArchiveError */
@@ -82,8 +85,9 @@ export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, sign
 }
 
 /**
- * Newest first, by when they were saved: a volume that was made anew begins at number 1 again.
- * @param only with this beginning of their directory's name
+ * Lists the generations newest first. They are sorted by save time, because numbering restarts at 1 on a recreated
+ * volume.
+ * @param directoryPrefix restricts the list to directory names with this prefix
  * @throws StorageError
  */
 export async function listStored(
@@ -109,17 +113,20 @@ export async function listStored(
   return generations.sort((a, b) => b.madeAt.getTime() - a.madeAt.getTime() || b.number - a.number);
 }
 
-/** Where a file of a generation is. */
+/** Returns the object key for a file of a generation. */
 export function keyOf({ prefix }: Pick<Storage, "prefix">, generation: GenerationName, file: string): string {
   return `${prefix}${generationDirectory(generation)}/${file}`;
 }
 
-/** As it was written. @throws ArchiveError */
+/**
+ * Downloads the manifest's text unchanged.
+ * @throws ArchiveError
+ */
 export function manifestText({ bucket, prefix }: Storage, name: GenerationName, signal: AbortSignal): Promise<string> {
   return textOf(bucket, keyOf({ prefix }, name, manifestName), maxManifestBytes, signal);
 }
 
-/** What the manifest names and the bucket does not have, or with another size. */
+/** Returns the key of the first file in the manifest that is missing from the bucket or has a different size. */
 export function missingIn(storage: Storage, manifest: Manifest, objects: readonly StoredObject[]): string | undefined {
   const bytes = new Map(objects.map((object) => [object.key, object.bytes]));
   for (const { path, storedBytes } of archivedIn(manifest).flatMap(({ files }) => files)) {
@@ -129,7 +136,10 @@ export function missingIn(storage: Storage, manifest: Manifest, objects: readonl
   return undefined;
 }
 
-/** The manifest goes first: what is left of a removal that was interrupted is no archive. @throws StorageError */
+/**
+ * Removes the manifest first, so that an interrupted removal does not leave something that looks like an archive.
+ * @throws StorageError
+ */
 export async function removeStored(storage: Storage, generation: StoredGeneration, signal: AbortSignal): Promise<void> {
   const manifest = keyOf(storage, generation, manifestName);
   await storage.bucket.remove(manifest, signal);
@@ -150,7 +160,7 @@ async function contentOf(
     read = readManifestOf(name, place, await manifestText(storage, name, signal));
   } catch (error) {
     if (!(error instanceof ArchiveError)) throw error;
-    // Any other refusal is not about this one alone.
+    // Any other storage error affects more than this generation.
     if (error instanceof StorageError && !ofOneObject.includes(error.code)) throw error;
     return { kind: "unreadable", error };
   }

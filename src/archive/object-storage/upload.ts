@@ -24,18 +24,18 @@ import {
   writeOwner,
 } from "./stored-generations.ts";
 
-/** Of each a part is in memory. */
+/** The number of files that are transferred concurrently. Each holds one part in memory. */
 export const filesAtOnce = 4;
 
 export interface Uploaded extends ReadManifest {
-  /** Why unfinished uploads could not be aborted. The archive is good nevertheless. */
+  /** The reason why unfinished uploads could not be aborted. The archive is still valid. */
   readonly notAborted?: ArchiveError;
 }
 
 /**
- * Brings a verified generation to the bucket, its manifest last. One that is there already stays as it is.
- * @param owner whose archives these are; everybody else's bucket and prefix is refused
- * @throws ArchiveError; what has arrived then is no archive, and is written over by the next attempt
+ * Uploads a verified generation, with its manifest last. A generation that is already in the bucket is left unchanged.
+ * @param owner the JetCluster that owns the archives. A prefix that belongs to another one is rejected.
+ * @throws ArchiveError. A partial upload does not count as an archive, and the next attempt overwrites it.
  */
 export async function upload(
   storage: Storage,
@@ -73,8 +73,9 @@ export async function upload(
 }
 
 /**
- * Aborts uploads that nobody finishes, which cost as much as objects and are in no list of them.
- * @param generation of this one all; of others those that are older than a day
+ * Aborts abandoned multipart uploads, which cost as much as objects but do not appear in object listings.
+ * @param generation all of its uploads are aborted. Those of other generations are aborted only if they are older than
+ * a day.
  * @throws StorageError
  */
 async function abortUnfinished(storage: Storage, generation: FoundGeneration, signal: AbortSignal): Promise<void> {
@@ -85,7 +86,11 @@ async function abortUnfinished(storage: Storage, generation: FoundGeneration, si
   }
 }
 
-/** Before an upload: what failed ones have left may be what keeps a full bucket from taking the next. @throws StorageError */
+/**
+ * Removes the leftovers of failed uploads. This runs before an upload, because they may be the reason why the bucket is
+ * full.
+ * @throws StorageError
+ */
 async function removeAbandoned(storage: Storage, signal: AbortSignal): Promise<void> {
   for (const generation of await listStored(storage, signal)) {
     const isOld = Date.now() - generation.madeAt.getTime() > abandonedMillis;
@@ -94,9 +99,11 @@ async function removeAbandoned(storage: Storage, signal: AbortSignal): Promise<v
 }
 
 /**
- * @param uploaded nonce of the generation that was just brought
- * @returns the numbers of those that were removed
- * @throws StorageError, also where one manifest cannot be had: it may be of a good one, which counts
+ * Applies the retention policy.
+ * @param uploaded the nonce of the generation that was just uploaded
+ * @returns the numbers of the removed generations
+ * @throws StorageError, also if a single manifest cannot be fetched, because it may belong to a complete generation
+ * that counts toward the limits
  */
 export async function removeSuperseded(
   storage: Storage,
@@ -118,7 +125,10 @@ async function isThere(storage: Storage, generation: FoundGeneration, digest: st
   return stored?.content.kind === "complete" && stored.content.digest === digest;
 }
 
-/** Of cleaning up, which is no failure of an upload. @throws whatever is no ArchiveError */
+/**
+ * Runs a cleanup step and returns its ArchiveError, if any, because a failed cleanup does not fail the upload.
+ * @throws any other error
+ */
 export async function problemIn(work: () => Promise<void>): Promise<ArchiveError | undefined> {
   try {
     await work();
@@ -129,7 +139,9 @@ export async function problemIn(work: () => Promise<void>): Promise<ArchiveError
   }
 }
 
-/** An answer that was lost may have been a refusal: what counts is what the store lists. */
+/**
+ * Checks that the store lists all files. A lost response may have been a rejection, so only the listing is reliable.
+ */
 async function requireAll(
   storage: Storage,
   generation: FoundGeneration,

@@ -1,3 +1,5 @@
+/** Parses the arguments with which the operator starts the archive Job. */
+
 import { randomBytes } from "node:crypto";
 import { parseArgs } from "node:util";
 import * as z from "zod";
@@ -16,68 +18,68 @@ export interface MemberService {
 }
 
 interface Common {
-  /** Where the volume is mounted. */
+  /** The mount path of the volume. */
   readonly directory: string;
-  /** The JetCluster whose volume it is. */
+  /** The JetCluster that owns the volume. */
   readonly owner: VolumeOwner;
   readonly members: readonly MemberAddress[];
   readonly clusterName: string;
   readonly nonce: string;
-  /** By the members' configuration as it is now. */
+  /** The MapStores in the members' current configuration. */
   readonly mapStores: MapStores;
   /** Maps to save and restore although they have a `map-store`. */
   readonly include: readonly string[];
   readonly healthPort: number;
 }
 
-/** Of a new archive, whether the cluster stands still or runs. */
+/** The arguments for creating an archive, whether the cluster is quiesced or running. */
 export interface Archiving extends Common {
   /** UID of the JetCluster. */
   readonly uid: string;
   readonly size: number;
-  /** Verified generations of its kind that stay, this one among them. */
+  /** The number of verified generations of this kind to keep, including the new one. */
   readonly keep: number;
-  /** Nonce of the archive that the cluster has until then, which stays beside these. */
+  /** The nonce of the cluster's current archive, which is kept in addition to those. */
   readonly noted?: string;
   /** Nonce of the generation that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
   readonly exclude: readonly string[];
   /** The configurations in the members' file. All others were added at run time. */
   readonly declared?: DeclaredNames;
-  /** `Any`: all others are saved although there is no whole snapshot of one job. */
+  /** `Any` saves the other jobs even if one job has no complete snapshot. */
   readonly snapshots: "Whole" | "Any";
 }
 
 export interface SaveTask extends Archiving {
   readonly does: "save";
-  /** Beside these: whether a client that is still connected matters. */
+  /** Applies when there are stuck jobs. `Gone` fails the save if a client is still connected. */
   readonly clients: "Gone" | "Any";
-  /** Jobs that are saved as of their last whole snapshot, although they do not come to rest. */
+  /** The stuck jobs, which cannot be suspended and are saved as of their last complete snapshot. */
   readonly busy: readonly JobId[];
   /** `Drop`: the stop continues even if write-behind MapStores cannot write their queues. */
   readonly unwritten: "Fail" | "Drop";
   readonly storePatienceMillis: number;
 }
 
-/** Of a cluster that goes on working. */
+/** The arguments for backing up a running cluster. */
 export interface BackupTask extends Archiving {
   readonly does: "backup";
-  /** A name that has the addresses of all members: whoever is there by then is copied. */
+  /** A DNS name that resolves to all members. The members that exist at the time of the backup are copied. */
   readonly membersOf?: MemberService;
-  /** The engine's id of the cluster that is to be copied, and no other. */
+  /** The engine's ID of the cluster to copy. Any other cluster is rejected. */
   readonly clusterId?: string;
-  /** Copied from the members at most; undefined: as many as there are. */
+  /** The maximum rate at which data is read from the members. Undefined means unlimited. */
   readonly bytesPerSecond?: number;
-  /** Older ones go for this one, but for the noted one. */
+  /** Backups that are older than this many days are removed after this one, except for the `noted` one. */
   readonly keepDays?: number;
 }
 
 export interface RestoreTask extends Common {
-  /** `check` ends when all of the archive has been read. */
+  /** `check` only reads and verifies the archive. */
   readonly does: "restore" | "check";
   readonly generation: number;
   readonly digest: string;
-  /** No job needs more members than these afterwards: the user has accepted it. */
+  /** An upper limit for the quorum of each job, which the user has accepted. */
   readonly mostQuorum?: number;
   readonly jobs?: RestoredAs;
   readonly unrestorable: "Fail" | "Skip";
@@ -130,7 +132,7 @@ const address = z
     return { host: given.slice(0, colon).replace(/^\[|\]$/g, ""), port: Number(given.slice(colon + 1)) };
   });
 
-/** JSON. */
+/** The value is JSON. */
 const mapStores = z
   .string()
   .default("{}")
@@ -189,7 +191,7 @@ const backup = z
     ...archiving,
     keep: number(1, 100),
     "keep-days": number(1, 99_999).optional(),
-    // Kubernetes starts it by schedule, each time with the same arguments.
+    // The nonce is generated here, because a CronJob starts every backup with the same arguments.
     nonce: nonce.default(() => randomBytes(8).toString("hex")),
     size: number(1, 99).optional(),
     member: z.array(address).default([]),
@@ -220,14 +222,14 @@ const accepted = {
   save: save.transform((given) => ({ does: "save" as const, ...given })),
   backup: backup.transform((given) => ({ does: "backup" as const, ...given })),
   restore: restore.transform((given) => ({ does: "restore" as const, ...given })),
-  // Of the cluster that goes back to its archive no member may answer.
+  // Members are optional, because a cluster that is going back to its archive may have none that respond.
   check: restore
     .extend({ member: z.array(address).default([]) })
     .transform((given) => ({ does: "check" as const, ...given })),
 };
 
 /**
- * What the operator starts the Job with.
+ * Parses the arguments of the given command.
  * @throws UsageError that names the flag and its value
  */
 export function parseTask(does: Task["does"], argv: readonly string[]): Task {

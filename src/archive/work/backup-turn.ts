@@ -2,12 +2,13 @@ import { rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-/** So many signs of life may be missed before their author counts as killed. */
+/** The holder is presumed dead after this many missed heartbeats. */
 const missedAtMost = 15;
 
 /**
- * Waits until no other backup works in this directory. Kubernetes does not keep one that a user starts apart from one by schedule, and each would
- * remove what the other is writing as left over. The holder touches a file, and those that wait look whether it changes: no clocks are compared.
+ * Waits until no other backup is using the directory, and locks it. Kubernetes does not prevent a manual backup from
+ * overlapping a scheduled one, and each would remove the other's files as leftovers. The holder touches the lock file
+ * regularly and waiters watch it for changes, so no clocks are compared.
  */
 export async function takeTurn(directory: string, signal: AbortSignal, beatMillis = 1_000): Promise<AsyncDisposable> {
   const file = join(directory, "in-use");
@@ -30,7 +31,10 @@ export async function takeTurn(directory: string, signal: AbortSignal, beatMilli
   };
 }
 
-/** A volume that is full or read-only is for the backup itself to make room on, or to name. */
+/**
+ * Tries to create the lock file, and returns true if it already exists. Other errors are ignored, because the backup
+ * itself frees space on a full volume or reports a full or read-only one.
+ */
 function isTaken(file: string): Promise<boolean> {
   return writeFile(file, "", { flag: "wx" }).then(
     () => false,

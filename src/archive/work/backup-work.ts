@@ -9,8 +9,9 @@ import { leaveRoomForStop, makeRoom, removeAged } from "./room.ts";
 import { keepCopy, type SaveOptions } from "./save-work.ts";
 
 /**
- * Copies a cluster that goes on working, and reads everything back. Its archives have a directory of their own beside those of stops: neither
- * kind counts for the other's `keep`, and none is taken for what the cluster is to start from.
+ * Backs up a running cluster and verifies the copy. Backups are stored in their own directory, apart from stop
+ * archives. Neither kind counts toward the other's `keep`, and a backup is never mistaken for the archive that the
+ * cluster should start from.
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
 export async function backUp(task: BackupTask, options: SaveOptions): Promise<Saved> {

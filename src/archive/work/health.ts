@@ -2,15 +2,18 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { OnProgress, Progress } from "../progress.ts";
 
-/** What the Job tells while it works: whether it can begin, and how far it is. */
+/** Reports the Job's readiness and progress while it runs. */
 export interface WorkHealth extends AsyncDisposable {
   readonly port: number;
-  /** The volume has room and every member answers: the operator may stop the cluster. */
+  /** Reports that the volume has enough space and all members respond, so the operator may stop the cluster. */
   ready(): void;
   progress(now: Progress): void;
 }
 
-/** `/readyz` for the kubelet, `/progress` as JSON. @param port 0 = any free one. */
+/**
+ * Serves `/readyz` for the kubelet and `/progress` as JSON.
+ * @param port 0 selects any free port
+ */
 export async function serveHealth(port: number, onProgress?: OnProgress): Promise<WorkHealth> {
   let isReady = false;
   let last: Progress | undefined;

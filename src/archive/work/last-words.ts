@@ -3,10 +3,14 @@ import { printableName } from "../../terminal/printable.ts";
 import type { Output } from "../command/command.ts";
 import { ArchiveRefusedError } from "../refusal.ts";
 
-/** What the kubelet takes at most. */
+/** The kubelet limits the size of a termination message. */
 const lastWordsLimit = 4_000;
 
-/** Without them the operator knows less, but nothing is lost. @param file that the kubelet makes part of the pod's status */
+/**
+ * Writes the pod's termination message. A failure is only logged, because the operator then has less information but no
+ * data is lost.
+ * @param file the file that the kubelet copies into the pod's status
+ */
 export async function speak(file: string, text: string, { complain }: Output): Promise<void> {
   try {
     await writeFile(file, text.slice(0, lastWordsLimit));
@@ -16,8 +20,9 @@ export async function speak(file: string, text: string, { complain }: Output): P
 }
 
 /**
- * Why the work did not end well, for status: a refusal begins with its word, which docs/troubleshooting.md explains, and the job that it
- * is about. `readRefusal` in src/core/evidence/archive.ts reads both.
+ * Formats an error as a termination message, which ends up in the status. An ArchiveRefusedError starts with its reason
+ * code, which docs/troubleshooting.md explains, and the affected job. `readRefusal` in src/core/evidence/archive.ts
+ * parses both.
  */
 export function lastWordsOf(error: unknown): string {
   const text = printableName(error instanceof Error ? error.message : String(error));

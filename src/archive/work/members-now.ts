@@ -3,7 +3,10 @@ import type { MemberAddress } from "../../engine/addresses.ts";
 import { ArchiveRefusedError } from "../refusal.ts";
 import type { MemberService } from "./arguments.ts";
 
-/** Who the members are now. Pods that have no address yet are not among them. @throws ArchiveRefusedError */
+/**
+ * Resolves the current members through DNS. Pods that have no address yet are not included.
+ * @throws ArchiveRefusedError
+ */
 export async function membersNow({ name, port }: MemberService): Promise<MemberAddress[]> {
   try {
     const found = await lookup(name, { all: true });

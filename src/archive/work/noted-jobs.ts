@@ -5,20 +5,27 @@ import { isStill } from "../save.ts";
 import type { NotedJob } from "../saved-jobs.ts";
 
 const askMillis = 200;
-/** Each list and each look is a connection, of which the members' logs tell: every second while jobs may still come, then less often. */
+/**
+ * Each job list and each cluster check opens a connection, which the members log. They therefore run every second while
+ * new jobs may still arrive, and less often after this many polls.
+ */
 const asksAtFirst = 300;
 const asksBetweenLists = { atFirst: 5, later: 150 };
 
-/** The jobs that there are, as the engine names them now. @throws as `liveJobs` */
+/**
+ * Returns the current jobs with their engine status.
+ * @throws the same errors as `liveJobs`
+ */
 export async function noteJobs(cluster: OpenCluster): Promise<NotedJob[]> {
   return (await liveJobs(cluster)).map(({ id, status }) => ({ id, status }));
 }
 
 /**
- * Waits until the cluster is in a state in which it is copied. Until the operator keeps clients out, more jobs may come: these are noted, too. One that was suspended when it was first seen counts as suspended, whatever the cause: only the operator knows
- * which ones it has suspended itself, and lets no others go on after a restore.
- * @param whileWaiting Called after each list of jobs, as long as the cluster has not stopped.
- * @returns the noted jobs, and those that came since
+ * Waits until the cluster is in a state in which it can be saved. More jobs may be submitted until the operator blocks
+ * clients, and these are recorded too. A job that was suspended when first observed is recorded as suspended, whatever
+ * the cause. Only the operator knows which jobs it suspended itself, and it resumes no others after a restore.
+ * @param whileWaiting called after each job list, as long as the cluster has not stopped
+ * @returns the given jobs and those that were submitted since
  */
 export async function untilStill(
   cluster: OpenCluster,
@@ -31,8 +38,8 @@ export async function untilStill(
     const isDue = asks % (asks < asksAtFirst ? asksBetweenLists.atFirst : asksBetweenLists.later) === 0;
     const isListed = isDue || isStill(await cluster.maps.state(), busy);
     const state = isListed ? (await cluster.maps.look()).state : undefined;
-    // After the look: to a PASSIVE cluster no job comes any more. A list that is not had fails nothing yet: who is in none of them is
-    // refused when it is copied.
+    // List the jobs after reading the state, because a PASSIVE cluster accepts no new jobs. A failed list is not an
+    // error yet: the copy rejects any job that appeared in no list.
     for (const job of isListed ? await noteJobs(cluster).catch(() => []) : []) {
       if (tellsMore(job, all.get(job.id))) all.set(job.id, job);
     }
@@ -42,7 +49,10 @@ export async function untilStill(
   }
 }
 
-/** A job that was on its way to run, and does. What was suspended when it was noted stays so. */
+/**
+ * Whether to update the record: the job is new, or it was starting and now runs. A job that was recorded as suspended
+ * stays so.
+ */
 function tellsMore(now: NotedJob, before: NotedJob | undefined): boolean {
   return before === undefined || (now.status === "RUNNING" && before.status !== "SUSPENDED");
 }

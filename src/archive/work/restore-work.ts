@@ -8,8 +8,8 @@ import type { SaveOptions } from "./save-work.ts";
 import { streams } from "./streams.ts";
 
 /**
- * Takes exactly the archive that was noted when it was saved, reads all of it before anything is written, and fills the
- * cluster with it. May be repeated after a failure at any point. Starts no job. Where it is only to be checked it ends before that.
+ * Opens exactly the archive that was recorded at save time, verifies all of it, and then restores it into the cluster.
+ * It can be repeated after a failure at any point, and it starts no jobs. A `check` task ends after the verification.
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
 export async function restore(task: RestoreTask, { access, health, signal }: SaveOptions): Promise<Saved> {
@@ -35,16 +35,22 @@ export async function restore(task: RestoreTask, { access, health, signal }: Sav
   return { ...resultOf({ ...noted, manifest }, began), ...jobsRestored(manifest, restored), ...skipped };
 }
 
-/** One list of jobs and no more: last words that are cut cannot be read, and the archive would be restored again and again. */
+/**
+ * Returns at most one list of jobs for the result. A truncated termination message cannot be parsed, and the archive
+ * would then be restored again and again.
+ */
 export function jobsRestored(manifest: Manifest, { exportedSnapshots, withoutState = [] }: Restored) {
   if (exportedSnapshots === undefined) return { names: [], ...jobsBefore(manifest) };
   return { names: [], exportedSnapshots, withoutState: fitting(withoutState) };
 }
 
-/** The pod's last words have room for so many ids. */
+/** The number of job IDs that fit into the termination message. */
 const namedAtMost = 150;
 
-/** The operator's ledger knows this only of jobs that it stopped itself. */
+/**
+ * Reports which jobs were running when the archive was made. The operator's ledger has this information only for jobs
+ * that the operator stopped itself.
+ */
 function jobsBefore({ jobs }: Manifest): Pick<Saved, "ran" | "rested"> {
   const idsOf = (isResting: boolean) =>
     jobs.filter(({ statusBefore }) => (statusBefore === "SUSPENDED") === isResting).map(({ id }) => id);

@@ -2,7 +2,10 @@ import { sqlCatalog } from "../../hazelcast/sql-catalog.ts";
 import type { ArchiveName } from "../keep-generation.ts";
 import { archivedIn, type Manifest, storedBytesOf } from "../manifest.ts";
 
-/** The operator reads this as the pod's last words: at most 4 kB, so no list of jobs or maps is in it. */
+/**
+ * The result of a Job, which the operator reads from the pod's termination message. That is limited to 4 kB, so it has
+ * no complete list of jobs or maps.
+ */
 export interface Saved {
   readonly generation: number;
   readonly nonce: string;
@@ -12,36 +15,45 @@ export interface Saved {
   readonly entries: number;
   readonly bytes: number;
   readonly jobs: number;
-  /** Of a cluster that ran: jobs that are not in it. The manifest names them, with the reasons. */
+  /** For a live backup, the number of omitted jobs. The manifest names them and gives the reasons. */
   readonly jobsLeftOut?: number;
   /** ISO 8601. */
   readonly savedAt: string;
-  /** Of a cluster that ran: when the copy began. */
+  /** For a live backup, the time at which the copy began. */
   readonly since?: string;
-  /** Members that one of the jobs needs at most. */
+  /** The largest quorum of any job. */
   readonly quorum: number;
-  /** Of the jobs, or the ids of those without one; as many as there is room for. */
+  /** As many job names as fit. A job without a name is listed by its ID. */
   readonly names: readonly string[];
-  /** Of a restored one: the jobs that ran or the others, whichever are fewer; neither where there are too many of both. */
+  /**
+   * After a restore, `ran` lists the jobs that were running or `rested` lists the suspended ones, whichever list is
+   * shorter. Both are absent if both lists are too long.
+   */
   readonly ran?: readonly string[];
   readonly rested?: readonly string[];
-  /** Of a restore into another line of the engine: jobs whose state waits for them. The cluster has the names (`EngineJobs.exportedSnapshots`). */
+  /**
+   * After a restore into another minor version, the number of jobs whose state was exported.
+   * `EngineJobs.exportedSnapshots` reads their names from the cluster.
+   */
   readonly exportedSnapshots?: number;
-  /** The same: the jobs that have none, as many as there is room for. */
+  /** After a restore into another minor version, as many of the jobs without state as fit. */
   readonly withoutState?: readonly string[];
   /** The number of objects in the SQL catalog. Absent if there are none. */
   readonly sqlObjects?: number;
   /** What a stop did not save, or what a restore skipped, as `kind/name`. See `shortList`. */
   readonly dropped?: readonly string[];
-  /** Of the files on the volume. */
+  /** The size of the files on the volume. */
   readonly storedBytes: number;
-  /** Of a save: the same of each older archive that `keep` leaves beside it, newest first. */
+  /** After a save, the size of each older archive that `keep` retains, newest first. */
   readonly olderStoredBytes?: readonly number[];
-  /** From the first entry that was copied, or restored, until all was done. */
+  /** The time from the first copied or restored entry until completion. */
   readonly millis: number;
 }
 
-/** What the operator is told of an archive. @param began when the work on it began, by `performance.now()` */
+/**
+ * Builds the result that is reported to the operator.
+ * @param startedAt the value of `performance.now()` when the work began
+ */
 export function resultOf(
   { number, nonce, digest, manifest }: ArchiveName & { readonly manifest: Manifest },
   began: number,
@@ -65,7 +77,7 @@ export function resultOf(
   };
 }
 
-/** The first of them, as many as half of a pod's last words hold. */
+/** Returns as many leading names as fit into `bytes`, which defaults to half of a termination message. */
 export function fitting(names: readonly string[], bytes = 2_000): string[] {
   let left = bytes;
   return names.filter((name) => {
@@ -74,13 +86,13 @@ export function fitting(names: readonly string[], bytes = 2_000): string[] {
   });
 }
 
-/** Shortens a list to what the termination message has room for beside the jobs. A last entry counts what was cut. */
+/** Shortens a list to the space that the termination message has beside the jobs. A last item counts what was cut. */
 export function shortList(items: readonly string[]): string[] {
   const shown = fitting(items, 600);
   return shown.length < items.length ? [...shown, `and ${items.length - shown.length} more`] : shown;
 }
 
-/** Of all maps and structures. */
+/** Sums a count over all maps and data structures. */
 export function totalOf(manifest: Manifest, count: "entries" | "bytes"): number {
   return archivedIn(manifest).reduce((all, each) => all + each[count], 0);
 }

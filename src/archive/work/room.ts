@@ -8,11 +8,11 @@ import { backupsOn, claimVolume, requireWritable } from "../volume.ts";
 import type { Archiving, BackupTask } from "./arguments.ts";
 
 /**
- * Before anything is stopped: the volume is this cluster's, takes files, and has room for one more archive. What interrupted
- * saves have left goes first, and what is too many by `keep`: a user who has lowered it to make room has that room now. The
- * newest good one stays, and the noted one.
- * @returns bytes of the files of each verified archive on it, newest first
- * @throws ArchiveError that names the volume, with what helps
+ * Checks, before anything is stopped, that the volume belongs to this cluster, is writable and has space for another
+ * archive. It first removes the leftovers of interrupted saves and the archives beyond `keep`, so that lowering `keep`
+ * frees space immediately. The newest verified archive and the `noted` one are always kept.
+ * @returns the size in bytes of each verified archive, newest first
+ * @throws ArchiveError that names the volume and a remedy
  */
 export async function makeRoom({ directory, owner, keep, noted, pinned }: Archiving): Promise<number[]> {
   await claimVolume(directory, owner);
@@ -20,7 +20,7 @@ export async function makeRoom({ directory, owner, keep, noted, pinned }: Archiv
     await removeInterrupted(each);
     await removeUnverified(each, noted);
   }
-  // One that cannot be removed takes room, which is measured below.
+  // An archive that cannot be removed reduces the free space, which is checked below.
   await removeOlder(directory, keep, [noted, pinned]);
   await requireWritable(directory);
   const sizes = await verifiedSizes(directory);
@@ -30,8 +30,8 @@ export async function makeRoom({ directory, owner, keep, noted, pinned }: Archiv
 }
 
 /**
- * A stop that finds no room is refused, so a backup must not take it. Asked when the backup is written, for nobody knows before how large
- * the first one gets.
+ * Checks that a backup leaves enough space for the next stop, which would otherwise be refused. The check runs after
+ * the backup is written, because the size of the first backup is not known in advance.
  * @throws ArchiveError
  */
 export async function leaveRoomForStop(volume: string, backupBytes: number): Promise<void> {
@@ -42,7 +42,11 @@ export async function leaveRoomForStop(volume: string, backupBytes: number): Pro
 
 const dayMillis = 24 * 60 * 60 * 1_000;
 
-/** After a good backup, so that age alone never leaves a cluster without one. @throws ArchiveError */
+/**
+ * Removes backups that are older than `keepDays`. It runs after a successful backup, so that age alone never leaves a
+ * cluster without one.
+ * @throws ArchiveError
+ */
 export async function removeAged(
   {
     directory,
@@ -68,7 +72,10 @@ async function verifiedSizes(volume: string): Promise<number[]> {
   return verified.map(storedBytesOf);
 }
 
-/** The first archive has nothing to be compared with; a volume that fills up while it is written ends the save, and the cluster goes on. */
+/**
+ * No size estimate exists for the first archive. If the volume fills up while it is written, the save fails and the
+ * cluster resumes.
+ */
 async function requireRoom(volume: string, needed: number, why: string): Promise<void> {
   const free = await freeBytes(volume);
   if (free >= needed) return;

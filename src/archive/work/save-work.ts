@@ -25,8 +25,9 @@ export interface SaveOptions {
 }
 
 /**
- * Finds room and members, says that it is ready, waits until the cluster stands still, copies it, reads everything back.
- * Only then an older archive may go for it; after a failure nothing of the new one is left.
+ * Checks the volume and the members, reports readiness, and waits until the cluster is quiesced. It then copies the
+ * cluster and verifies the copy. Only after that may the new archive displace an older one. After a failure, the new
+ * archive is removed.
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
 export async function save(task: SaveTask, options: SaveOptions): Promise<Saved> {
@@ -49,12 +50,15 @@ export async function save(task: SaveTask, options: SaveOptions): Promise<Saved>
 
 interface Copying {
   readonly files: FileWork;
-  /** As `makeRoom` gives them. */
+  /** The sizes of the existing archives, as returned by `makeRoom`. */
   readonly older: readonly number[];
   copy(request: CopyRequest, generation: Generation): Promise<Manifest>;
 }
 
-/** Keeps what is copied in the task's directory, once all of it has been read back. @throws as `keepGeneration` */
+/**
+ * Copies the cluster into a new generation in the task's directory, and keeps it once it is verified.
+ * @throws the same errors as `keepGeneration`
+ */
 export async function keepCopy(
   task: Archiving,
   { access, health, signal }: SaveOptions,
@@ -79,7 +83,8 @@ export async function keepCopy(
 }
 
 /**
- * Says that all members are reached, and waits for the operator: it suspends the jobs and then changes the cluster's state.
+ * Reports readiness once all members are reachable, then waits for the operator to suspend the jobs and change the
+ * cluster's state.
  * @throws ArchiveRefusedError if a write-behind MapStore cannot write its queue, unless the user has accepted that
  */
 async function standingStill(task: SaveTask, { access, health, signal }: SaveOptions): Promise<StoppedCluster> {

@@ -1,2 +1,4 @@
-/** What is read at once: partitions of the cluster by a save, files of the archive by a restore. */
+/**
+ * The number of partitions that a save reads concurrently, and the number of files that a restore reads concurrently.
+ */
 export const streams = { save: 8, restore: 4 } as const;

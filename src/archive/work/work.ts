@@ -13,15 +13,16 @@ import { save } from "./save-work.ts";
 export interface WorkOptions {
   readonly output: Output;
   readonly signal: AbortSignal;
-  /** Where the pod's last words go; the kubelet makes them part of the pod's status. */
+  /** The path of the pod's termination message file, which the kubelet copies into the pod's status. */
   readonly lastWords: string;
-  /** Default: pod addresses, loopback refused. */
+  /** The addresses that may be connected to. By default, pod addresses are allowed and loopback is rejected. */
   readonly addresses?: AddressPolicy;
 }
 
 /**
- * `archive save …`, `archive backup …`, `archive restore …` and `archive check …`, as the operator's Job runs them.
- * @returns the exit code: 0, 1 when it failed, 2 for arguments that are not accepted; why is in the pod's last words
+ * Runs `archive save`, `archive backup`, `archive restore` or `archive check` in the operator's Job. The result or the
+ * error is written to the pod's termination message.
+ * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments
  */
 export async function runWork(does: Task["does"], argv: readonly string[], options: WorkOptions): Promise<number> {
   try {

@@ -51,7 +51,7 @@ export const backupCreate = defineCommand({
   },
 });
 
-/** The time that the operator gets to update the CronJob after a spec edit or the end of an operation. */
+/** How long to wait for the operator to update the CronJob after a spec edit or the end of an operation. */
 const cronJobUpdateMillis = 15_000;
 
 function readyForBackup(session: Session, word: string): Promise<{ cluster: JetCluster; cronJob: V1CronJob }> {
@@ -90,7 +90,7 @@ function makesCompleteBackups(cronJob: V1CronJob, { spec }: JetCluster): boolean
   return args.some((argument) => argument.startsWith("--cluster-id=")) && uploads === (spec.backup?.to !== undefined);
 }
 
-/** The same Job as from `kubectl create job --from`. The operator recognizes a backup by its owner. */
+/** Builds the same Job as `kubectl create job --from` does. The operator recognizes a backup by its owner. */
 function jobFrom({ metadata: { name = "", uid = "" } = {}, spec }: V1CronJob): V1Job {
   const { metadata, ...template } = spec?.jobTemplate ?? {};
   return {

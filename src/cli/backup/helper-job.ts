@@ -9,10 +9,13 @@ import { conditionOf, namespacedName } from "../clusters.ts";
 import { Refused } from "../errors.ts";
 import type { Session } from "../session.ts";
 
-/** The time that a pod gets to find a node, attach the volume and pull the image. */
+/** How long a pod may take to be scheduled, attach the volume and pull the image. */
 export const podStartMillis = 300_000;
 
-/** The CronJob is the only object in the namespace that names the archive image. @throws Refused if there is none */
+/**
+ * Reads the backup CronJob, which is the only object in the namespace that names the archive image.
+ * @throws Refused if there is none
+ */
 export async function readBackupCronJob(session: Session, cluster: JetCluster): Promise<V1CronJob> {
   const { namespace, name } = cluster.metadata;
   if (!cluster.spec.backup) {
@@ -45,7 +48,7 @@ export interface JobRef {
   readonly uid: string;
 }
 
-/** @param job has a `generateName` */
+/** @param job must have a `generateName` */
 export async function createJob({ client, namespace }: Session, job: V1Job): Promise<JobRef> {
   const collection = { resource: resources.jobs, namespace, name: "" };
   const { metadata } = await client.create<V1Job>(collection, job, { fieldManager: "kubectl-jet" });

@@ -47,12 +47,15 @@ export async function findCopies(
     const pod = await finishedPod(session, job, places);
     return (await Promise.all(places.map((place) => copiesIn(session, pod, place)))).flat();
   } finally {
-    // The Job's time to live removes it if this fails.
+    // If the deletion fails, the Job is removed when its time to live expires.
     await session.client.delete(job, { uid: job.uid, propagationPolicy: "Background" }).catch(() => {});
   }
 }
 
-/** The Job has neither the CronJob as its owner nor the label that the operator watches, so the operator never takes it for a backup. */
+/**
+ * The Job has neither the CronJob as its owner nor the label that the operator watches, so the operator never mistakes
+ * it for a backup.
+ */
 function inventoryJob(
   cluster: JetCluster,
   cronJob: V1CronJob,

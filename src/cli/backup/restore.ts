@@ -78,7 +78,7 @@ async function restore(context: Context, id: string, place: BackupPlace | undefi
   return await awaitReady(context, request);
 }
 
-/** The ledger is read directly, because the status does not say whether the operator has fulfilled a request. */
+/** Reads the ledger directly, because the status does not show whether the operator has fulfilled a request. */
 async function ledgerOf({ session, initial: { metadata } }: Context): Promise<Ledger | undefined> {
   const { namespace, name } = metadata;
   const ref = { resource: resources.statefulSets, namespace, name: childNames(name).statefulSet };
@@ -87,7 +87,7 @@ async function ledgerOf({ session, initial: { metadata } }: Context): Promise<Le
   return reading.kind === "ledger" ? reading.ledger : undefined;
 }
 
-/** The fulfilled request that the cluster is starting from now, if any. */
+/** Returns the fulfilled restore request that the cluster is currently starting from, if any. */
 function startingRequest({ spec }: JetCluster, ledger: Ledger | undefined): RestoreRequest | undefined {
   const isStarting =
     !spec.suspend && spec.replicas > 0 && (ledger?.stopped?.lossless || ledger?.operation?.kind === "Start");
@@ -112,7 +112,10 @@ function refuseUnrestorable(session: Session, cluster: JetCluster): void {
   );
 }
 
-/** A single patch does both, so that the retention of the stop already spares the requested archive. */
+/**
+ * Stops the cluster and requests the restore in a single patch, so that the retention that runs during the stop keeps
+ * the requested archive.
+ */
 async function stopAndRequest({ session, initial }: Context, request: RestoreRequest): Promise<void> {
   await edit(session, initial.metadata.name, (cluster) => {
     const { metadata, spec } = cluster;
@@ -126,7 +129,10 @@ async function stopAndRequest({ session, initial }: Context, request: RestoreReq
   });
 }
 
-/** @returns the value of the annotation. @throws Refused if the request no longer applies */
+/**
+ * @returns the value of the annotation
+ * @throws Refused if the request no longer applies
+ */
 function requireRequest(cluster: JetCluster, request: RestoreRequest): string {
   const value = restoreValue(cluster.metadata, request);
   if (cluster.metadata.annotations?.[annotation.restore] === value) return value;
@@ -177,7 +183,10 @@ const isObserved = ({ metadata, status }: JetCluster) => status?.observedGenerat
 /** The operator retries every minute, so a failure from before this command may have been fixed already. */
 const retryMillis = 90_000;
 
-/** Shows what the operator is doing. @throws Refused if it is stalled, or does not react */
+/**
+ * Shows what the operator is doing, or that it has not processed the change yet.
+ * @throws Refused if the operator is stalled
+ */
 function followStatus({ initial, show }: Context, cluster: JetCluster, waitedMillis: number, advice: string): void {
   if (!isObserved(cluster)) {
     if (waitedMillis > retryMillis) show("Waiting for the operator to process the change. Check that it is running.");

@@ -12,7 +12,7 @@ const maxOptions = 128;
 
 export function importJavaOptions(key: string, options: unknown, draft: Draft): void {
   const text = [options].flat().join(" ");
-  // The spec takes one word for each option.
+  // Each option must be a single word in the spec.
   const words = text.replace(/(--add-\w+)\s+/g, "$1=").split(/\s+/);
   const distinct = [...new Set(words)].filter((word) => word !== "");
   if (distinct.length > maxOptions)
@@ -23,7 +23,7 @@ export function importJavaOptions(key: string, options: unknown, draft: Draft): 
 function importJavaOption(parent: string, option: string, draft: Draft): void {
   const [name = "", ...rest] = option.split("=");
   const value = rest.join("=");
-  // Without the value, which can be a secret.
+  // Notes name the option without its value, which can be a secret.
   const key = `${parent} ${name}`;
   const property = name.startsWith("-D") ? name.slice(2) : "";
   // An initial heap size could exceed the maximum that the operator derives from the memory limit.

@@ -2,7 +2,7 @@ import { engineContainerName } from "../../api/names.ts";
 import type { Draft } from "./draft.ts";
 import { booleanOf, listOf, type Tree, take, treeOf, valueAt } from "./tree.ts";
 
-/** Converts the chart's values for the members' pods that have another shape in the spec. */
+/** Converts the chart's pod-related values that have a different shape in the spec. */
 export function importPod(values: Tree, draft: Draft): void {
   importMetadata(values, ["commonLabels", "podLabels"], "podMetadata.labels", draft);
   importMetadata(values, ["commonAnnotations", "annotations"], "podMetadata.annotations", draft);
@@ -40,14 +40,14 @@ function importSecurityContext(values: Tree, draft: Draft): void {
   }
 }
 
-/** An account that the chart created is deleted with its release, so only an existing one is used. */
+/** A ServiceAccount that the chart created is deleted with its release, so only a pre-existing one is used. */
 function importServiceAccount(values: Tree, draft: Draft): void {
   if (booleanOf(valueAt(values, ["serviceAccount", "create"])) !== false) return;
   const name = take(values, "serviceAccount.name");
   if (name !== undefined) draft.move("serviceAccount.name", "podTemplate.spec.serviceAccountName", name);
 }
 
-/** Names and paths are the chart's, because init containers and the engine configuration may refer to them. */
+/** These names and paths match the chart's, because init containers and the engine configuration may refer to them. */
 const volumes = [
   { key: "customVolume", name: "hazelcast-custom", mountPath: "/data/custom" },
   { key: "externalVolume", name: "hazelcast-external", mountPath: "/data/external" },
@@ -83,7 +83,7 @@ function adjustScheduling(draft: Draft): void {
       "check its selectors. Member pods have the label jet-operator.io/cluster instead of the chart's labels";
     draft.note("warning", "affinity.podAntiAffinity", advice);
   }
-  // Kubernetes treats an empty text as an absent field, but the CRD refuses it.
+  // Kubernetes treats an empty string as an absent field, but the CRD rejects it.
   for (const toleration of listOf(draft.get("scheduling.tolerations")).map(treeOf)) {
     for (const key of Object.keys(toleration)) if (toleration[key] === "") delete toleration[key];
   }

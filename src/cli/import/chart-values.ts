@@ -65,7 +65,7 @@ export function isChartValues(tree: Tree): boolean {
   return !isEngineFile && [...chartOnlyKeys, "hazelcast.licenseKey"].some(has);
 }
 
-/** Takes the values that it converts out of `values`, and explains the rest. */
+/** Removes the values that it converts from `values`, and adds a note for each remaining one. */
 export function importChartValues(values: Tree, draft: Draft): void {
   // Helm treats a null as an absent value, and the chart's templates do the same with empty ones.
   removeNulls(values, "");
@@ -87,7 +87,10 @@ export function importChartValues(values: Tree, draft: Draft): void {
   }
 }
 
-/** Only the two levels that the chart defines: further down, `emptyDir: {}` and a label with an empty value have a meaning. */
+/**
+ * Removes empty values only from the two levels that the chart defines. Further down, `emptyDir: {}` and a label with
+ * an empty value are meaningful.
+ */
 function removeEmpty(values: Tree): void {
   const isEmpty = (value: unknown) =>
     value === "" || (typeof value === "object" && Object.keys({ ...value }).length === 0);

@@ -20,14 +20,16 @@ export interface ImportOptions {
 export interface Conversion {
   /** The JetCluster as YAML. Undefined if one of the notes is an error. */
   readonly manifest: string | undefined;
-  /** The most important ones come last, where a terminal shows them. */
+  /** The most important notes come last, so that they stay visible in a terminal. */
   readonly notes: readonly Note[];
 }
 
 const newestJetVersion = "4.5.4";
 const noteOrder: readonly Note["kind"][] = ["moved", "changed", "dropped", "warning", "error"];
 
-/** `kubectl apply` stores the manifest in an annotation, and all annotations together may have 256 KiB. */
+/**
+ * `kubectl apply` stores the manifest in an annotation, and the total size of all annotations is limited to 256 KiB.
+ */
 const maxManifestBytes = 250_000;
 
 /** @throws UsageError if the input is not YAML, or is neither an engine configuration nor Helm values */
@@ -46,7 +48,7 @@ export function convert(input: Input, { name, version, licenseSecret }: ImportOp
     draft.note("error", "spec", `has ${bytes} bytes; kubectl apply accepts about ${maxManifestBytes}`);
   const notes = noteOrder.flatMap((each) => draft.notes.filter((note) => note.kind === each));
   if (notes.some((note) => note.kind === "error")) return { manifest: undefined, notes };
-  // kubectl reads YAML 1.1, in which texts such as on, no and 010 need quotes.
+  // kubectl reads YAML 1.1, in which strings such as on, no and 010 need quotes.
   return {
     manifest: stringify(cluster, { compat: "yaml-1.1", lineWidth: 0, aliasDuplicateObjects: false, blockQuote: false }),
     notes,

@@ -13,7 +13,7 @@ import { isTree, removeNulls, type Tree, take, treeOf } from "./tree.ts";
 /** The content of an engine configuration file below its root key. */
 export interface EngineFile {
   readonly config: unknown;
-  /** Its path in the input. Empty for a file without a root key. */
+  /** The path of the root key in the input. Empty for a file without a root key. */
   readonly key: string;
 }
 

@@ -21,7 +21,7 @@ export function checkRequirements(config: Tree, { prefix, version }: Place, draf
   }
 }
 
-/** The Community Edition refuses to start with these. */
+/** Returns the settings that prevent the Community Edition from starting. */
 function enterpriseSettings(config: Tree, version: string): string[] {
   const at = (path: string) => valueAt(config, path.split("."));
   const switches = ["security.enabled", "native-memory.enabled", "user-code-namespaces.enabled"];
@@ -39,7 +39,7 @@ interface Value {
   readonly value: string;
 }
 
-/** All texts, except in sections that are disabled. */
+/** Returns all string values, except those in disabled sections. */
 function enabledValues(node: object, prefix: string): Value[] {
   if (valueAt(node, ["enabled"]) === false) return [];
   return Object.entries(node).flatMap(([name, value]) => {

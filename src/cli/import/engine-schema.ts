@@ -19,7 +19,10 @@ export function engineSchema(version: string): SchemaObject | undefined {
   return { $ref: "#/definitions/hazelcast", definitions };
 }
 
-/** The keys of the first two levels that the CRD accepts. @param value the schema of the values within sections */
+/**
+ * Builds a schema from the keys that the CRD accepts on the first two levels.
+ * @param value the schema of the values within sections
+ */
 export function keyTableSchema(keys: Keys, value: SchemaObject = {}): SchemaObject {
   const properties = Object.entries(keys).map(([key, decision]) => {
     if (decision.kind !== "Section") return [key, {}];
@@ -29,7 +32,10 @@ export function keyTableSchema(keys: Keys, value: SchemaObject = {}): SchemaObje
   return { type: "object", properties: Object.fromEntries(properties), additionalProperties: false };
 }
 
-/** JavaScript would round a Java long such as 9223372036854775807, so it stays a text, which the engine accepts for a number. */
+/**
+ * JavaScript would round a Java long such as 9223372036854775807, so the value stays a string. The engine accepts a
+ * string for a number.
+ */
 export function isQuotedLong({ keyword, schema, data }: ErrorObject): boolean {
   if (keyword !== "type" || schema !== "integer" || typeof data !== "string" || !/^\d{16,19}$/.test(data)) return false;
   return BigInt(data) < 2n ** 63n;

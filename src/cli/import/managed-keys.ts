@@ -32,7 +32,7 @@ const warningOfKey: Readonly<Record<string, string>> = {
 export function takeManagedKeys(config: Tree, managed: readonly OwnedKey[], prefix: string, draft: Draft): void {
   for (const owned of managed) {
     const path = owned.path.join(".");
-    // A file can have the key in two spellings.
+    // A file can contain the same key in more than one spelling.
     for (let value = take(config, path); value !== undefined; value = take(config, path)) {
       handleKey(`${prefix}${path}`, value, owned, draft);
     }
@@ -54,7 +54,7 @@ function handleKey(key: string, value: unknown, { path, accepts, instead }: Owne
   else draft.note("dropped", key, reasonOf(instead));
 }
 
-/** The CRD's advice to remove a key becomes the reason why it was dropped. */
+/** Turns the CRD's advice to remove a key into the reason why the key was dropped. */
 export const reasonOf = (instead: string) =>
   instead.startsWith("remove it, because ")
     ? instead.slice("remove it, because ".length)

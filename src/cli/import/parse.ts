@@ -62,7 +62,7 @@ function checkSize(text: string, fail: Fail): void {
   }
 }
 
-/** kubectl refuses these characters, or reads them as line breaks. */
+/** kubectl rejects these characters, or reads them as line breaks. */
 const unprintable = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff\p{Cs}]/u;
 
 function checkNodes(document: Document.Parsed, fail: Fail): void {

@@ -11,16 +11,16 @@ import { booleanOf, listOf, normalForm, type Tree, treeOf, valueAt } from "./tre
 
 export interface Check {
   readonly validate: ValidateFunction;
-  /** Who defines the schema, such as "Hazelcast 5.7". */
+  /** The name of the product that defines the schema, such as "Hazelcast 5.7". */
   readonly owner: string;
   /** Returns true for a violation that the real consumer of the tree accepts. */
   readonly tolerates?: (error: ErrorObject) => boolean;
-  /** The name of a dotted path within the tree, for notes. */
+  /** Returns the name that notes use for a dotted path within the tree. */
   describe(path: string): string;
 }
 
 export function compile(schema: SchemaObject): ValidateFunction {
-  // The schemas are ours and each is used once, so checking and optimizing them would only cost time.
+  // The schemas ship with the plugin and each is used once, so validating and optimizing them would only cost time.
   const speed = { meta: false, validateSchema: false, inlineRefs: false, code: { optimize: false } };
   return new Ajv({
     allErrors: true,
@@ -44,7 +44,10 @@ export function checkAgainstSchema(tree: Tree, check: Check, draft: Draft): void
   }
 }
 
-/** Leaves out the errors of single alternatives, because the error of their combination stands for them. */
+/**
+ * Returns the validation errors. Omits the errors of individual anyOf and oneOf alternatives, because the error of the
+ * combination covers them.
+ */
 function errorsOf(tree: Tree, { validate, tolerates }: Check): ErrorObject[] {
   validate(tree);
   const errors = (validate.errors ?? []).filter((error) => error.propertyName === undefined && !tolerates?.(error));
@@ -103,7 +106,7 @@ function similarKey(key: string, known: readonly string[]): string | undefined {
   return distance(key, candidate) <= (key.length > 5 ? 2 : 1) ? candidate : undefined;
 }
 
-/** The value in the type or spelling that the schema expects. Undefined if there is none. */
+/** Returns the value in the type or spelling that the schema expects, or undefined if it cannot be converted. */
 function corrected({ keyword, data, schema }: ErrorObject): unknown {
   if (typeof data === "object") return undefined;
   if (keyword === "enum") {

@@ -19,7 +19,7 @@ function specSchema() {
     target: "draft-7",
     io: "input",
     override({ jsonSchema: node }) {
-      // kubectl refuses unknown fields.
+      // kubectl rejects unknown fields.
       if (node.type === "object" && node.additionalProperties === undefined) node.additionalProperties = false;
       if (node.propertyNames !== undefined) delete node.propertyNames;
       removeNullable(node);
@@ -103,7 +103,7 @@ const itemRules: readonly ItemRule[] = [
   },
 ];
 
-/** No list of the spec is longer, and the schema has already reported one that is. */
+/** No list in the spec may be longer. The schema check has already reported any list that is. */
 const maxItems = 64;
 
 function itemProblems(draft: Draft): Problem[] {

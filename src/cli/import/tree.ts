@@ -1,4 +1,7 @@
-/** Access to parsed YAML. The importer takes out each key that it handles, so whatever remains at the end was not handled. */
+/**
+ * Helpers for parsed YAML. The importer removes each key that it handles, so the keys that remain at the end were not
+ * handled.
+ */
 
 export type Tree = Record<string, unknown>;
 
@@ -17,7 +20,10 @@ export function valueAt(tree: unknown, path: readonly string[]): unknown {
   );
 }
 
-/** The engine and Helm both accept more spellings than YAML 1.2 does. Returns undefined for anything else. */
+/**
+ * Parses a boolean. The engine and Helm both accept more spellings than YAML 1.2 does. Returns undefined for any other
+ * value.
+ */
 export function booleanOf(value: unknown): boolean | undefined {
   if (typeof value !== "string") return typeof value === "boolean" ? value : undefined;
   if (/^(true|yes|on)$/i.test(value)) return true;

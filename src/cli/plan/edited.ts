@@ -15,9 +15,9 @@ interface FieldsManager {
 type Live = JetCluster & { readonly metadata: { readonly managedFields?: readonly FieldsManager[] } };
 
 export interface Edited {
-  /** As it is now; undefined where there is none yet. */
+  /** The current object, or undefined if it does not exist yet. */
   readonly live: JetCluster | undefined;
-  /** As it would be. */
+  /** The object as it would be after the manifest is applied. */
   readonly cluster: JetCluster;
 }
 
@@ -25,8 +25,9 @@ const fieldManager = "kubectl-jet";
 const dry = { dryRun: "All", fieldValidation: "Strict" } as const;
 
 /**
- * What `kubectl apply` would make of the manifest, as the API server says itself: with defaults, rules and admission. Nothing is
- * written. @throws what the API server refuses
+ * Returns what `kubectl apply` would make of the manifest. A server-side dry run applies defaults, validation rules and
+ * admission, and writes nothing.
+ * @throws the API server's error if it rejects the manifest
  */
 export async function editedBy(client: KubeClient, namespace: string, manifest: Manifest): Promise<Edited> {
   const ref = { resource: resources.jetClusters, namespace, name: manifest.metadata.name };
@@ -34,7 +35,7 @@ export async function editedBy(client: KubeClient, namespace: string, manifest: 
   if (!live) return { live, cluster: await client.create<JetCluster>(ref, manifest, { fieldManager, ...dry }) };
   const applier = applierOf(live);
   if (applier !== undefined) {
-    // Flux and Argo CD take over what another client has set.
+    // Flux and Argo CD force conflicts, so they take over fields that another client has set.
     const how = { fieldManager: applier, force: applier !== "kubectl", ...dry };
     return { live, cluster: await client.apply<JetCluster>(ref, manifest, how) };
   }
@@ -42,7 +43,10 @@ export async function editedBy(client: KubeClient, namespace: string, manifest: 
   return { live, cluster };
 }
 
-/** Who owns the spec by server-side apply: what its manifest no longer has goes. */
+/**
+ * Returns the field manager that owns the spec through server-side apply. Fields that its manifest no longer contains
+ * are removed.
+ */
 function applierOf({ metadata: { managedFields = [] } }: Live): string | undefined {
   return managedFields.find(
     ({ operation, subresource, fieldsV1 = {} }) =>
@@ -50,12 +54,12 @@ function applierOf({ metadata: { managedFields = [] } }: Live): string | undefin
   )?.manager;
 }
 
-/** @returns undefined where there is no such object */
+/** @returns undefined if the object does not exist */
 export async function found<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
   } catch (error) {
-    // An answer without a Status: the path itself is not known.
+    // A 404 response without a Status object means that the API server does not serve this path.
     if (error instanceof NotFoundError && error.reason !== "") return undefined;
     throw error;
   }
@@ -63,7 +67,10 @@ export async function found<T>(reading: Promise<T>): Promise<T | undefined> {
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
-/** As kubectl does it: what the manifest no longer has goes, if it had come with the manifest before; what others have set stays. */
+/**
+ * Merges as client-side `kubectl apply` does. A field is removed if the last applied manifest had it and the new one
+ * does not. Fields that other clients have set are kept.
+ */
 function appliedTo(live: KubeObject, manifest: Manifest): object {
   return merged(live, manifest, lastAppliedTo(live)) as object;
 }

@@ -5,7 +5,7 @@ import { UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
 import type { Terminal } from "../terminal.ts";
 
-/** A JetCluster as its user writes it: the API server has not seen it yet. */
+/** A JetCluster as the user wrote it, before the API server has validated it or applied defaults. */
 export interface Manifest {
   readonly apiVersion: string;
   readonly kind: string;
@@ -16,18 +16,19 @@ export interface Manifest {
 /** The file can be the rendered output of a whole application. */
 const maxMebibytes = 64;
 
-/** As kubectl reads it: YAML 1.1, in which `on` and `yes` are true, but times are text. */
+/** Parse as kubectl does: YAML 1.1, in which `on` and `yes` are true, but with times left as strings. */
 const dialect = {
   version: "1.1",
-  // A key that is no text is refused with the manifest, not warned of beside it.
+  // Suppress the parser's warning about a non-string key, because such a manifest is rejected anyway.
   logLevel: "error",
   customTags: (tags: Tags) =>
     tags.filter((tag) => typeof tag === "string" || (tag.format !== "TIME" && !tag.tag.endsWith(":timestamp"))),
 } as const;
 
 /**
- * The JetCluster of a file, which may have objects of other kinds beside it.
- * @param file its path; `-` is standard input. @throws UsageError naming what was given and what is accepted
+ * Reads the one JetCluster in a file, which may also contain objects of other kinds.
+ * @param file the path, or `-` for standard input
+ * @throws UsageError that names what was found and what is expected
  */
 export async function readManifest(file: string, terminal: Terminal): Promise<Manifest> {
   const { source: place, text } = await readInput(file, terminal, maxMebibytes);
@@ -44,7 +45,7 @@ function parsed(file: string, document: Document.Parsed): unknown {
   try {
     if (broken) throw broken;
     const content: unknown = document.toJS();
-    // Throws where an anchor contains itself.
+    // This throws if an anchor contains itself.
     JSON.stringify(content);
     return content;
   } catch (error) {

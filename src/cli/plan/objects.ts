@@ -8,7 +8,7 @@ import type { KubeClient } from "../../kube/client.ts";
 import { controllerOf, type KubeObject, type Resource, resources } from "../../kube/objects.ts";
 import { found } from "./edited.ts";
 
-/** What there is of the cluster beside the JetCluster itself. */
+/** Reads the Kubernetes objects that belong to the JetCluster. */
 export async function objectsOf(client: KubeClient, cluster: JetCluster): Promise<Objects> {
   const { metadata, spec } = cluster;
   const { namespace, name } = metadata;
@@ -17,7 +17,7 @@ export async function objectsOf(client: KubeClient, cluster: JetCluster): Promis
   const child = async <T>(resource: Resource, childName: string): Promise<(T & KubeObject) | undefined> => {
     const object = await found(client.get<T & KubeObject>({ resource, namespace, name: childName }));
     if (!object || belongsTo(metadata, object)) return object;
-    // A predecessor's go by themselves.
+    // Children of a deleted JetCluster with the same name are garbage-collected, so they are not a name conflict.
     const owner = controllerOf(object);
     if (owner?.kind !== kind || owner.name !== name) namesTaken.push(`${resource.kind}/${childName}`);
     return undefined;
@@ -25,7 +25,8 @@ export async function objectsOf(client: KubeClient, cluster: JetCluster): Promis
   const podsOf = async (owner: KubeObject | undefined, key: string) => {
     const selected = { namespace, labelSelector: `${key}=${name}` };
     const { items } = await client.list<V1Pod & KubeObject>(resources.pods, selected);
-    // Those of a StatefulSet that was deleted alone have no controller, until the next one adopts them.
+    // Pods that were orphaned when their StatefulSet was deleted have no controller until the next StatefulSet adopts
+    // them.
     return items.filter((pod) => controllerOf(pod)?.uid === owner?.metadata.uid);
   };
   const [statefulSet, configMap, job, claims] = await Promise.all([
@@ -50,8 +51,9 @@ export async function objectsOf(client: KubeClient, cluster: JetCluster): Promis
 }
 
 /**
- * What the operator brings to the members' pods beside the spec is the image's repository: the one that they have now.
- * @param live the JetCluster that they were made from
+ * Reconstructs the operator's settings. Apart from the spec, the operator contributes the image repository to the
+ * member pods, so this uses the repository that the pods have now.
+ * @param live the JetCluster that the pods were created from
  */
 export function operatorsPart(live: JetCluster | undefined, { statefulSet }: Objects): OperatorsPart {
   const image = statefulSet?.spec?.template.spec?.containers.find(({ name }) => name === engineContainerName)?.image;

@@ -5,7 +5,7 @@ import type { Terminal } from "../terminal.ts";
 
 type Reason = ForecastStep["reason"];
 
-/** Steps of one kind that follow each other, as one sentence. What is not here goes without saying. */
+/** Formats a run of consecutive steps with the same reason as one sentence. Steps with other reasons are not shown. */
 const sentences: { readonly [Of in Reason]?: (same: readonly ForecastStep[]) => string } = {
   CreateStatefulSet: (same) => `starts ${membersText(same)}`,
   ScalingUp: (same) => `adds ${membersText(same)}`,

@@ -9,22 +9,22 @@ import { eventsText } from "./events.ts";
 import type { Mask } from "./mask.ts";
 
 export interface Collected {
-  /** Text by its path in the report. */
+  /** File contents by their path in the report. */
   readonly files: Map<string, string>;
-  /** What could not be had, and why. */
+  /** The items that could not be collected, each with the reason. */
   readonly missing: string[];
 }
 
 export interface Wanted {
   readonly cluster: JetCluster;
   readonly mask: Mask;
-  /** Lines of each log. */
+  /** The number of lines to read from each log. */
   readonly tailLines: number;
-  /** Where the operator runs; undefined: it is looked for. */
+  /** The operator's namespace. If undefined, all namespaces are searched. */
   readonly operatorNamespace: string | undefined;
 }
 
-/** No Secret and no ConfigMap is read. */
+/** The child resources to collect. Secrets and ConfigMaps are never read. */
 const children = {
   statefulsets: resources.statefulSets,
   services: resources.services,
@@ -36,7 +36,10 @@ const children = {
 
 const operatorSelector = "app.kubernetes.io/part-of=jet-operator";
 
-/** Whatever the user has no right to see is named in `missing`, and keeps nothing else back. */
+/**
+ * Collects the files of a report. Anything that the user may not read is listed in `missing` and does not block the
+ * rest.
+ */
 export async function collect(session: Session, wanted: Wanted): Promise<Collected> {
   const collected: Collected = { files: new Map(), missing: [] };
   const { cluster, mask } = wanted;
@@ -70,7 +73,7 @@ function attempts({ missing }: Collected) {
   };
 }
 
-/** The Job that saves or restores has a label of its own. */
+/** Lists the cluster's children of one resource. The Job that saves or restores an archive has a different label. */
 async function childrenOf({ client }: Session, resource: Resource, { metadata: { namespace, name } }: JetCluster) {
   const key = resource === resources.jobs ? label.archiveOf : label.cluster;
   return (await client.list<KubeObject>(resource, { namespace, labelSelector: `${key}=${name}` })).items;
@@ -89,7 +92,10 @@ interface LogsOf {
   readonly directory: string;
 }
 
-/** Of a container that was started again also what it wrote before: that has the reason. */
+/**
+ * Adds the log of each pod. For a restarted container it also adds the previous log, which shows the cause of the
+ * restart.
+ */
 async function addLogs(
   session: Session,
   wanted: Wanted,

@@ -11,7 +11,10 @@ interface Event extends KubeObject {
   readonly lastTimestamp?: string | null;
 }
 
-/** Of the cluster, of its children, and of its pods that are gone already: by their names. Oldest first. */
+/**
+ * Formats the events of the cluster, its children and its pods, oldest first. Events are matched by object name, so
+ * that those of deleted pods are included.
+ */
 export function eventsText(events: readonly KubeObject[], cluster: string): string {
   const own = events.filter((event) => isOf(event, cluster)).map((event: Event) => ({ event, at: timeOf(event) }));
   return own

@@ -2,32 +2,33 @@ import type { JetCluster } from "../../api/jet-cluster.ts";
 import { withoutColourCodes } from "../../text/colour-codes.ts";
 import { isSecretName, redacted, withoutSecrets } from "../../text/secrets.ts";
 
-/** What leaves this machine: people send it to others. */
+/** Redacts secrets from a report, which users send to others. */
 export interface Mask {
   object(value: unknown): unknown;
-  /** Of any length, several lines too. */
+  /** Redacts text of any length, including multi-line text. */
   text(text: string): string;
 }
 
-/** Repeats what `kubectl apply` was given, or names every field once more. */
+/** These fields are omitted, because they repeat the applied manifest or list every field again. */
 const leftOut = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
 
 /**
- * Values of environment variables are masked wherever they stand: in the spec, in pods, and in logs, where a program may print what it was
- * started with. So is what is a secret by its name or by its shape.
+ * Creates a mask that redacts the values of environment variables wherever they appear: in the spec, in pods, and in
+ * logs, where a program may print its environment. It also redacts anything whose name or format identifies it as a
+ * secret.
  */
 export function maskFor(clusters: readonly JetCluster[]): Mask {
   const values = clusters.flatMap(({ spec }) =>
     (spec.env ?? []).flatMap(({ name, value }) => (value !== undefined && isTelling(name, value) ? [value] : [])),
   );
-  // The longest first: a shorter one may be a part of it.
+  // Replace the longest values first, because a shorter value may be a substring of a longer one.
   const known = [...new Set(values)].sort((a, b) => b.length - a.length);
   const text = (given: string) =>
     withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColourCodes(given)));
   return { text, object: (value) => maskedIn(value, [], text) };
 }
 
-/** Short values such as `info` or `5701` are words of every log. */
+/** Short values such as `info` or `5701` appear in every log, so they are not masked. */
 function isTelling(name: string, value: string): boolean {
   return value.length >= (isSecretName(name) ? 4 : 8);
 }
@@ -47,7 +48,10 @@ function maskedIn(value: unknown, path: Path, text: (given: string) => string): 
   );
 }
 
-/** Of a variable its value, of a store's `properties` each value: their names are the store's own. */
+/**
+ * Hides the value of an environment variable, and every value in a store's `properties`, because each store chooses its
+ * own property names.
+ */
 function isHidden(name: string, value: unknown, path: Path): boolean {
   if (typeof value === "object") return false;
   const parent = path.at(-1);

@@ -1,6 +1,9 @@
 const blockBytes = 512;
 
-/** A tar archive (POSIX.1-1988, ustar) of text files. @throws RangeError for a path that the format has no room for. */
+/**
+ * Creates a tar archive (POSIX.1-1988, ustar) of text files.
+ * @throws RangeError if a path is too long for the format
+ */
 export function tarOf(files: ReadonlyMap<string, string>, now: number): Buffer {
   const parts = [...files].flatMap(([path, text]) => {
     const content = Buffer.from(text);
@@ -19,7 +22,7 @@ function headerOf(path: string, size: number, now: number): Buffer {
   header.write(octal(0, 7), 116);
   header.write(octal(size, 11), 124);
   header.write(octal(Math.floor(now / 1_000), 11), 136);
-  // The checksum is counted with its own place full of spaces.
+  // The checksum is computed with the checksum field filled with spaces.
   header.write("        ", 148);
   header.write("0", 156);
   header.write("ustar\x0000", 257);

@@ -5,8 +5,9 @@ import type { DesiredContext } from "./context.ts";
 import { claimLabels } from "./metadata.ts";
 
 /**
- * The volume that archives lie on; undefined unless the mode needs one. Without an owner: it outlives the JetCluster,
- * unless `whenDeleted: Delete` ties it later. One pod at a time uses it, so that any class of volume will do.
+ * Builds the PVC that stores archives, or returns undefined if the mode does not need one. The PVC has no owner, so it
+ * outlives the JetCluster unless `whenDeleted: Delete` adds an owner later. Only one pod uses it at a time, so any
+ * storage class works.
  */
 export function archiveClaim(context: DesiredContext): V1PersistentVolumeClaim | undefined {
   if (!usesArchive(context)) return undefined;

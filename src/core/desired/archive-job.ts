@@ -14,45 +14,54 @@ import { downloadStep, pinArguments } from "./requested-restore.ts";
 export interface ArchiveTask {
   readonly does: ArchiveWorkKind;
   readonly nonce: string;
-  /** What the members call their cluster. */
+  /** The Hazelcast cluster name that the members use. */
   readonly clusterName: string;
-  /** By the members' own configuration: the spec may have been edited since. */
+  /** The MapStores in the running members' configuration. The spec may have changed since they started. */
   readonly mapStores: MapStores;
-  /** Members of the cluster. */
+  /** The number of members in the cluster. */
   readonly size: number;
-  /** Their addresses: hosts, all on the member port. */
+  /** The host addresses of the members. All of them listen on the member port. */
   readonly members: readonly string[];
-  /** The archive that is restored or checked and no other, with the sha-256 of its manifest. */
+  /** Identifies the archive to restore or check, together with `digest`, the SHA-256 digest of its manifest. */
   readonly generation?: number;
   readonly digest?: string;
-  /** Its jobs need no more members than these, where the user has accepted that. */
+  /** The maximum quorum size of the restored jobs. It is set only if the user has accepted a lower quorum. */
   readonly mostQuorum?: number;
-  /** Its jobs come back as state alone: they are of another line of the engine. */
+  /** Jobs are restored only as exported snapshots, because they were saved by another minor version of the engine. */
   readonly asSnapshots?: true;
-  /** Of a save: nonce of the archive that the ledger names, which stays whatever `keep` says. */
+  /** For a save: the nonce of the archive that the ledger refers to. That archive is retained regardless of `keep`. */
   readonly noted?: string;
-  /** Of a save: ids of jobs that do not come to rest, and are saved as of their last whole snapshot. */
+  /** For a save: the IDs of jobs that do not suspend. They are saved with their last complete snapshot. */
   readonly busy?: readonly string[];
-  /** Beside busy jobs: a client that cannot be kept out does not matter, for there is no other chance to save anything. */
+  /**
+   * For a save with busy jobs: proceed even if a client cannot be disconnected, because there is no other chance to
+   * save anything.
+   */
   readonly clients?: "Any";
-  /** Of a save, for the same reason: a damaged snapshot of one job does not matter. */
+  /** For a save: proceed even if a job's snapshot is damaged, because there is no other chance to save anything. */
   readonly snapshots?: "Any";
-  /** For a save: the configurations in the members' file. All others were added at run time. */
+  /**
+   * For a save: the data structure configurations in the members' configuration file. All others were added at run
+   * time.
+   */
   readonly declared?: DeclaredNames;
-  /** For a save: the entries that write-behind MapStores cannot write are given up. */
+  /** For a save: drop the entries that write-behind MapStores cannot write. */
   readonly dropsUnwritten?: true;
-  /** For a restore: the data structures that the members reject are skipped. */
+  /** For a restore: skip the data structures that the members reject. */
   readonly skipsUnrestorable?: true;
   /** For `select`: the backup that is verified on the volume or downloaded from the bucket. */
   readonly requested?: RestoreRequest;
 }
 
-/** A save waits until the jobs are suspended, which may take hours; the planner watches the time that the cluster stands still. */
+/**
+ * Added to the deadline of a save Job, which waits until the jobs are suspended. That may take hours. The planner
+ * separately limits how long the cluster stays quiesced.
+ */
 const idleSeconds = 86_400;
 
 /**
- * The Kubernetes Job that saves to the archive's volume, or restores from it, in the operator's own image. Tried once:
- * what comes after a failure is decided by the planner. It has no rights in Kubernetes.
+ * Builds the Kubernetes Job that saves to the archive volume or restores from it. The Job runs the operator's own image
+ * and has no Kubernetes permissions. It is not retried, because the planner decides what happens after a failure.
  */
 export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
   const { cluster } = context;
@@ -64,7 +73,7 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
     kind: "Job",
     metadata: {
       ...metadata,
-      // A queue for Jobs knows by such a label which ones are its own.
+      // Include the user's labels, because a Job queueing system selects its Jobs by label.
       labels: { ...podAdmission(cluster.spec).labels, ...metadata.labels },
       annotations: {
         [annotation.archiveRun]: runOf(task.does, task.nonce),

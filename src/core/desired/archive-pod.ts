@@ -5,22 +5,28 @@ import type { DesiredContext } from "./context.ts";
 import { storageFiles, withStorageEnv } from "./object-storage.ts";
 import { type PodIdentity, podAdmission } from "./pod-admission.ts";
 
-/** Where the volume is mounted. */
+/** The mount path of the archive volume. */
 export const archiveDirectory = "/archive";
-/** What goes to a bucket or comes from one: see `openBackups` in src/archive/volume.ts. */
+/** Holds the backups that are uploaded to or downloaded from a bucket. See `openBackups` in src/archive/volume.ts. */
 export const backupDirectory = `${archiveDirectory}/backups`;
-/** Above every buffer: with the image's small thresholds each megabyte came from the system page by page, for half the speed. */
+/**
+ * The malloc mmap and trim threshold, which is larger than any buffer. With the image's small defaults, each buffer is
+ * fetched from the kernel page by page, which halves the throughput.
+ */
 const mallocThreshold = `${32 * 2 ** 20}`;
 
-/** One run of the archive's program. */
+/** One invocation of the archive program, which runs as one container. */
 export interface ArchiveStep {
   readonly name: string;
   readonly args: readonly string[];
-  /** The bucket that it needs. */
+  /** The bucket that the step accesses, if any. */
   readonly storage?: ObjectStorage;
 }
 
-/** The pod that works on the archive's volume, in the operator's own image, one step after the other. It has no rights in Kubernetes. */
+/**
+ * Builds a pod that runs the steps in order on the archive volume. It uses the operator's own image and has no
+ * Kubernetes permissions.
+ */
 export function archivePod(
   context: DesiredContext,
   ...steps: readonly [...ArchiveStep[], ArchiveStep]
@@ -30,7 +36,7 @@ export function archivePod(
   return {
     metadata: {
       annotations: { ...withoutContainerNames(annotations), ...undisturbed },
-      // Not the label of members: every selector takes those for members.
+      // Omit the cluster label, because every selector treats a pod with that label as a member.
       labels: {
         ...labels,
         [label.name]: "hazelcast-jet",
@@ -43,7 +49,10 @@ export function archivePod(
   };
 }
 
-/** A save that is evicted begins again, and a deletion may have no time for that. Karpenter and Cluster Autoscaler wait for its end. */
+/**
+ * These annotations make Karpenter and Cluster Autoscaler wait until the pod has finished. An evicted save must start
+ * over, and a deletion may not have time for that.
+ */
 const undisturbed = {
   "karpenter.sh/do-not-disrupt": "true",
   "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
@@ -58,8 +67,9 @@ function withoutContainerNames(annotations: Readonly<Record<string, string>>): R
 }
 
 /**
- * Helper pods run with the members' identity, unless the PVC holds archives that were written with the legacy one. That
- * identity is evidently admitted, and another user could not read its files on volumes that ignore `fsGroup`, such as NFS.
+ * Returns the identity of archive pods. They run with the members' identity, unless the PVC holds archives that were
+ * written with the legacy identity. The legacy identity is known to be admitted, and another user could not read its
+ * files on volumes that ignore `fsGroup`, such as NFS.
  */
 function identityOf({ cluster: { spec }, archiveHasLegacyOwner }: DesiredContext): PodIdentity {
   if (!archiveHasLegacyOwner) return podAdmission(spec).identity;
@@ -82,7 +92,7 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
     restartPolicy: "Never",
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    // An entry that is being written is lost with the generation it belongs to: nothing is gained by waiting.
+    // A long grace period gains nothing, because an interrupted generation is discarded with all of its entries.
     terminationGracePeriodSeconds: 10,
     ...podAdmission(spec).podSpec,
     ...(serviceAccountName !== undefined && { serviceAccountName }),
@@ -122,8 +132,9 @@ function container(context: DesiredContext, { name, args, storage }: ArchiveStep
     name,
     ...(context.archiveImage !== undefined && { image: context.archiveImage }),
     imagePullPolicy: context.archiveImagePullPolicy,
-    // Bounds of its own: with small values the heap would grow with what is copied, and while it is small V8 would collect
-    // everything for each few megabytes of buffers (docs/decisions/0021).
+    // Limit the heap explicitly. When the copied values are small, the heap would otherwise grow with the amount
+    // copied. While the heap is small, V8 would run a full garbage collection for every few megabytes of buffers
+    // (docs/decisions/0021).
     command: [
       "node",
       "--max-semi-space-size=2",
@@ -131,7 +142,7 @@ function container(context: DesiredContext, { name, args, storage }: ArchiveStep
       "--initial-old-space-size=90",
       "/app/archive.mjs",
     ],
-    // Kubernetes reads two dollars as one, as it puts variables in.
+    // Escape `$` as `$$`, because Kubernetes expands variable references in arguments.
     args: args.map((argument) => argument.replaceAll("$", () => "$$")),
     env: withStorageEnv(
       [

@@ -11,28 +11,29 @@ import { podAdmission } from "./pod-admission.ts";
 import { numberOf } from "./quantity.ts";
 import { pinArguments } from "./requested-restore.ts";
 
-/** It never comes: Kubernetes wants a schedule also of a CronJob that only people start. */
+/** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */
 const never = "0 0 30 2 *";
-/** Members that come or go end a backup, and it is tried again: after 10 s, 20 s and so on. */
+/** A backup fails when members join or leave. Kubernetes then retries it after 10 s, 20 s and so on. */
 const retries = 5;
 
-/** More than a second's copy ever has, and as much as the archive's program takes for a limit. */
+/** The highest rate limit that the archive program accepts. No backup copies this much in a second. */
 const mostBytes = 999_999_999;
 
 /**
- * Backups of the running cluster. Kubernetes keeps the time, tries again, and lets people start one more:
- * `kubectl create job --from=cronjob/NAME-backup`.
+ * Builds the CronJob that backs up the running cluster. Kubernetes handles the schedule and the retries. Users can
+ * start an additional backup with `kubectl create job --from=cronjob/NAME-backup`.
  */
 export function backupCronJob(context: DesiredContext, source: BackupSource): V1CronJob {
   const { metadata, spec } = context.cluster;
   const own = childMetadata(context, childNames(metadata.name).backupCronJob);
-  // A queue for Jobs knows by such a label which ones are its own.
+  // Include the user's labels, because a Job queueing system selects its Jobs by label.
   const labels = { ...podAdmission(spec).labels, ...own.labels };
   const cronJob = cronJobSpec(context, source, labels);
   return {
     apiVersion: "batch/v1",
     kind: "CronJob",
-    // Drift detection compares only the fields that we set, so without the hash a removed node selector would stay.
+    // Drift detection compares only the fields that the operator sets, so without the hash a removed node selector
+    // would stay.
     metadata: { ...own, labels, annotations: { [annotation.backupHash]: hashOf(cronJob) } },
     spec: cronJob,
   };
@@ -61,15 +62,18 @@ function cronJobSpec(context: DesiredContext, source: BackupSource, labels: Reco
   };
 }
 
-/** A drain or preemption says nothing about the backup, so it neither fails the Job nor counts as an attempt. The first matching rule wins. */
+/**
+ * A drain or preemption is not a fault of the backup, so it neither fails the Job nor counts as an attempt. This rule
+ * must come first, because the first matching rule wins.
+ */
 const retryAfterDisruption: V1PodFailurePolicyRule = {
   action: "Ignore",
   onPodConditions: [{ type: "DisruptionTarget", status: "True" }],
 };
 
 /**
- * Failures that another copy would not mend: arguments that are not accepted, and a bucket that refuses. The program itself outlasts one that
- * is away for a while.
+ * Fails the Job at once for errors that a retry cannot fix: invalid arguments, and a bucket that rejects requests. The
+ * archive program itself retries when the bucket is temporarily unavailable.
  */
 function lasting(steps: readonly ArchiveStep[]): V1PodFailurePolicyRule[] {
   return steps.map(({ name, storage }) => ({
@@ -81,7 +85,8 @@ function lasting(steps: readonly ArchiveStep[]): V1PodFailurePolicyRule[] {
 function stepsOf(context: DesiredContext, source: BackupSource): [...ArchiveStep[], ArchiveStep] {
   const copy = { name: archiveContainerName, args: argumentsOf(context, source) };
   const { to } = context.cluster.spec.backup ?? {};
-  // A copy that a user starts of an empty or half restored cluster would be the bucket's newest, which a new cluster begins with.
+  // Without a cluster ID, the cluster may be empty or partly restored, so skip the upload. A manual backup of it would
+  // become the newest one in the bucket, and a new cluster would start from it.
   if (!to || source.clusterId === undefined) return [copy];
   const args = [
     "upload",
@@ -92,7 +97,7 @@ function stepsOf(context: DesiredContext, source: BackupSource): [...ArchiveStep
   return [copy, { name: uploadContainerName, args, storage: to.s3 }];
 }
 
-/** The same on the volume and in the bucket. */
+/** Returns the retention arguments, which are the same for the volume and the bucket. */
 function retentionOf(context: DesiredContext, { noted }: BackupSource): string[] {
   const { keep = 1, keepDays } = context.cluster.spec.backup ?? {};
   return [
@@ -117,7 +122,7 @@ function argumentsOf(context: DesiredContext, source: BackupSource): string[] {
     `--health-port=${port.archiveHealth}`,
     `--cluster-name=${clusterName}`,
     `--map-stores=${JSON.stringify(mapStores)}`,
-    // Who they are by then: members may have been replaced since this was written.
+    // Resolve the members when the backup runs, because they may have been replaced since the CronJob was written.
     `--members-of=${memberService(context)}:${port.member}`,
     ...retentionOf(context, source),
     ...(clusterId === undefined ? [] : [`--cluster-id=${clusterId}`]),

@@ -16,7 +16,10 @@ import { templateHash } from "./pod-template.ts";
 import { serviceAccount } from "./service-account.ts";
 import { clientService, headlessService } from "./services.ts";
 
-/** A child that may be written at any time: no member is harmed by it. Everything but the StatefulSet. */
+/**
+ * A child object that can be written at any time without disrupting members. This is every child except the
+ * StatefulSet.
+ */
 export interface Child {
   readonly resource:
     | "serviceAccounts"
@@ -27,32 +30,34 @@ export interface Child {
     | "cronJobs";
   readonly object: V1ServiceAccount | V1Service | V1ConfigMap | V1PodDisruptionBudget | NetworkPolicy | V1CronJob;
   /**
-   * Paths of maps and lists that are ours as a whole: an entry that a user adds is a difference. Only such that
-   * server-side apply replaces as a whole (atomic), or the difference would never end.
+   * Paths of the maps and lists that the operator owns entirely, so that an entry added by a user counts as drift. Only
+   * atomic fields, which server-side apply replaces as a whole, may be listed. Otherwise the drift could never be
+   * reverted.
    */
   readonly ownedWhole: readonly (readonly string[])[];
 }
 
-/** A child that the spec does not want any more and that may be there from before. */
+/** A child object that the spec no longer requires, but that may still exist. */
 export interface AbsentChild {
   readonly resource: Child["resource"];
   readonly name: string;
 }
 
-/** What of the StatefulSet tells whether a template is pending; undefined while there is none. */
+/** The part of the live StatefulSet that shows whether a template is pending. */
 export interface LiveTemplate {
   readonly templateHash: string | undefined;
 }
 
 /**
- * All children but the StatefulSet, in the order in which they are to be applied, which is before it: the policy first
- * of all that concerns traffic, so that no member is ever reachable for strangers.
+ * Returns all children except the StatefulSet, in the order in which they must be applied. They are applied before the
+ * StatefulSet. The NetworkPolicy precedes the Services, so that unauthorized clients can never reach a member.
  *
- * The ConfigMap belongs to the template: it is among them only when the StatefulSet is not there yet or carries the
- * template that we would write. While one is pending the ConfigMap is left as it is, or a member that restarts for
- * another reason would read a configuration that its neighbours do not have. The write of a new template adds it with
- * `templateChildren`.
- * @param wanted hash of the template that we would write, for callers who know it already
+ * The ConfigMap is tied to the pod template. It is included only if the StatefulSet does not exist yet or already has
+ * the desired template. While a template is pending, the ConfigMap is left unchanged. Otherwise a member that restarts
+ * for another reason would read a different configuration than its peers. When a new template is written,
+ * `templateChildren` provides the ConfigMap.
+ * @param live Undefined if the StatefulSet does not exist.
+ * @param desired The hash of the desired template, for callers that have already computed it.
  */
 export function undisruptiveChildren(
   context: DesiredContext,
@@ -74,12 +79,12 @@ export function undisruptiveChildren(
   ];
 }
 
-/** What is applied right before a template is written, and never without one. */
+/** Returns the children that are applied immediately before a pod template is written, and never without one. */
 export function templateChildren(context: DesiredContext): Child[] {
   return [{ resource: "configMaps", object: configMap(context), ownedWhole: [] }];
 }
 
-/** Children to delete where they exist and are ours. */
+/** Returns the children to delete, if they exist and the JetCluster owns them. */
 export function absentChildren(context: DesiredContext): AbsentChild[] {
   const names = childNames(context.cluster.metadata.name);
   const wanted = isRestricted(context) ? [names.networkPolicy, needsArchiveVolume(context) && names.archivePolicy] : [];

@@ -7,7 +7,7 @@ import { type PodPart, partsDirectory, shellCommand } from "./pod-part.ts";
 
 type Source = NonNullable<JetClusterSpec["classPath"]>[number];
 
-/** One directory for each entry of `spec.classPath`. */
+/** Returns one pod part, with its own directory, for each entry of `spec.classPath`. */
 export function classPathParts({ cluster: { spec } }: DesiredContext): PodPart[] {
   return (spec.classPath ?? []).map((source) => {
     const mount = { name: `${classesPrefix}${source.name}`, mountPath: `${partsDirectory}/classes/${source.name}` };
@@ -28,8 +28,9 @@ function volumeOf({ configMap, persistentVolumeClaim: claim }: Source): Omit<V1V
 }
 
 /**
- * The file gets a name that Java loads only after its checksum is verified. The download runs in the background, so
- * that the shell can handle SIGTERM. The public Jet 4.5 image has neither curl nor wget, and uses src/member/download.
+ * Downloads a jar. The file gets a name that Java loads only after its checksum is verified. The download runs in the
+ * background, so that the shell can handle SIGTERM. The public Jet 4.5 image has neither curl nor wget, so it uses the
+ * Java downloader in src/member/download.
  */
 const download = `
 if type curl >/dev/null 2>&1; then

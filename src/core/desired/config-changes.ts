@@ -17,10 +17,13 @@ const files = [
 
 type Values = ReadonlyMap<string, { readonly path: KeyPath; readonly value: unknown }>;
 
-/** Values by file and key. A file that is absent or cannot be read is not in it. */
+/** The engine configuration values, by file and key. A missing or unreadable file is omitted. */
 export type Configuration = Readonly<Partial<Record<(typeof files)[number]["file"], Values>>>;
 
-/** A user may have edited the ConfigMap into something unreadable: it is put back, and until then nothing is known of it. */
+/**
+ * Parses the configuration files. If a user's edit has made a file in the ConfigMap unreadable, its content counts as
+ * unknown until the operator reverts the edit.
+ */
 export function readConfiguration(texts: EngineFiles): Configuration {
   return Object.fromEntries(
     files.flatMap(({ file, root }) => {
@@ -44,7 +47,11 @@ function valuesIn(text: string | undefined, root: string): Values | undefined {
 
 const none: Values = new Map();
 
-/** @param running what the members have read; empty where it is not known: then every shared key counts as changed. */
+/**
+ * Returns the changes to keys that must be the same on all members.
+ * @param running The configuration that the members have read. If it is unknown, pass an empty one, so that every
+ * shared key counts as changed.
+ */
 export function sharedChanges(running: Configuration, wanted: Configuration): SharedChange[] {
   if (running === wanted) return [];
   return files.flatMap(({ file, field, keys }) =>
@@ -55,7 +62,10 @@ export function sharedChanges(running: Configuration, wanted: Configuration): Sh
   );
 }
 
-/** What members with this configuration write can be read only by members that have the same values. Undefined: not known. */
+/**
+ * Returns the serialization settings that a member must have to read data written with this configuration. Returns
+ * undefined if the configuration is unknown.
+ */
 export function savedWith({ "hazelcast.yaml": values }: Configuration): SavedWith | undefined {
   if (!values) return undefined;
   return Object.fromEntries(
@@ -78,7 +88,10 @@ function changesOf(keys: Keys, before: Values, after: Values) {
   });
 }
 
-/** `true` and `"true"` are the same to the engine, and so is the default to a key that is absent. */
+/**
+ * Normalizes a value for comparison. The engine treats `true` and `"true"` as equal, and an explicit default as equal
+ * to an absent key.
+ */
 function effective({ standard }: Together, value: unknown): string | undefined {
   const text = value === undefined || typeof value === "object" ? undefined : String(value);
   if (value !== undefined && text === undefined) return canonicalJson(value);

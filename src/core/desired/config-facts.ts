@@ -7,7 +7,9 @@ const defaultMinimum = 2;
 
 type Leaves = readonly { readonly path: readonly string[]; readonly value: unknown }[];
 
-/** Extracts what matters for safety from the members' configuration. Undefined if the file cannot be read. */
+/**
+ * Extracts the safety-relevant settings from the members' configuration. Returns undefined if the file cannot be read.
+ */
 export function configFacts({ "hazelcast.yaml": values }: Configuration): ConfigFacts | undefined {
   if (!values) return undefined;
   const leaves = [...values.values()];
@@ -27,7 +29,10 @@ function declaredIn(leaves: Leaves): ConfigFacts["declared"] {
   return Object.fromEntries(sections.filter(([, names]) => names.length > 0));
 }
 
-/** Only a protection that is enabled and that a data structure refers to has any effect. A custom function ignores the minimum. */
+/**
+ * Returns the split-brain protection with the highest minimum size. A protection only has an effect if it is enabled
+ * and a data structure refers to it. A custom function ignores the minimum.
+ */
 function strictestProtection(leaves: Leaves): Protection | undefined {
   const referenced = leaves.filter(({ path }) => path.at(-1) === "split-brain-protection-ref");
   const protections = [...new Set(referenced.map(({ value }) => String(value)))].sort().flatMap((name) => {

@@ -5,7 +5,10 @@ import { engineFiles } from "./engine-config.ts";
 import { memberClassData } from "./member-classes.ts";
 import { childMetadata } from "./metadata.ts";
 
-/** The engine's configuration. No secret is in it: the kubelet brings the licence and `config.secrets`. */
+/**
+ * Builds the ConfigMap with the engine's configuration. It contains no secrets, because the kubelet supplies the
+ * license key and `config.secrets` directly to the pod.
+ */
 export function configMap(context: DesiredContext): V1ConfigMap {
   const binaryData = memberClassData(context.cluster.spec);
   return {

@@ -5,13 +5,19 @@ import { isPlainObject } from "./hash.ts";
 import { at, type Tree } from "./merge.ts";
 import { type PodPart, partsDirectory, shellCommand } from "./pod-part.ts";
 
-/** `spec.config.secrets`: the kubelet brings their values, and nothing outside the pod has them (docs/decisions/0051). */
+/**
+ * Implements `spec.config.secrets`. The kubelet mounts the values in this directory, and nothing outside the pod has
+ * access to them (docs/decisions/0051).
+ */
 
 const directory = `${partsDirectory}/secrets`;
 const replacer = "jetoperator.SecretReplacer";
 const section = "config-replacers";
 
-/** The operator may not read Secrets. It sees that this container has ended, and the names in its last message. */
+/**
+ * A sidecar script that exits when a mounted secret changes. The operator may not read Secrets, so it detects a change
+ * from the container's exit and reads the changed names from its termination message.
+ */
 const endWhenChanged = `
 cd ${directory} || exit
 declare -A first
@@ -22,7 +28,7 @@ while [ -z "$changed" ]; do
 done
 echo $changed >/dev/termination-log`;
 
-/** The same for requests and limits: a pod of the class Guaranteed stays one. */
+/** Used for both requests and limits, so that a pod in the Guaranteed QoS class stays in it. */
 const little = { cpu: "50m", memory: "32Mi" };
 
 export function secretsPart({ cluster }: DesiredContext): PodPart | undefined {
@@ -42,9 +48,12 @@ export function secretsPart({ cluster }: DesiredContext): PodPart | undefined {
 }
 
 /**
- * Defines the shell function `masked`, which copies lines without the values: the engine quotes one that it refuses, and drivers print
- * their addresses. The longest first, since one may be a part of another. One of fewer than four characters is in every log anyway.
- * Quotes, backslashes and what is not ASCII may be printed as something else, so the parts between them count as values, too.
+ * Defines the shell function `masked`, which copies its input with the secret values masked. This is needed because the
+ * engine quotes a value that it rejects, and drivers log their connection URLs.
+ *
+ * The longest value is masked first, because one value may contain another. Values shorter than four characters are not
+ * masked, because they occur in every log anyway. Quotes, backslashes and non-ASCII characters may be printed in
+ * another form, so the parts between them are also masked.
  */
 export const defineMasked = `
 masked() {
@@ -62,19 +71,26 @@ masked() {
   done
 }`.trim();
 
-/** The user's configuration with what resolves `$SECRET{name}`: last, so that no other replacer reads a value. */
+/**
+ * Adds the replacer that resolves `$SECRET{name}` to the user's configuration. It is added last, so that no other
+ * replacer sees a secret value.
+ */
 export function withSecretReplacer(user: Tree, { config }: JetClusterSpec): Tree {
   if (!config?.secrets?.length) return user;
   const ours = {
     "class-name": replacer,
     properties: { directory, names: config.secrets.map(({ name }) => name).join() },
   };
-  // Without the section the engine leaves alone what no replacer knows; with it, it ends unless it is told otherwise.
+  // Without this section, the engine leaves unresolved placeholders unchanged. With it, the engine fails to start
+  // unless this flag is false.
   const given = isPlainObject(user[section]) ? user[section] : { "fail-if-value-missing": false };
   return { ...user, [section]: { ...given, replacers: [...replacersOf(user), ours] } };
 }
 
-/** The other way: members may differ in ours, whereas a replacer of the user's may change any key. */
+/**
+ * Reverses `withSecretReplacer`. Members may differ in the operator's replacer, so it must not cause a full restart. A
+ * user's replacer does, because it can change any key.
+ */
 export function withoutSecretReplacer(tree: Tree): Tree {
   const others = replacersOf(tree).filter((each) => at(each, ["class-name"]) !== replacer);
   if (others.length === replacersOf(tree).length) return tree;

@@ -39,7 +39,7 @@ export function engineContainer(context: DesiredContext, parts: readonly PodPart
   };
 }
 
-/** The public image of the version, unless the spec names another. */
+/** Returns the public image for the engine version, unless the spec names another image. */
 function imageOf({ cluster, engine, images }: DesiredContext): string {
   const { repository, tag, digest } = cluster.spec.image ?? {};
   const publicImages = {
@@ -51,7 +51,7 @@ function imageOf({ cluster, engine, images }: DesiredContext): string {
   return digest ? `${tagged}@${digest}` : tagged;
 }
 
-/** Ours first: what comes later cannot be expanded into it by `$(NAME)`. */
+/** The operator's variables come first, so that `$(NAME)` cannot expand a user's variable into them. */
 function environment(context: DesiredContext): V1EnvVar[] {
   const { spec } = context.cluster;
   const platform = context.engine.line === "platform";
@@ -64,7 +64,7 @@ function environment(context: DesiredContext): V1EnvVar[] {
     ...(license
       ? [{ name: platform ? "HZ_LICENSEKEY" : "JET_LICENSE_KEY", valueFrom: { secretKeyRef: { ...license } } }]
       : []),
-    // As the API server has checked it; absent and undefined are the same in JSON.
+    // The cast is safe, because the API server has validated the value, and absent and undefined are the same in JSON.
     ...((spec.env ?? []) as V1EnvVar[]).filter(({ name }) => !isOwnedEnv(name)),
   ];
 }
@@ -73,10 +73,10 @@ function environment(context: DesiredContext): V1EnvVar[] {
 function javaOptions(context: DesiredContext): string[] {
   const { cluster, engine } = context;
   const { options } = cluster.spec.jvm;
-  // The start scripts split at blanks: one entry may hold several options.
+  // The start scripts split options at whitespace, so one entry may hold several options.
   const own = options.flatMap((option) => option.split(/\s+/)).filter((option) => option && !isOwnedJvmOption(option));
   const files = [
-    // The default options of the 4.x image are added by its command, which we do not use.
+    // The 4.x image adds its default options in its own command, which the operator does not use.
     "-Djava.net.preferIPv4Stack=true",
     `-Dhazelcast.config=${configDirectory}/hazelcast.yaml`,
     `-Dhazelcast.jet.config=${configDirectory}/hazelcast-jet.yaml`,
@@ -85,8 +85,9 @@ function javaOptions(context: DesiredContext): string[] {
 }
 
 /**
- * With two processors or one the engine starts a thread for each answer that it waits for, hundreds a second, because Java's common
- * pool has one thread then (docs/decisions/0031). How many a node has we do not know; a limit says it.
+ * Sets the size of Java's common pool to two threads if the CPU limit is two or less. By default, the pool then has one
+ * thread, and the engine starts a new thread for each response that it waits for, hundreds per second
+ * (docs/decisions/0031). The operator does not know a node's processor count, so it relies on the limit.
  */
 function threadPool({ spec }: DesiredContext["cluster"]): string[] {
   const processors = numberOf(String(spec.resources?.limits?.["cpu"] ?? ""));
@@ -98,10 +99,13 @@ function threadPool({ spec }: DesiredContext["cluster"]): string[] {
 const startupPeriod = 5;
 
 /**
- * Start-up: has the member joined, be it a cluster of its own. Its port is open long before; a probe that asks for no more leaves a
- * member that still starts to the liveness probe, which ends it where it has little processor time. With persistence a member joins
- * when all are there. Liveness: does the member answer. It never asks for the state of the cluster, or one long migration would have
- * members killed one after the other. Readiness: has it joined.
+ * Builds the probes of the engine container.
+ * - The startup probe checks that the member has joined a cluster, even one that consists only of itself. The port
+ * opens much earlier. A probe of the port alone would expose a starting member to the liveness probe, which would kill
+ * it when CPU is scarce. With persistence, a member joins only when all members are present.
+ * - The liveness probe checks that the member responds. It never checks the cluster state, because one long migration
+ * would then get the members killed one after another.
+ * - The readiness probe checks that the member has joined.
  */
 function probes(context: DesiredContext): Record<"startupProbe" | "livenessProbe" | "readinessProbe", V1Probe> {
   const budget = keepsStateOnMemberVolumes(context)
@@ -139,7 +143,7 @@ function resourcesOf(given: {
   };
 }
 
-/** `1` and `"1"` are the same to Kubernetes, not to a hash. */
+/** Converts quantities to strings. Kubernetes treats `1` and `"1"` as equal, but their hashes differ. */
 function texts(quantities: Quantities): Record<string, string> {
   return Object.fromEntries(Object.entries(quantities).map(([name, quantity]) => [name, String(quantity)]));
 }

@@ -6,55 +6,64 @@ import type { IpFamily } from "../../api/network.ts";
 import type { DeclaredNames } from "../../hazelcast/structure-config.ts";
 import type { Engine } from "../evidence/capabilities.ts";
 
-/** All that the children of one cluster are made from. Equal contexts give equal objects, byte for byte. */
+/** All inputs from which the child objects of a cluster are built. Equal contexts produce byte-identical objects. */
 export interface DesiredContext {
   readonly cluster: JetCluster;
-  /** By the version in the ledger, which outlives an absent `spec.version`. */
+  /** Derived from the version in the ledger, which persists when `spec.version` is absent. */
   readonly engine: Engine;
   readonly operator: {
     readonly namespace: string;
-    /** Labels that every pod of the operator has and no other pod of its namespace. */
+    /** Labels that select the operator's pods and no other pod in its namespace. */
     readonly podLabels: Readonly<Record<string, string>>;
   };
   /** Pods that may read the engine's metrics. */
   readonly metricsClients: readonly V1NetworkPolicyPeer[];
-  /** Repositories, without tag, taken where `spec.image.repository` is absent. */
+  /** The default image repositories, without tags. They are used when `spec.image.repository` is absent. */
   readonly images: EngineImages;
-  /** The operator's own image, whose `archive` command saves and restores. Without it the planner starts no such pod. */
+  /**
+   * The operator's own image, whose `archive` command saves and restores. If it is undefined, the planner starts no
+   * archive pod.
+   */
   readonly archiveImage: string | undefined;
   readonly archiveImagePullPolicy: "Always" | "IfNotPresent" | "Never";
-  /** Of the members that run, which keep it until all of them stop. Undefined: none runs. */
+  /** The IP family of the running members, which keep it until all of them stop. Undefined if no member is running. */
   readonly runningFamily?: IpFamily | undefined;
-  /** Clients are let in only when open. */
+  /** Whether clients may connect. */
   readonly clientAccess: "open" | "closed";
-  /** The operation that is under way saves an archive or restores one. */
+  /** Whether the current operation saves or restores an archive. */
   readonly worksOnArchive: boolean;
   /** See `hasLegacyOwner` of the archive PVC. */
   readonly archiveHasLegacyOwner?: boolean | undefined;
-  /** Pods that an eviction may take away now, one after the other. */
+  /** The number of pods that may currently be evicted, one after another. */
   readonly disruptionsAllowed: number;
-  /** A member works in a pod that is not ready. */
+  /** Whether a member is working in a pod that is not ready. */
   readonly hasUnreadySidecar?: boolean;
-  /** With `externalAccess`: how many members have a Service of their own. */
+  /** With `externalAccess`: the number of members that have their own Service. */
   readonly memberServices?: number;
-  /** Where backups of the running cluster are asked for. */
+  /** Set if the spec enables backups of the running cluster. */
   readonly backups?: BackupSource | undefined;
 }
 
-/** The members that backups are made of, as they are now. */
+/** The current state of the members from which backups are taken. */
 export interface BackupSource {
-  /** What they call their cluster. */
+  /** The Hazelcast cluster name that the members use. */
   readonly clusterName: string;
-  /** By their own configuration: the spec may have been edited since. */
+  /** The MapStores in the running members' configuration. The spec may have changed since they started. */
   readonly mapStores: MapStores;
   readonly declared?: DeclaredNames;
-  /** The engine's id of their cluster. Undefined: there is none, or it has lost what earlier backups have, so that none is made by itself. */
+  /**
+   * The Hazelcast cluster ID. It is undefined if there is no cluster, or if the cluster has lost state that earlier
+   * backups contain. Scheduled backups are then suspended.
+   */
   readonly clusterId: string | undefined;
-  /** Nonce of what a person may want to go back to: where it is a backup it stays whatever `keep` says. */
+  /**
+   * The nonce of the archive or backup that the user may want to restore. If it is a backup, it is retained regardless
+   * of `keep`.
+   */
   readonly noted: string | undefined;
 }
 
-/** What the operator itself brings to the children of every cluster. */
+/** The part of the context that comes from the operator's own configuration and is the same for every cluster. */
 export type OperatorsPart = Omit<
   DesiredContext,
   "cluster" | "engine" | "runningFamily" | "clientAccess" | "worksOnArchive" | "disruptionsAllowed" | "backups"
@@ -67,12 +76,15 @@ interface EngineImages {
   readonly jetEnterprise: string;
 }
 
-/** The state is saved to a volume of the cluster when it stops, or is being restored from there whatever the mode is by now. */
+/**
+ * Whether the cluster needs the archive volume: either the mode is Archive, or a save or restore is in progress, even
+ * if the mode has changed since it began.
+ */
 export function needsArchiveVolume(context: DesiredContext): boolean {
   return context.worksOnArchive || usesArchive(context);
 }
 
-/** What the members call their cluster, and clients must too. */
+/** Returns the Hazelcast cluster name, which both members and clients must use. */
 export function clusterNameOf({ cluster }: DesiredContext): string {
   return cluster.spec.clusterName ?? cluster.metadata.name;
 }

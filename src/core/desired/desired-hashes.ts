@@ -14,8 +14,8 @@ export type DesiredHashes = Pick<
 >;
 
 /**
- * Hashes of what this operator would make of the spec, whatever is under way in the cluster.
- * @param running The configuration files that the members have read; undefined where they are gone.
+ * Computes the hashes of what this operator would build from the spec. They do not depend on the operation in progress.
+ * @param running The configuration files that the members have read, or undefined if the files no longer exist.
  */
 export function desiredHashes(
   desired: OperatorsPart,
@@ -27,7 +27,7 @@ export function desiredHashes(
   const context: DesiredContext = { ...desired, cluster, engine, ...moment };
   const files = engineFiles(context);
   const wanted = readConfiguration(files);
-  // Mostly the very one that is wanted: to read it takes longer than to compare it.
+  // The running files usually equal the desired ones, and comparing them is faster than parsing them.
   const read = running && (areSame(running, files) ? wanted : readConfiguration(running));
   const wantedFacts = configFacts(wanted);
   return {

@@ -15,7 +15,10 @@ import { readYaml, writeYaml } from "./yaml.ts";
 /** Rendered text by file name. */
 export type EngineFiles = Readonly<Record<string, string>>;
 
-/** The rendered configuration does not say what the operator means: a defect of the builder, never the user's fault. */
+/**
+ * The rendered configuration differs from what the operator intended. This is always a bug in the operator, never a
+ * user error.
+ */
 class EngineConfigError extends Error {
   constructor(file: string, path: Path, found: unknown, needed: string) {
     super(`defect of the operator: ${path.join(".")} in ${file} is ${canonicalJson(found)}, expected ${needed}`);
@@ -23,13 +26,16 @@ class EngineConfigError extends Error {
   }
 }
 
-/** By spec, which nobody changes: a dozen places ask for the files of one, and to write and read them takes a millisecond. */
+/**
+ * Caches the rendered files by spec object, which is never mutated. About a dozen callers need the files of the same
+ * spec, and rendering and verifying them takes a millisecond.
+ */
 const filesBySpec = new WeakMap<object, { readonly of: string; readonly files: EngineFiles }>();
 
 /**
- * The engine's configuration files: 5.x `hazelcast.yaml`; stand-alone Jet 4.x also `hazelcast-jet.yaml`. What the user
- * configures lies under the operator's keys.
- * @throws EngineConfigError when the text, read again, lacks an owned value or has a forbidden one.
+ * Renders the engine's configuration files: `hazelcast.yaml` and, for standalone Jet 4.x, also `hazelcast-jet.yaml`.
+ * The operator's keys override the user's configuration.
+ * @throws EngineConfigError if the rendered text, when parsed again, lacks a managed value or contains a forbidden one.
  */
 export function engineFiles(context: DesiredContext): EngineFiles {
   const { cluster, engine } = context;
@@ -56,7 +62,7 @@ function render(context: DesiredContext): EngineFiles {
   if (context.engine.line === "platform") return files;
   const jet = {
     user: without(hazelcastJet, ownedHazelcastJet),
-    // 4.x reads properties of Jet from its own file.
+    // Version 4.x reads Jet properties from `hazelcast-jet.yaml`.
     properties: free.filter(([name]) => ofJet(name)),
     ours: ourJet(context),
     owned: ownedHazelcastJet,
@@ -64,7 +70,7 @@ function render(context: DesiredContext): EngineFiles {
   return { ...files, "hazelcast-jet.yaml": fileOf("hazelcast-jet", jet) };
 }
 
-/** What one file is made of, the lowest layer first. */
+/** The layers that are merged into one file, in order of increasing precedence. */
 interface Layers {
   readonly user: Tree;
   readonly properties: readonly (readonly [string, string | number])[];
@@ -80,7 +86,10 @@ function fileOf(root: string, layers: Layers): string {
   return text;
 }
 
-/** Reads the text back as the engine will. */
+/**
+ * Checks the parsed file, as the engine will see it. It must contain all of the operator's values and no other managed
+ * key.
+ */
 function verify(file: string, found: unknown, { ours, owned }: Layers): void {
   for (const { path, value } of leaves(ours)) {
     const there = at(found, path);
@@ -121,7 +130,8 @@ function ourHazelcast(context: DesiredContext): Tree {
       },
     }),
     ...(spec.zoneAware && { "partition-group": { enabled: true, "group-type": "ZONE_AWARE" } }),
-    // The new name of 5.x; 4.x knows only the old one. With both present the new one would win.
+    // Version 5.x renamed this section, and 4.x knows only the old name. If both were present, the new name would take
+    // precedence.
     [platform ? "persistence" : "hot-restart-persistence"]: persistence(context),
     properties: properties(context),
   };
@@ -137,7 +147,10 @@ function ourJet(context: DesiredContext): Tree {
   };
 }
 
-/** What the operator asks and does, and nothing that reads data, starts with loss (HOT_RESTART) or changes WAN and CP. */
+/**
+ * Enables only the REST endpoint groups that the operator uses. The groups that read data, force a start with data loss
+ * (HOT_RESTART), or change WAN and CP settings are disabled.
+ */
 function endpointGroups({ engine }: DesiredContext) {
   const on = ["HEALTH_CHECK", "CLUSTER_READ", "CLUSTER_WRITE"];
   const off = [engine.line === "platform" ? "PERSISTENCE" : "HOT_RESTART", "WAN", "DATA", "CP"];
@@ -145,13 +158,13 @@ function endpointGroups({ engine }: DesiredContext) {
 }
 
 /**
- * Better than the engine's defaults, and the user's to change.
- * - A member that started apart from the others (seen on a busy node, docs/decisions/0003-join.md) looks for them only after the
- *   first delay, which counts from its start: 300 s by default. Not with HotRestart, where a merge also wipes what the smaller side
- *   has on disk.
- * - A member does not start from data that were written by another number of these threads, which by default is that of its
- *   processors: another limit, or another node, would keep the cluster from coming back (the engine's manual, "Moving/Copying Hot
- *   Restart Data"). The schema keeps it as it was at the beginning.
+ * Returns properties that improve on the engine's defaults. The user can override them.
+ * - Merge delay: a member that has formed its own cluster (observed on a busy node, docs/decisions/0003-join.md)
+ * searches for the others only after this delay, which counts from its start and defaults to 300 s. It is not shortened
+ * in HotRestart mode, where a merge also wipes the persisted data of the smaller side.
+ * - Operation thread count (HotRestart): a member cannot start from data that was written with a different count. The
+ * default is the number of processors, so a different CPU limit or node would prevent a restart (see "Moving/Copying
+ * Hot Restart Data" in the engine's manual). The schema makes the property immutable.
  */
 function suggested(context: DesiredContext): (readonly [string, string])[] {
   if (keepsStateOnMemberVolumes(context)) return [["hazelcast.operation.thread.count", "8"]];
@@ -165,10 +178,10 @@ function persistence(context: DesiredContext): Tree {
     "base-dir": recoveryDirectory,
     "validation-timeout-seconds": seconds.validation,
     "data-load-timeout-seconds": seconds.dataLoad,
-    // A job's snapshot needs every partition: starting without a member's data would lose it without a word.
+    // A job's snapshot needs every partition, so a start without one member's data would silently lose it.
     "cluster-data-recovery-policy": "FULL_RECOVERY_ONLY",
-    // A member that comes back into a running cluster has data of the past; refusing to start would need a person each
-    // time. At a start of the whole cluster the policy above decides, and removes nothing.
+    // A member that rejoins a running cluster has stale data. If it refused to start, the user would have to intervene
+    // each time. When the whole cluster starts, the recovery policy above applies and nothing is removed.
     "auto-remove-stale-data": true,
   };
 }
@@ -178,14 +191,14 @@ function properties(context: DesiredContext): Tree {
   return {
     ...(placementWanted(context.cluster.spec).length > 0 && { "hazelcast.discovery.enabled": "true" }),
     "hazelcast.shutdownhook.enabled": "true",
-    // The default, TERMINATE, leaves without handing partitions over: SIGTERM would cost a backup each time.
+    // The default, TERMINATE, exits without migrating partitions, so every SIGTERM would lose a partition replica.
     "hazelcast.shutdownhook.policy": "GRACEFUL",
     "hazelcast.graceful.shutdown.max.wait": String(gracefulShutdownOf(context.cluster.spec)),
     "hazelcast.phone.home.enabled": "false",
     ...ipFamilyProperties(context),
-    // The operator sets cluster states itself; two masters of them would undo each other.
+    // The operator manages the cluster state. If the engine did so too, they would undo each other's changes.
     ...(platform && { "hazelcast.persistence.auto.cluster.state": "false" }),
-    // The same member comes back with the same identity: 30 s of refusal, the default, is too long for a pod.
+    // A restarted member has the same identity. By default its join is rejected for 30 s, which is too long for a pod.
     ...(keepsStateOnMemberVolumes(context) && { "hazelcast.stale.join.prevention.duration.seconds": "5" }),
   };
 }

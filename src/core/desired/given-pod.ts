@@ -3,17 +3,23 @@ import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { engineContainerName } from "../../api/names.ts";
 import { merged, type Tree } from "./merge.ts";
 
-/** `spec.podTemplate.spec`. The schema has refused what is the operator's, and the API server judges the rest. */
+/**
+ * Returns `spec.podTemplate.spec`. The schema has already rejected the fields that the operator manages, and the API
+ * server validates the rest.
+ */
 export function givenPod(spec: JetClusterSpec): Partial<V1PodSpec> {
   return (spec.podTemplate?.spec ?? {}) as Partial<V1PodSpec>;
 }
 
-/** What it adds to the engine's container. */
+/** Returns the additions that `spec.podTemplate` makes to the engine container. */
 export function givenEngine(spec: JetClusterSpec): Partial<V1Container> {
   return givenPod(spec).containers?.find(({ name }) => name === engineContainerName) ?? {};
 }
 
-/** Our container with the user's additions: lists grow, and of a probe what is given is replaced. */
+/**
+ * Merges the user's additions into the engine container. Ports and volume mounts are appended. In a probe, only the
+ * fields that the user sets are replaced.
+ */
 export function withGivenEngine(ours: V1Container, spec: JetClusterSpec): V1Container {
   const { ports = [], volumeMounts = [], securityContext, ...rest } = givenEngine(spec);
   return {
@@ -25,7 +31,10 @@ export function withGivenEngine(ours: V1Container, spec: JetClusterSpec): V1Cont
   };
 }
 
-/** The user's own containers. One that says nothing of its rights must not cost the pod its Pod Security level. */
+/**
+ * Returns the user's own containers. A container without a security context gets a restricted one, so that the pod
+ * still meets its Pod Security level.
+ */
 export function givenContainers(containers: readonly V1Container[] = []): V1Container[] {
   const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
   return containers.filter(({ name }) => name !== engineContainerName).map((each) => ({ securityContext, ...each }));

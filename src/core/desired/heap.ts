@@ -3,7 +3,7 @@ import { engineContainerName } from "../../api/names.ts";
 import type { DesiredContext } from "./context.ts";
 
 /**
- * The Java in older engine images does not detect cgroup v2 limits on some kernels from 6.12 on. It then applies
+ * The JVM in older engine images does not detect cgroup v2 limits on some kernels from 6.12 on. It then applies
  * `MaxRAMPercentage` to the node's memory, and the member is OOM-killed. The start command therefore passes `-Xmx`.
  */
 

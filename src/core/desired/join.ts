@@ -3,9 +3,11 @@ import type { DesiredContext } from "./context.ts";
 import { placementFile, placementWanted } from "./placement.ts";
 
 /**
- * How members find each other (docs/decisions/0003-join.md): the headless Service's name, which stays the same while the
- * cluster grows and needs no right at the API server. A lookup that takes longer than the timeout (5 s by default) counts
- * as "nobody there", and a member that finds no other starts a cluster of its own: a busy node must not be enough for that.
+ * Configures how members discover each other (docs/decisions/0003-join.md). They resolve the name of the headless
+ * Service, which does not change when the cluster scales and needs no API server permissions.
+ *
+ * The DNS timeout is raised from its default of 5 s. A lookup that times out counts as finding no members, and a member
+ * that finds none forms its own cluster. A busy node must not be enough to cause that.
  */
 export function joinConfig(context: DesiredContext) {
   return {
@@ -16,7 +18,10 @@ export function joinConfig(context: DesiredContext) {
   };
 }
 
-/** Our own looks the same name up, where a member has to know its place, too (src/member). */
+/**
+ * If a member must also know its zone or public address, the operator's own discovery strategy (src/member) is used. It
+ * resolves the same DNS name.
+ */
 function discovery(context: DesiredContext) {
   const service = { "service-dns": memberService(context) };
   const files = placementWanted(context.cluster.spec).map((what) => [`${what}-file`, placementFile(what)]);
@@ -30,9 +35,10 @@ function discovery(context: DesiredContext) {
 }
 
 /**
- * The name that has the addresses of all members. It has no dot: every resolver completes such a name from the pod's search list,
- * which begins with the pod's own namespace. musl takes a name with dots for a complete one where `ndots` is 1, and finds nothing;
- * a complete name would need the domain of the Kubernetes cluster, which the API server does not tell.
+ * Returns the DNS name that resolves to the addresses of all members. The name has no dot, so every resolver completes
+ * it from the pod's search list, which starts with the pod's namespace. When `ndots` is 1, musl treats a name with dots
+ * as fully qualified and finds nothing. A fully qualified name would need the Kubernetes cluster domain, which the API
+ * server does not expose.
  */
 export function memberService({ cluster }: DesiredContext): string {
   return childNames(cluster.metadata.name).headlessService;

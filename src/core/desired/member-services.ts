@@ -5,10 +5,13 @@ import { hashOf } from "./hash.ts";
 import { childMetadata } from "./metadata.ts";
 import { clientService } from "./services.ts";
 
-/** Set by the StatefulSet's controller. */
+/** The StatefulSet controller sets this label on every pod. */
 const podName = "statefulset.kubernetes.io/pod-name";
 
-/** Where clients outside Kubernetes reach each member. Like the client Service they select no pod while clients are kept out. */
+/**
+ * Builds one Service per member for clients outside Kubernetes. Like the client Service, they select no pod while
+ * client access is closed.
+ */
 export function memberServices(context: DesiredContext): V1Service[] {
   const { metadata, spec } = context.cluster;
   if (!spec.externalAccess) return [];
@@ -26,9 +29,9 @@ export function memberServices(context: DesiredContext): V1Service[] {
       ...(loadBalancerClass && { loadBalancerClass }),
       ...(ipFamilies && { ipFamilies }),
       ...(ipFamilyPolicy && { ipFamilyPolicy }),
-      // Keeps the client's own address, by which the NetworkPolicy admits it.
+      // Preserve the client's source address, which the NetworkPolicy matches.
       externalTrafficPolicy: "Local",
-      // A member owns partitions before its probe says ready, and while it leaves.
+      // A member owns partitions before it becomes ready and while it is leaving.
       publishNotReadyAddresses: true,
       selector: { ...selector, [podName]: `${metadata.name}-${ordinal}` },
       ports: ports ?? [],

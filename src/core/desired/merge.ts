@@ -1,9 +1,11 @@
+/** Functions for trees of plain objects, such as a parsed configuration file. */
+
 import { isPlainObject } from "./hash.ts";
 import type { Path } from "./owned-config.ts";
 
 export type Tree = Record<string, unknown>;
 
-/** `under` with everything of `over` laid upon it. Lists are taken whole. Neither argument is changed. */
+/** Deep-merges `overrides` into `base`. Lists are replaced as a whole. Neither argument is modified. */
 export function merged(under: Tree, over: Tree): Tree {
   const result = new Map(Object.entries(under));
   for (const [key, value] of Object.entries(over)) {
@@ -13,7 +15,7 @@ export function merged(under: Tree, over: Tree): Tree {
   return Object.fromEntries(result);
 }
 
-/** `tree` without what lies at or below `paths`, in whatever spelling. */
+/** Returns a copy of `tree` without the values at or below `paths`. Dashes and case in keys are ignored. */
 export function without(tree: Tree, paths: readonly Path[]): Tree {
   return Object.fromEntries(
     Object.entries(tree).flatMap(([key, value]) => {
@@ -29,7 +31,7 @@ export interface Leaf {
   readonly value: unknown;
 }
 
-/** All values of a tree with their paths. Lists count as one value, empty maps as none. */
+/** Returns all values of a tree with their paths. A list counts as one value, and an empty map is omitted. */
 export function leaves(tree: unknown, path: Path = []): Leaf[] {
   const found: Leaf[] = [];
   const visit = (value: unknown, at: Path) => {
@@ -40,7 +42,7 @@ export function leaves(tree: unknown, path: Path = []): Leaf[] {
   return found;
 }
 
-/** Does `path` lie at or below one of `owners`, in whatever spelling? */
+/** Whether `path` is at or below one of `prefixes`. Dashes and case in keys are ignored. */
 export function isBelow(path: Path, owners: readonly Path[]): boolean {
   return owners.some((owner) => owner.length <= path.length && owner.every((key, i) => sameKey(key, path[i] ?? "")));
 }
@@ -49,7 +51,7 @@ export function at(tree: unknown, path: Path): unknown {
   return path.reduce<unknown>((node, key) => (isPlainObject(node) ? node[key] : undefined), tree);
 }
 
-/** The engine is not strict about dashes and case in every place where it reads keys, so neither are we. */
+/** Ignores dashes and case, because the engine also does in some of the places where it reads keys. */
 function sameKey(a: string, b: string): boolean {
   return plain(a) === plain(b);
 }

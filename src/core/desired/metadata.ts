@@ -4,19 +4,21 @@ import type { DesiredContext } from "./context.ts";
 
 type Strings = Readonly<Record<string, string>>;
 
-/** Name, labels and owner of a child. Deleting the JetCluster deletes it. */
+/**
+ * Returns the name, labels and owner reference of a child object. The child is garbage-collected with the JetCluster.
+ */
 export function childMetadata(context: DesiredContext, name: string): V1ObjectMeta {
   const { namespace } = context.cluster.metadata;
   return { name, namespace, labels: childLabels(context), ownerReferences: [ownerReference(context)] };
 }
 
-/** The JetCluster as the one controller of its children. */
+/** Marks the JetCluster as the controller of the child. */
 function ownerReference({ cluster }: DesiredContext): V1OwnerReference {
   const { name, uid } = cluster.metadata;
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
 
-/** Constant for the life of a cluster: nothing in them moves with version or configuration. */
+/** These labels are constant for the life of a cluster. They do not depend on the version or the configuration. */
 function childLabels(context: DesiredContext): Record<string, string> {
   const { name } = context.cluster.metadata;
   return {
@@ -28,15 +30,16 @@ function childLabels(context: DesiredContext): Record<string, string> {
 }
 
 /**
- * Without the label `instance`: Argo CD up to 2.x takes an object without an owner that has it for its own Application's, and deletes
- * what that does not name. Claims have no owner, and are all that is left of a stopped cluster.
+ * Returns the labels of a PVC, which omit `instance`. Argo CD up to 2.x treats an ownerless object with that label as
+ * part of its Application, and prunes it if the Application does not list it. PVCs have no owner, and they hold all
+ * that remains of a stopped cluster.
  */
 export function claimLabels(context: DesiredContext): Record<string, string> {
   const { [label.instance]: _, ...labels } = childLabels(context);
   return labels;
 }
 
-/** What every selector selects by, and nothing else: a StatefulSet's selector can never be changed. */
+/** Returns the labels that every selector uses. Do not add to them, because a StatefulSet's selector is immutable. */
 export function selectorLabels({ cluster }: DesiredContext): Record<string, string> {
   return { [label.cluster]: cluster.metadata.name };
 }
@@ -51,7 +54,10 @@ export function podLabels(context: DesiredContext): Record<string, string> {
   };
 }
 
-/** `restart-at` is among them, so that asking for a restart changes the template although nothing else does. */
+/**
+ * Includes the `restart-at` annotation, so that a restart request changes the pod template even if nothing else has
+ * changed.
+ */
 export function podAnnotations({ cluster }: DesiredContext): Record<string, string> {
   const restartAt = cluster.metadata.annotations?.[annotation.restartAt];
   return {
@@ -61,7 +67,10 @@ export function podAnnotations({ cluster }: DesiredContext): Record<string, stri
   };
 }
 
-/** A person's labels or annotations without those below our group: whether clients are let in, and the state of a rollout, are told by ours. */
+/**
+ * Removes the keys in the operator's API group from a user's labels or annotations. Those keys control client access
+ * and record the state of a rollout.
+ */
 export function foreignOnly(given: Strings | undefined): Record<string, string> {
   return Object.fromEntries(Object.entries(given ?? {}).filter(([key]) => !key.startsWith(`${group}/`)));
 }

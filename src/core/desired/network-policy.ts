@@ -3,7 +3,10 @@ import { childNames, label, port } from "../../api/names.ts";
 import { type DesiredContext, needsArchiveVolume } from "./context.ts";
 import { childMetadata, selectorLabels } from "./metadata.ts";
 
-/** The client's own type calls `from` `_from`, which only its serializer would undo; what we send is raw JSON. */
+/**
+ * Replaces the client library's type, which names the `from` field `_from`. Only the library's serializer reverses
+ * that, and the operator sends raw JSON.
+ */
 interface IngressRule {
   readonly ports: readonly V1NetworkPolicyPort[];
   readonly from: readonly V1NetworkPolicyPeer[];
@@ -17,15 +20,18 @@ export interface NetworkPolicy extends Pick<V1NetworkPolicy, "apiVersion" | "kin
   };
 }
 
-/** Set by Kubernetes on every namespace. */
+/** Kubernetes sets this label on every namespace. */
 const namespaceName = "kubernetes.io/metadata.name";
 
-/** In a namespace of Istio's ambient mesh every connection reaches a pod through this port; elsewhere nothing listens on it. */
+/**
+ * In Istio's ambient mesh, every connection reaches a pod through this port. Outside the mesh, nothing listens on it.
+ */
 const ambient: V1NetworkPolicyPort = { protocol: "TCP", port: 15_008 };
 
 /**
- * Who may connect to members. Needed, not an extra: any client that reaches 5701 can shut the cluster down, because the engine
- * asks for nothing but the cluster's name. Ingress only: a job connects to whatever its author wants.
+ * Builds the NetworkPolicy that restricts who may connect to members. It is essential, because the engine only checks
+ * the cluster name, so any client that reaches port 5701 can shut the cluster down. Egress is not restricted, because a
+ * job may need to connect to any system.
  */
 export function networkPolicy(context: DesiredContext): NetworkPolicy {
   return {
@@ -40,7 +46,10 @@ export function networkPolicy(context: DesiredContext): NetworkPolicy {
   };
 }
 
-/** Who may ask the pods that save and restore how far they are: the operator. The kubelet's probes need no rule. */
+/**
+ * Builds the NetworkPolicy that lets only the operator query the progress of archive pods. The kubelet's probes need no
+ * rule.
+ */
 export function archivePolicy(context: DesiredContext): NetworkPolicy {
   const { name } = context.cluster.metadata;
   return {
@@ -76,7 +85,7 @@ function operatorPods({ operator }: DesiredContext): V1NetworkPolicyPeer {
   };
 }
 
-/** The schema refuses an entry that names no one; if one came through all the same, it must not mean everybody. */
+/** Drops entries that select nothing. The schema rejects them, but one that got through must not allow all clients. */
 function clients({ cluster }: DesiredContext): V1NetworkPolicyPeer[] {
   return cluster.spec.network.clients
     .filter(({ podSelector, namespaceSelector, ipBlock }) => podSelector || namespaceSelector || ipBlock)
@@ -85,9 +94,9 @@ function clients({ cluster }: DesiredContext): V1NetworkPolicyPeer[] {
     );
 }
 
-/** No rule when no peer may: an empty list would allow every peer. */
+/** Returns no rule if there are no metrics clients, because an empty `from` list allows every peer. */
 function metricsRules({ cluster, metricsClients }: DesiredContext): IngressRule[] {
   if (metricsClients.length === 0) return [];
-  // Not the ambient mesh's port: behind it is every port of the pod.
+  // Do not add the ambient mesh port, because it gives access to every port of the pod.
   return [{ ports: [{ protocol: "TCP", port: cluster.spec.monitoring.engineMetricsPort }], from: metricsClients }];
 }

@@ -6,8 +6,8 @@ const credentials = "/etc/jet-operator/credentials";
 const authorities = "/etc/jet-operator/authorities";
 
 /**
- * The bucket arguments of the `upload` and `download` commands.
- * @param field where `storage` is in the JetCluster, so that errors can name its fields
+ * Returns the bucket arguments of the `upload` and `download` commands.
+ * @param field The path of `storage` in the JetCluster, so that error messages can name its fields.
  */
 export function storageArguments(
   { cluster }: Pick<DesiredContext, "cluster">,
@@ -34,7 +34,9 @@ export function bucketName({ bucket }: ObjectStorage): string {
   return bucket.replace(/^s3:\/\//, "").replace(/\/$/, "");
 }
 
-/** The user's variables replace ours of the same name, because server-side apply rejects duplicates. */
+/**
+ * The user's variables replace the operator's variables of the same name, because server-side apply rejects duplicates.
+ */
 export function withStorageEnv(ours: readonly V1EnvVar[], storage: ObjectStorage | undefined): V1EnvVar[] {
   const given = storage?.env ?? [];
   return [...ours.filter(({ name }) => !given.some((variable) => variable.name === name)), ...given];
@@ -45,7 +47,10 @@ interface StorageFiles {
   readonly volumeMounts: readonly V1VolumeMount[];
 }
 
-/** Changed credentials reach a pod that is at work: the program reads the files again. */
+/**
+ * Mounts the credentials and CA certificates as files. The archive program rereads the credentials, so a running pod
+ * picks up changes to them.
+ */
 export function storageFiles({ credentialsSecretRef, authorityConfigMapRef }: ObjectStorage): StorageFiles {
   const volumes: V1Volume[] = [];
   const volumeMounts: V1VolumeMount[] = [];

@@ -10,12 +10,12 @@ import {
   ownedProperties,
 } from "../../api/owned.ts";
 
-/** Keys from the root of a configuration file downwards. A path owns everything below it. */
+/** The path of a key, starting at the root of a configuration file. An owned path includes everything below it. */
 export type Path = readonly string[];
 
 /**
- * What the schema refuses by name. The builders overrule it all the same, whatever came through: an older schema, a
- * cluster restored from a backup, an unforeseen spelling.
+ * The keys that the operator manages. The schema rejects them by name, but the builders also override them, because a
+ * value can get through with an older schema, a cluster restored from a backup or an unforeseen spelling.
  */
 export const ownedHazelcast: readonly Path[] = ownedHazelcastKeys.map(({ path }) => path);
 
@@ -25,7 +25,10 @@ export function isOwnedProperty(name: string): boolean {
   return name in ownedProperties;
 }
 
-/** Maps of the engine's own: how many backups they have is `spec.backupCount`, but a closer pattern would win over it. */
+/**
+ * Whether the pattern would apply to the engine's internal maps. Their partition backup count comes from
+ * `spec.backupCount`, which a more specific pattern would override.
+ */
 export function isEngineMap(pattern: string): boolean {
   if (engineMapPrefixes.some((prefix) => pattern.startsWith(prefix))) return true;
   const star = pattern.indexOf("*");
@@ -34,15 +37,15 @@ export function isEngineMap(pattern: string): boolean {
   return engineMapNames.some((name) => name.startsWith(start) && name.endsWith(end));
 }
 
-/** Environment of the container that the operator sets, or through which configuration could be overridden. */
+/** Whether the operator sets this environment variable, or it could override the engine configuration. */
 export function isOwnedEnv(name: string): boolean {
   return name in ownedEnvironment || name.startsWith(ownedEnvironmentPrefix) || name === scriptsLicence;
 }
 
-/** As the start script of 4.x spells it. */
+/** The start script of version 4.x uses this spelling. */
 const scriptsLicence = "JET_LICENCE_KEY";
 
-/** JVM options by which size of the heap or configuration could be overridden. */
+/** Whether this JVM option could override the heap size or the engine configuration. */
 export function isOwnedJvmOption(option: string): boolean {
   if (Object.keys(ownedJvmOptions).some((start) => option.startsWith(start))) return true;
   const property = /^-D([^=]*)/.exec(option)?.[1];

@@ -16,7 +16,7 @@ const passwdPath = "/etc/passwd";
 const passwdAnnotation = `${group}/passwd`;
 const publicImageName = /(^|\/)hazelcast(-jet)?(-enterprise)?$/;
 
-/** Returns nothing for a custom image, whose own file may list users that it needs. */
+/** Returns undefined for a custom image, because its own `/etc/passwd` may list users that it needs. */
 export function passwdPart({ cluster: { spec } }: DesiredContext): PodPart | undefined {
   const repository = spec.image?.repository;
   if (repository !== undefined && !publicImageName.test(repository)) return undefined;

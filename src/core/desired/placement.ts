@@ -4,7 +4,7 @@ import type { Placement } from "../evidence/observation.ts";
 import type { DesiredContext } from "./context.ts";
 import { type PodPart, partsDirectory, shellCommand } from "./pod-part.ts";
 
-/** What a member must be told of its place before it starts (docs/decisions/0050). */
+/** Returns the placement details (zone, public address) that a member needs before it starts (docs/decisions/0050). */
 export function placementWanted({ zoneAware, externalAccess }: JetClusterSpec): Placement[] {
   return [...(zoneAware ? ["zone" as const] : []), ...(externalAccess ? ["public-address" as const] : [])];
 }
@@ -24,7 +24,9 @@ for file; do
   until [ -s "$file" ]; do sleep 0.5; done
 done`;
 
-/** What the members' addresses depend on; the rest of `externalAccess` concerns their Services alone. */
+/**
+ * Returns the source of the members' public addresses. The other fields of `externalAccess` only affect the Services.
+ */
 export function addressSource({ externalAccess }: JetClusterSpec): string | undefined {
   if (externalAccess?.type !== "NodePort") return externalAccess?.type;
   return externalAccess.nodeAddress ?? "InternalIP";

@@ -19,7 +19,7 @@ export interface PodAdmission {
   readonly identity: PodIdentity;
 }
 
-/** Who a pod runs as. Pod builders apply these settings on top of their own defaults. */
+/** The identity that a pod runs as. Pod builders apply these settings on top of their own defaults. */
 export interface PodIdentity {
   readonly serviceAccountName?: string;
   readonly hostUsers?: boolean;
@@ -69,7 +69,10 @@ export function podAdmission(spec: JetClusterSpec): PodAdmission {
   };
 }
 
-/** Recorded on a Job, whose pod template is immutable, so that the planner can tell when it is out of date. */
+/**
+ * This hash is recorded on a Job, whose pod template is immutable, so that the planner can detect when the Job is out
+ * of date.
+ */
 export function podAdmissionHash(spec: JetClusterSpec): string {
   return hashOf(podAdmission(spec));
 }

@@ -5,8 +5,9 @@ import { givenContainers, givenPod } from "./given-pod.ts";
 import { childMetadata, selectorLabels } from "./metadata.ts";
 
 /**
- * What drains and other evictions may take: as many members as the cluster can miss now, 0 while anything is under way.
- * A pod that is not ready may always go where that means that its member is not: a member in a crash loop must not keep a node from being drained.
+ * Builds the PodDisruptionBudget. It allows as many evictions as the cluster can currently tolerate, and none during an
+ * operation. An unready pod can always be evicted if that implies an unready member, so that a member in a crash loop
+ * does not block a node drain.
  */
 export function podDisruptionBudget(context: DesiredContext): V1PodDisruptionBudget {
   return {
@@ -21,7 +22,10 @@ export function podDisruptionBudget(context: DesiredContext): V1PodDisruptionBud
   };
 }
 
-/** A sidecar can keep all pods from being ready at once, while their members work. Of an injected one that is known only when it does. */
+/**
+ * Whether an unready pod may contain a working member. A sidecar can make all pods unready at once while their members
+ * keep working. The operator learns of an injected sidecar only when that happens.
+ */
 function unreadyMayHoldData({ cluster: { spec }, hasUnreadySidecar }: DesiredContext): boolean {
   const { containers, initContainers = [], readinessGates = [] } = givenPod(spec);
   const lasting = initContainers.filter(({ restartPolicy }) => restartPolicy === "Always");

@@ -1,21 +1,31 @@
 import type { V1Container, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 
-/** What one field of the spec adds to a member's pod. Of a field that is absent there is no part, so that the pod is as it always was. */
+/**
+ * The additions that one spec field makes to a member pod. An absent field has no part, so the pod template of a
+ * cluster that does not use the field stays unchanged.
+ */
 export interface PodPart {
   readonly annotations?: Readonly<Record<string, string>>;
   readonly volumes?: readonly V1Volume[];
-  /** Of the engine's container. */
+  /** Volume mounts of the engine container. */
   readonly mounts?: readonly V1VolumeMount[];
-  /** Image, rights and resources are the engine's unless they are given: a pod reserves the most of any init container, not the sum. */
+  /**
+   * The image, security context and resources default to those of the engine container. This reserves nothing extra,
+   * because a pod reserves the maximum over its init containers, not the sum.
+   */
   readonly initContainers?: readonly V1Container[];
   readonly sidecars?: readonly V1Container[];
   readonly classPath?: readonly string[];
 }
 
-/** Where parts mount what they bring. */
+/** The directory under which pod parts mount their files. */
 export const partsDirectory = "/opt/jet-operator";
 
-/** A container's first process gets no signal that it has no handler for. `$` of an argument is no variable of Kubernetes. */
+/**
+ * Builds a container command that runs a bash script. It traps SIGTERM, because a container's first process does not
+ * receive signals that it has no handler for. It escapes `$` in the arguments, so that Kubernetes does not expand
+ * variables in them.
+ */
 export function shellCommand(script: string, ...args: readonly string[]): string[] {
   return [
     "bash",

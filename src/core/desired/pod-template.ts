@@ -18,7 +18,10 @@ import { identityPart } from "./service-account.ts";
 import { terminationGraceOf } from "./timeouts.ts";
 import { volumes } from "./volumes.ts";
 
-/** What every member's pod is made from. Its hash is in its annotation, so that a pod tells which template it has. */
+/**
+ * Builds the template of the member pods. It is annotated with its own hash, so that each pod shows which template it
+ * was created from.
+ */
 export function podTemplate(context: DesiredContext): V1PodTemplateSpec {
   const template = bareTemplate(context);
   return {
@@ -31,8 +34,8 @@ export function podTemplate(context: DesiredContext): V1PodTemplateSpec {
 }
 
 /**
- * Hash of the template and of the configuration files, which only members started after a change read. Differs from
- * the one on the StatefulSet = the template is pending.
+ * Returns the hash of the pod template and the configuration files. The files are included because members read them
+ * only at startup. If the hash differs from the one on the StatefulSet, the template is pending.
  */
 export function templateHash(context: DesiredContext): string {
   return hashWithFiles(bareTemplate(context), context);
@@ -57,13 +60,19 @@ function bareTemplate(context: DesiredContext): V1PodTemplateSpec {
   return { metadata: { labels: podLabels(context), annotations }, spec };
 }
 
-/** Cluster Autoscaler removes no node that has a pod with local volumes, unless it is told that nothing is lost with them. */
+/**
+ * Marks the scratch volumes as safe to lose. Otherwise Cluster Autoscaler does not remove a node that runs a pod with
+ * local volumes.
+ */
 function mayMove({ volumes: all = [] }: V1PodSpec) {
   const scratch = all.filter(({ emptyDir }) => emptyDir).map(({ name }) => name);
   return { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": scratch.join(",") };
 }
 
-/** Three layers: our defaults, `spec.podTemplate`, and the other fields of the spec. */
+/**
+ * Merges three layers, in order of increasing precedence: the operator's defaults, `spec.podTemplate`, and the other
+ * fields of the spec.
+ */
 function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec {
   const { spec, metadata } = context.cluster;
   const names = childNames(metadata.name);
@@ -72,7 +81,7 @@ function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec 
     serviceAccountName: names.serviceAccount,
     automountServiceAccountToken: false,
     ...given,
-    // A Service called HZ would otherwise put variables into the environment that the engine takes for configuration.
+    // Otherwise a Service named `hz` would add environment variables that the engine reads as configuration.
     enableServiceLinks: false,
     terminationGracePeriodSeconds: terminationGraceOf(spec),
     ...podAdmission(spec).podSpec,
@@ -96,7 +105,10 @@ function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec 
   };
 }
 
-/** The engine first: it is the one that kubectl means. The user's init containers before ours: one may be the proxy that a download needs. */
+/**
+ * The engine container comes first, so that kubectl uses it by default. The user's init containers run before the
+ * operator's, because one of them may be a proxy that a download needs.
+ */
 function containers(
   context: DesiredContext,
   parts: readonly PodPart[],
@@ -115,7 +127,7 @@ function containers(
   };
 }
 
-/** Members apart from each other, as far as there are nodes and zones for it, unless the spec says otherwise. */
+/** Spreads members across the available nodes and zones, unless the spec overrides this. */
 function scheduling(context: DesiredContext): Partial<V1PodSpec> {
   const { spec } = context.cluster;
   const given = givenPod(spec);
@@ -123,7 +135,7 @@ function scheduling(context: DesiredContext): Partial<V1PodSpec> {
   const spread = topologySpreadConstraints ??
     given.topologySpreadConstraints ?? [spec.zoneAware ? evenlyOverZones : overZones];
   return {
-    // To choose nodes says nothing of who else is there.
+    // Merge the affinities, so that setting a node affinity keeps the default pod anti-affinity.
     affinity: { ...apart(context), ...given.affinity, ...affinity },
     topologySpreadConstraints: spread.map((constraint) => ({
       labelSelector: { matchLabels: selectorLabels(context) },
@@ -142,5 +154,8 @@ function apart(context: DesiredContext): V1Affinity {
 
 const overZones = { maxSkew: 1, topologyKey: label.zone, whenUnsatisfiable: "ScheduleAnyway" };
 
-/** A must, as each zone holds the same share of the data. The nodes of a zone that has failed are tainted: its members come back elsewhere. */
+/**
+ * With `zoneAware`, an even spread is required, because each zone holds the same share of the data. Taints are honored,
+ * so that the members of a failed zone, whose nodes are tainted, can be scheduled elsewhere.
+ */
 const evenlyOverZones = { ...overZones, whenUnsatisfiable: "DoNotSchedule", nodeTaintsPolicy: "Honor" };

@@ -18,8 +18,8 @@ const factors: Readonly<Record<string, number>> = {
 };
 
 /**
- * The number that a Kubernetes quantity stands for: `1.5Gi` and `1536Mi` are the same, and the API server writes back
- * the second where the first was sent. Undefined for what is no quantity.
+ * Returns the numeric value of a Kubernetes quantity, or undefined if the text is not a quantity. Compare quantities by
+ * this value, because the API server normalizes them, for example from `1.5Gi` to `1536Mi`.
  */
 export function numberOf(quantity: string): number | undefined {
   const [, digits = "", rest = ""] = /^([+-]?[0-9.]+)(.*)$/.exec(quantity) ?? [];

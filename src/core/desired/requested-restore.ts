@@ -4,13 +4,19 @@ import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
 import type { DesiredContext } from "./context.ts";
 import { storageArguments } from "./object-storage.ts";
 
-/** Protects the requested backup from retention until the ledger names it. Without this, the stop before a restore could delete it. */
+/**
+ * Protects the requested backup from retention until the ledger refers to it. Without this, the stop before a restore
+ * could delete it.
+ */
 export function pinArguments({ cluster }: DesiredContext): string[] {
   const request = restoreRequestOf(cluster.metadata);
   return request ? [`--pinned=${request.nonce}`] : [];
 }
 
-/** Downloads and verifies the requested backup. Undefined if it is to be read from the volume. */
+/**
+ * Returns the step that downloads and verifies the requested backup, or undefined if the backup is read from the
+ * volume.
+ */
 export function downloadStep(context: DesiredContext, request: RestoreRequest): ArchiveStep | undefined {
   const { metadata, spec } = context.cluster;
   const storage = spec.backup?.to?.s3;

@@ -5,7 +5,10 @@ import { hashOf } from "./hash.ts";
 import { childMetadata } from "./metadata.ts";
 import type { PodPart } from "./pod-part.ts";
 
-/** An identity without any right: members find each other by DNS and never ask the API server. */
+/**
+ * Builds the members' ServiceAccount. It has no permissions, because members discover each other through DNS and never
+ * call the API server.
+ */
 export function serviceAccount(context: DesiredContext): V1ServiceAccount {
   const { annotations = {} } = context.cluster.spec.serviceAccount ?? {};
   return {
@@ -19,7 +22,10 @@ export function serviceAccount(context: DesiredContext): V1ServiceAccount {
   };
 }
 
-/** A cloud gives a pod the identity that these annotations name when the pod is made, and never again. */
+/**
+ * Adds a hash of the ServiceAccount's annotations to the pod template, so that a change replaces the pods. A cloud
+ * provider assigns the identity in these annotations only when a pod is created.
+ */
 export function identityPart({ cluster }: DesiredContext): PodPart | undefined {
   const annotations = cluster.spec.serviceAccount?.annotations;
   return annotations && { annotations: { [annotation.identityHash]: hashOf(annotations) } };

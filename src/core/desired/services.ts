@@ -4,13 +4,13 @@ import type { DesiredContext } from "./context.ts";
 import { hashOf } from "./hash.ts";
 import { childMetadata, selectorLabels } from "./metadata.ts";
 
-/** No pod ever has this label (`podMetadata` cannot set any of our group). */
+/** No pod can have this label, because `podMetadata` cannot set labels in the operator's API group. */
 const noPod = { [`${group}/gate`]: "closed" };
 
 /**
- * Where clients connect. While clients are kept out it selects no pod: a refused connection is tried again, whereas a
- * client that the engine's own client filter refuses gives up for good. The selector cannot just be left out: then the
- * endpoints would stay as they last were.
+ * Builds the Service that clients connect to. While client access is closed, it selects no pod. A client retries a
+ * refused connection, but gives up permanently if the engine's client filter rejects it. The selector cannot simply be
+ * removed, because the Service would keep its last endpoints.
  */
 export function clientService(context: DesiredContext): V1Service {
   const { name } = context.cluster.metadata;
@@ -20,7 +20,8 @@ export function clientService(context: DesiredContext): V1Service {
   return {
     apiVersion: "v1",
     kind: "Service",
-    // Load balancers write there, too: only what the spec gives is ours. The hash makes what leaves the spec a difference.
+    // Load balancer controllers also write annotations, so the operator owns only those from the spec. The hash makes a
+    // removal from the spec show up as drift.
     metadata: {
       ...metadata,
       annotations: { ...annotations, [annotation.givenAnnotations]: hashOf({ ...annotations, ...traffic }) },
@@ -35,7 +36,10 @@ export function clientService(context: DesiredContext): V1Service {
   };
 }
 
-/** Names of the pods and where members find each other: also those that are not ready, or none ever would be. */
+/**
+ * Builds the headless Service that gives pods their DNS names and through which members discover each other. It also
+ * publishes unready pods, because a member must join before it can become ready.
+ */
 export function headlessService(context: DesiredContext): V1Service {
   const { name } = context.cluster.metadata;
   return {
@@ -56,9 +60,10 @@ export function headlessService(context: DesiredContext): V1Service {
 type Families = Pick<V1ServiceSpec, "ipFamilies" | "ipFamilyPolicy">;
 
 /**
- * The family of the members' own addresses; while a change waits, that of the running ones, or a member that restarts would not find
- * them. A Service that names no family gets the first one of the Kubernetes cluster, which in a dual stack may be the other.
- * Where only a JVM option says not to prefer IPv4, the family is not known.
+ * Returns the IP family of the members' addresses. While a change is pending, this is the family of the running
+ * members, so that a restarted member can still find them. The family is set explicitly, because a Service defaults to
+ * the primary family of the Kubernetes cluster, which may be the other one with dual-stack. If only a JVM option turns
+ * off the IPv4 preference, the family is unknown and is left unset.
  */
 function memberFamilies({ cluster, runningFamily }: DesiredContext): Families {
   const { network, jvm } = cluster.spec;
@@ -67,15 +72,19 @@ function memberFamilies({ cluster, runningFamily }: DesiredContext): Families {
   return isOtherStack && !network.ipFamily && family === "IPv4" ? {} : { ipFamilies: [family] };
 }
 
-/** With `ipFamily` members listen on both. No family is named, so that a wrong one never keeps this Service from opening or closing. */
+/**
+ * With `ipFamily`, members listen on both families. The client Service then specifies no family, so that a wrong one
+ * can never block the update that opens or closes client access.
+ */
 function clientFamilies(context: DesiredContext): Families {
   const listensOnBoth = context.cluster.spec.network.ipFamily !== undefined || context.runningFamily === "IPv6";
   return listensOnBoth ? { ipFamilyPolicy: "PreferDualStack" } : memberFamilies(context);
 }
 
 /**
- * The first family of a Service with an address of its own never changes, and the API server refuses another one: families with the
- * wanted one among them stay as they are, and a Service without it asks for a second family, which it gets in a dual stack.
+ * Adapts the desired Service to the IP families of the live one. The primary family of a Service with a cluster IP is
+ * immutable, and the API server rejects a change. If the live families include the desired one, they are kept.
+ * Otherwise the Service requests a second family, which it gets in a dual-stack cluster.
  */
 export function withFamiliesOf(live: V1ServiceSpec | undefined, service: V1Service): V1Service {
   const { ipFamilies: wanted, ...spec } = service.spec ?? {};
@@ -85,7 +94,10 @@ export function withFamiliesOf(live: V1ServiceSpec | undefined, service: V1Servi
   return spec.clusterIP === "None" ? service : { ...service, spec: { ...spec, ipFamilyPolicy: "PreferDualStack" } };
 }
 
-/** A service mesh takes a port whose protocol is not named for HTTP, or waits for the first bytes to find out. */
+/**
+ * `appProtocol` is set because a service mesh otherwise assumes HTTP, or waits for the first bytes to detect the
+ * protocol.
+ */
 const memberPort = {
   name: "member",
   port: port.member,

@@ -7,10 +7,12 @@ import { usesIpv6 } from "./ip-family.ts";
 import { addressSource } from "./placement.ts";
 
 /**
- * Hash of the part of the spec that pods and configuration are made from. While it is the one that the StatefulSet was
- * written with, a template that differs nevertheless came with another operator and is pending, not asked for. A field
- * that a later version adds must count only where it is not at its default, or that version would seem to be a change
- * of every spec.
+ * Returns the hash of the spec fields from which pods and their configuration are built. If this hash matches the
+ * StatefulSet's but the template differs, the difference comes from another operator version and not from the user, so
+ * the template stays pending.
+ *
+ * A field that is added later must affect the hash only when it has a non-default value. Otherwise an operator upgrade
+ * would look like a change to every spec.
  */
 export function specHash(context: DesiredContext): string {
   const { cluster, engine } = context;
@@ -39,7 +41,7 @@ export function specHash(context: DesiredContext): string {
   });
 }
 
-/** What shapes pods, and was not there in the first releases. */
+/** Returns the fields that affect pods and that the first releases did not have. */
 function laterFields(spec: JetClusterSpec) {
   return {
     podTemplate: spec.podTemplate,
@@ -52,15 +54,19 @@ function laterFields(spec: JetClusterSpec) {
   };
 }
 
-/** An operator of the first releases would take these fields for removed, and restart the members without their classes or zones. */
+/**
+ * Whether the spec uses a field that the first releases did not have. After a rollback, such an operator would treat
+ * the field as removed and restart the members without their classes or zones.
+ */
 export function hasLaterFields(spec: JetClusterSpec): boolean {
   return Object.values(laterFields(spec)).some((value) => value !== undefined);
 }
 
 /**
- * Hash of what all members of one cluster must share: a change needs all of them to stop and start together. Backups are
- * fixed when a map is made; names, partition counts and partition groups are checked at the join (the engine's ConfigCheck); and job
- * records are bound to the minor version (seen on real engines).
+ * Returns the hash of the settings that all members must share. A change requires a full restart, for these reasons:
+ * - A map's partition backup count is fixed when the map is created.
+ * - The cluster name, partition count and partition groups are checked when a member joins (the engine's ConfigCheck).
+ * - Job records are tied to the minor version (observed on real engines).
  */
 export function restartHash(context: DesiredContext): string {
   const { cluster, engine } = context;
@@ -78,7 +84,10 @@ export function restartHash(context: DesiredContext): string {
   });
 }
 
-/** Archive is the operator's own: members know nothing of it, so that switching it on or off costs no restart. */
+/**
+ * Returns the mode as far as it affects members. The operator implements Archive mode without them, so turning it on or
+ * off needs no restart.
+ */
 function modeOfMembers(context: DesiredContext): "HotRestart" | undefined {
   return keepsStateOnMemberVolumes(context) ? "HotRestart" : undefined;
 }

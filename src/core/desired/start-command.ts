@@ -1,3 +1,5 @@
+/** Builds the bash script that starts Hazelcast in a member's container. */
+
 import { keepsStateOnMemberVolumes } from "../../api/lossless-restart.ts";
 import { port } from "../../api/names.ts";
 import { defineMasked } from "./config-secrets.ts";
@@ -6,17 +8,23 @@ import { givenEngine } from "./given-pod.ts";
 import { setMaxHeap } from "./heap.ts";
 import { memberService } from "./join.ts";
 
-/** Where Kubernetes looks for a container's last message, unless it is told otherwise. */
+/** The default path from which Kubernetes reads a container's termination message. */
 export const terminationLog = "/dev/termination-log";
 
-/** The start scripts themselves, which end in java: through the shell of the 4.x image's own command SIGTERM may get lost. */
+/**
+ * The images' start scripts, which end by running Java. They are called directly, because SIGTERM can get lost in the
+ * shell of the 4.x image's own command.
+ */
 const startScript = { platform: ["hz", "start"], jet: ["jet-start"] };
 
 /**
- * Keeps a container that starts again from joining a cluster that is PASSIVE or FROZEN: the engine lets it in at its old address,
- * as the owner of what its predecessor held, and that is lost whatever the backups (docs/decisions/0030). The others are asked
- * only then: a lookup before a cluster's first start would leave "nobody there" in caches that its members read next. Who gets no
- * answer starts, as without this. `$0` is where the members are.
+ * Prevents a restarted container from joining a PASSIVE or FROZEN cluster. The engine would admit it at its old address
+ * as the owner of the previous process's partitions, and their data would be lost despite partition backups
+ * (docs/decisions/0030).
+ *
+ * The other members are queried only after a restart. A DNS lookup before the cluster's first start would leave a
+ * negative cache entry, which the members would then read. If no member responds, the container starts normally. `$0`
+ * is the DNS name of the members.
  */
 const waitUntilActive = `
 started="\${TMPDIR:-/tmp}/jet-operator-started"
@@ -38,9 +46,10 @@ done
 `.trim();
 
 /**
- * Runs the start script, `$@`, as a child. The kernel keeps a signal from the first process of a container that has no handler for it,
- * and Java has none in its first second: a pod that was told to end then started its engine all the same, and was killed only when its
- * grace period was over. Any other process ends at once, and so does all of a container with its first one. `wait` also returns for
+ * Runs the start script, `$@`, as a child process and forwards SIGTERM to it. The kernel does not deliver a signal to a
+ * container's first process unless it has a handler, and the JVM has none during its first second. If Java were the
+ * first process, a terminating pod could still start the engine and be killed only after its grace period. A child
+ * process exits at once, and the container ends with its first process. `wait` is in a loop because it also returns on
  * a signal.
  */
 const runEngine = `
@@ -58,8 +67,9 @@ exit "$code"
 `.trim();
 
 /**
- * Keeps the end of what the engine writes to its standard error for the pod's status. Where it refuses its configuration it ends with
- * code 0, and prints more after the cause than Kubernetes would take from the log. An image may lack the programs.
+ * Writes the end of the engine's standard error to the termination message. When the engine rejects its configuration,
+ * it exits with code 0 and prints more text after the cause than Kubernetes would take from the log. This is skipped if
+ * the image lacks `tee` or `tail`.
  */
 const keepLastWords = `
 exec 3>&2 4>/dev/null
@@ -70,7 +80,10 @@ if [ -w ${terminationLog} ] && type tee tail >/dev/null 2>&1; then
 fi
 `.trim();
 
-/** Which names `envFrom` brings no rule can see. With these the engine's configuration and heap would be others than the spec says. */
+/**
+ * Unsets the variables that would override the engine configuration and heap size in the spec. They can come from
+ * `envFrom`, whose variable names no validation rule can see.
+ */
 const dropOwnedVariables = `
 for name in \${!HZ_@} \${!MIN_HEAP_SIZE@} \${!MAX_HEAP_SIZE@}; do
   case "$name" in
@@ -86,10 +99,16 @@ done
  */
 const discardTrace = "exec 5>/dev/null\nexport BASH_XTRACEFD=5";
 
-/** Standard output first: its filter must not hold the pipe of the last words open. */
+/**
+ * Like `captureTerminationMessage`, but masks secrets. The filter for standard output starts first, so that it does not
+ * inherit the pipe of the termination message and hold it open.
+ */
 const keepMaskedLastWords = [defineMasked, "exec > >(masked)", keepLastWords, "exec 3> >(masked >&3)"].join("\n");
 
-/** What runs in a member's container. HotRestart's members have what they held on their volumes, and start while PASSIVE. */
+/**
+ * Builds the command of the engine container. In HotRestart mode, members do not wait for an ACTIVE cluster, because
+ * their data is on their volumes and they start while the cluster is PASSIVE.
+ */
 export function startCommand(context: DesiredContext, classPath: readonly string[] = []): string[] {
   const { spec } = context.cluster;
   const script = [
@@ -97,7 +116,7 @@ export function startCommand(context: DesiredContext, classPath: readonly string
     ...(keepsStateOnMemberVolumes(context) ? [] : [waitUntilActive]),
     ...(givenEngine(spec).envFrom ? [dropOwnedVariables] : []),
     setMaxHeap(context),
-    // After what the image and spec.env put there.
+    // Append to the class path that the image and `spec.env` set.
     ...(classPath.length > 0 ? [`export CLASSPATH="\${CLASSPATH:+$CLASSPATH:}${classPath.join(":")}"`] : []),
     spec.config?.secrets?.length ? keepMaskedLastWords : keepLastWords,
     ...(context.engine.line === "jet" ? [discardTrace] : []),

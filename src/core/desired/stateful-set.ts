@@ -7,14 +7,17 @@ import { podTemplate } from "./pod-template.ts";
 import { restartHash, specHash } from "./spec-hash.ts";
 import { claimTemplates } from "./volumes.ts";
 
-/** What only the planner knows. */
+/** The initial values of a new StatefulSet, which the planner decides. */
 export interface Start {
   readonly replicas: number;
-  /** The ledger as text: it is born in the same write as the replicas it speaks of. */
+  /** The serialized ledger. It is created in the same write as the replica count that it describes. */
   readonly ledger: string;
 }
 
-/** What the StatefulSet says of the template that it carries; written together with it. */
+/**
+ * Returns the StatefulSet annotations that describe its pod template. They are always written together with the
+ * template.
+ */
 function templateAnnotations(context: DesiredContext, template: V1PodTemplateSpec): Record<string, string> {
   return {
     [annotation.specHash]: specHash(context),
@@ -25,7 +28,9 @@ function templateAnnotations(context: DesiredContext, template: V1PodTemplateSpe
   };
 }
 
-/** The whole object for its creation. It is never applied afterwards: each later change is a patch with preconditions. */
+/**
+ * Builds the complete StatefulSet, which is used only to create it. Every later change is a patch with preconditions.
+ */
 export function statefulSet(context: DesiredContext, { replicas, ledger }: Start): V1StatefulSet {
   const names = childNames(context.cluster.metadata.name);
   const metadata = childMetadata(context, names.statefulSet);
@@ -44,11 +49,11 @@ export function statefulSet(context: DesiredContext, { replicas, ledger }: Start
       replicas,
       serviceName: names.headlessService,
       selector: { matchLabels: selectorLabels(context) },
-      // All at once: a member of a stopped cluster becomes ready only when the others are there.
+      // Start all pods at once, because a member of a stopped cluster becomes ready only when the others are present.
       podManagementPolicy: "Parallel",
-      // No pod is ever replaced by the StatefulSet's controller: it knows nothing of partitions.
+      // The StatefulSet controller must not roll out changes itself, because it is unaware of partitions.
       updateStrategy: { type: "OnDelete" },
-      // Never its own: at replicas 0 of a stopped cluster it would wipe the data that the stop has saved.
+      // The StatefulSet must never delete PVCs. When a stop scales it to zero, that would destroy the saved data.
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
       volumeClaimTemplates: claimTemplates(context),
       template,

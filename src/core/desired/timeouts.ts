@@ -1,28 +1,33 @@
 import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 
-/**
- * The waits of engine and pod, in seconds, side by side: each rests on another.
- */
+/** Engine and pod timeouts in seconds. They are defined together because they depend on each other. */
 export const seconds = {
-  /** `hazelcast.graceful.shutdown.max.wait`, the engine's default: how long a leaving member may hand its partitions over. */
+  /**
+   * `hazelcast.graceful.shutdown.max.wait`: how long a leaving member may take to migrate its partitions. This is the
+   * engine's default.
+   */
   gracefulShutdown: 600,
   /**
-   * `terminationGracePeriodSeconds`. Larger than `gracefulShutdown`, or a slow hand-over ends in SIGKILL and costs a
-   * backup; 5.x spends up to 10 s more on the jobs' last snapshots before.
+   * `terminationGracePeriodSeconds` of the pod. It must exceed `gracefulShutdown`, or a slow migration ends in SIGKILL
+   * and loses a partition replica. Version 5.x first spends up to 10 s on the jobs' final snapshots.
    */
   terminationGrace: 660,
-  /** HotRestart: how long members wait for the missing ones at a start. Pods may need new nodes and volumes first. */
+  /**
+   * HotRestart: how long members wait for the missing members at a start. Pods may first need new nodes and volumes.
+   */
   validation: 1_200,
-  /** HotRestart: how long they may load from disk; the engine's default. */
+  /** HotRestart: how long members may take to load their data from disk. This is the engine's default. */
   dataLoad: 900,
   /**
-   * For a member without persistence to join. It looks for the others for 300 s (`hazelcast.max.join.seconds`) and then ends by itself;
-   * where a node has little processor time, Java needs minutes before that.
+   * How long a member without persistence may take to join. It searches for other members for 300 s
+   * (`hazelcast.max.join.seconds`) and then exits. On a node that is short of CPU, the JVM needs several minutes before
+   * the search begins.
    */
   startup: 900,
   /**
-   * `terminationGracePeriodSeconds` of the probes that end a member. The others have dropped one that has not answered for so long, and it
-   * has nothing to hand over: without this it would have the eleven minutes of a member that does.
+   * `terminationGracePeriodSeconds` of the probes that kill a member. The cluster has already removed a member that was
+   * unresponsive for that long, so it has no partitions to migrate. Without this setting, it would get the pod's grace
+   * period of eleven minutes.
    */
   killGrace: 60,
 } as const;
@@ -31,7 +36,10 @@ export function terminationGraceOf({ podTemplate }: JetClusterSpec): number {
   return podTemplate?.spec?.terminationGracePeriodSeconds ?? seconds.terminationGrace;
 }
 
-/** As much shorter than the pod's grace period as by default. */
+/**
+ * Returns the graceful shutdown timeout, which is shorter than the pod's grace period by the same margin as in the
+ * defaults.
+ */
 export function gracefulShutdownOf(spec: JetClusterSpec): number {
   return terminationGraceOf(spec) - (seconds.terminationGrace - seconds.gracefulShutdown);
 }

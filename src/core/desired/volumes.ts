@@ -7,15 +7,18 @@ import { claimLabels } from "./metadata.ts";
 /** Where the engine's configuration files are mounted. */
 export const configDirectory = "/etc/hazelcast";
 
-/** The member's own volume, and the engine's directory on it: the place that the engine's documentation names. */
+/**
+ * The mount path of the member's data volume. The recovery directory on it is the path that the engine's documentation
+ * uses.
+ */
 const dataDirectory = "/var/hazelcast";
 export const recoveryDirectory = `${dataDirectory}/recovery`;
 
 const home = { platform: "/opt/hazelcast", jet: "/opt/hazelcast-jet" };
 
 /**
- * One claim a member (HotRestart): the engine takes the first member directory that no other member has locked, so on a shared
- * one a member could start with another's identity and data.
+ * Returns the PVC template that gives each member its own volume in HotRestart mode. The engine uses the first member
+ * directory that is not locked, so on a shared volume a member could start with another member's identity and data.
  */
 export function claimTemplates(context: DesiredContext): V1PersistentVolumeClaim[] {
   const storage = context.cluster.spec.losslessRestart.hotRestart?.storage;
@@ -35,18 +38,21 @@ export function claimTemplates(context: DesiredContext): V1PersistentVolumeClaim
   ];
 }
 
-/** On the node, and gone with the pod: nothing that the cluster needs is in them. */
+/** These volumes are on the node and are deleted with the pod. They hold nothing that the cluster needs. */
 const scratchVolumes = ["tmp", "logs"];
 
 export function volumes(configMap: string, files: readonly string[]): V1Volume[] {
   return [
-    // File by file: what a user adds to the ConfigMap reaches no member.
+    // List each file, so that keys that a user adds to the ConfigMap do not reach the members.
     { name: "config", configMap: { name: configMap, items: files.map((file) => ({ key: file, path: file })) } },
     ...scratchVolumes.map((name) => ({ name, emptyDir: {} })),
   ];
 }
 
-/** The root is read-only: the JVM and job uploads write to `/tmp`, some images' logging to `logs` of the engine's home. */
+/**
+ * The root file system is read-only, so writable volumes are mounted. The JVM and job uploads write to `/tmp`, and some
+ * images log to `logs` in the engine's home directory.
+ */
 export function volumeMounts(context: DesiredContext): V1VolumeMount[] {
   return [
     { name: "config", mountPath: configDirectory, readOnly: true },

@@ -3,7 +3,10 @@ import type { Tree } from "./merge.ts";
 
 type Roots = Readonly<Record<string, Tree | undefined>> | null;
 
-/** Quoted throughout, sorted: no string can be read as something else, and equal content gives equal text. */
+/**
+ * Strings are always quoted, so that none is parsed as another type. Keys are sorted, so that equal content produces
+ * equal text.
+ */
 const yamlStyle = {
   sortMapEntries: true,
   aliasDuplicateObjects: false,

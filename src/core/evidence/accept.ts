@@ -2,19 +2,21 @@ import { annotation } from "../../api/names.ts";
 import type { Observation } from "./observation.ts";
 
 /**
- * What a person can accept once, for one version of the spec. lose-data: what was asked for goes on although jobs or
- * maps lose state by it. acknowledge-loss: a loss that has happened was seen. restore-archive: a cluster that has lost all its memory is
- * filled from its newest archive. lower-job-quorum: protected jobs of an archive need no more members than a cluster of the new size
- * gives them. submit-again: with another minor version of the engine jobs do not go on by themselves, and their users submit them again, each
- * from its state.
+ * The actions that the user can accept by annotation. An acceptance is valid once, for one generation of the spec.
+ * - lose-data: continue with the requested change although jobs or maps lose state.
+ * - acknowledge-loss: confirm having seen a loss that has already happened.
+ * - restore-archive: restore the newest archive into a cluster that has lost all in-memory state.
+ * - lower-job-quorum: lower the quorum of the protected jobs in an archive to that of a cluster of the new size.
+ * - submit-again: change the engine's minor version. Jobs then do not resume automatically, and users resubmit each one
+ * from its saved state.
  */
 const actions = ["lose-data", "acknowledge-loss", "restore-archive", "lower-job-quorum", "submit-again"] as const;
 export type AcceptedAction = (typeof actions)[number];
 
 /**
- * The text of the annotation that accepts an action now: `<uid>/<generation>/<action>`. An edit of the spec, or another
- * cluster of this name, ends it. It counts once: where the ledger has it as used, the next one is numbered, so that an
- * annotation left behind accepts nothing that its writer did not know of.
+ * Returns the annotation value that accepts an action: `<uid>/<generation>/<action>`. Editing the spec or recreating
+ * the JetCluster invalidates the value. Once the ledger records a value as used, the next value gets a counter, so that
+ * a leftover annotation cannot accept something that the user has not seen.
  */
 export function acceptance(
   { uid, generation }: { readonly uid: string; readonly generation?: number | undefined },
@@ -27,7 +29,7 @@ export function acceptance(
   return times > 0 ? `${text}/${times + 1}` : text;
 }
 
-/** The text that counts now, see `acceptance`. */
+/** Returns the annotation value that currently accepts the action. See `acceptanceValue`. */
 export function requiredAcceptValue(observation: Observation, action: AcceptedAction): string {
   const reading = observation.statefulSet?.ledger;
   const used = reading?.kind === "ledger" ? reading.ledger.accepted : undefined;
@@ -39,8 +41,9 @@ export function userAccepted(observation: Observation, action: AcceptedAction): 
 }
 
 /**
- * The text by which the user has said to have seen a loss. lose-data says it as well, as it always has.
- * @param isForStop lose-data would be for a stop that is asked for
+ * Returns the annotation value with which the user has acknowledged a loss, if any. For backward compatibility,
+ * lose-data also acknowledges a loss.
+ * @param isForStop True if lose-data would apply to a requested stop, and therefore does not count here.
  */
 export function lossAcknowledged(observation: Observation, isForStop = false): string | undefined {
   const saying = isForStop ? (["acknowledge-loss"] as const) : (["acknowledge-loss", "lose-data"] as const);
@@ -49,8 +52,8 @@ export function lossAcknowledged(observation: Observation, isForStop = false): s
 }
 
 /**
- * What the annotation has where that accepts nothing, neither now nor before: misspelt, or written for an earlier spec. Its
- * writer waits for what never comes.
+ * Returns the annotation's value if it is neither valid nor already used, for example because it is misspelled or was
+ * written for an earlier spec. The user who wrote it would otherwise wait in vain.
  */
 export function idleAcceptance(observation: Observation): string | undefined {
   const given = observation.cluster.metadata.annotations?.[annotation.accept];
@@ -60,15 +63,16 @@ export function idleAcceptance(observation: Observation): string | undefined {
 }
 
 /**
- * For the write that first tells of a loss, and for a ledger that is written again and does not know what was used. An acceptance that
- * is there by then was given for something else, a drain or an earlier loss say: it is used up, or the user would never be asked.
+ * Returns the ledger field that marks the current acceptance as used. It is needed when a loss is first recorded, and
+ * when a lost ledger is rebuilt. An acceptance that already exists then was given for something else, such as a drain
+ * or an earlier loss. If it stayed valid, the user would never be asked about the new loss.
  */
 export function acceptedBefore(observation: Observation): { readonly accepted?: string } {
   const left = actions.find((action) => userAccepted(observation, action));
   return left === undefined ? {} : { accepted: requiredAcceptValue(observation, left) };
 }
 
-/** The command that a remedy names. */
+/** Returns the kubectl command that accepts the action, for use in remedies. */
 export function acceptCommand(observation: Observation, action: AcceptedAction): string {
   const { name, namespace } = observation.cluster.metadata;
   return `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.accept}=${requiredAcceptValue(observation, action)}`;

@@ -1,6 +1,6 @@
 const units = ["bytes", "kB", "MB", "GB", "TB", "PB"] as const;
 
-/** Bytes as people read them, three digits at most: `950 bytes`, `12.4 MB`, `208 GB`. */
+/** Formats a size with at most three digits: `950 bytes`, `12.4 MB`, `208 GB`. */
 export function sizeText(bytes: number): string {
   let [value, unit] = [bytes, 0];
   while (value >= 999.5 && unit < units.length - 1) {
@@ -10,17 +10,17 @@ export function sizeText(bytes: number): string {
   return `${value >= 100 ? Math.round(value) : Math.round(value * 10) / 10} ${units[unit]}`;
 }
 
-/** `1 member`, `3 members`. */
+/** Formats a count with its noun: `1 member`, `3 members`. */
 export function countText(count: number, one: string): string {
   return `${count} ${one}${count === 1 ? "" : "s"}`;
 }
 
-/** `the only member`, `all 3 members`. */
+/** Returns `the only member` or, for example, `all 3 members`. */
 export function allMembersText(size: number): string {
   return size === 1 ? "the only member" : `all ${size} members`;
 }
 
-/** Seconds as people read them, rounded the more the longer it takes: `40 s`, `12 min`, `3.5 h`. */
+/** Formats a duration. Longer durations are rounded more: `40 s`, `12 min`, `3.5 h`. */
 export function timeText(seconds: number): string {
   if (seconds < 100) return `${Math.max(1, Math.round(seconds))} s`;
   if (seconds < 6_000) return `${Math.round(seconds / 60)} min`;

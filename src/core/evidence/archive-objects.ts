@@ -1,9 +1,11 @@
+/** Converts the archive PVC and the archive and backup Jobs into the facts of an observation. */
+
 import type { V1ContainerStatus, V1Job, V1PersistentVolumeClaim, V1Pod } from "@kubernetes/client-node";
 import { annotation, archiveContainerName, uploadContainerName } from "../../api/names.ts";
 import { type ArchiveFacts, type ArchiveWork, readArchiveResult, readRefusal, reportsNoBackup } from "./archive.ts";
 import { isNodeLost, stampOn } from "./objects.ts";
 
-/** The claim that archives lie on. */
+/** Returns the facts about the PVC that stores the archives. */
 export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: string): ArchiveFacts["claim"] {
   const stamp = stampOn(claim);
   const sharesIdentity = claim.metadata?.annotations?.[annotation.sharedIdentity] !== undefined;
@@ -11,7 +13,7 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     name: claim.metadata?.name ?? "",
     uid: claim.metadata?.uid ?? "",
     bound: claim.status?.phase === "Bound",
-    // A default class is written into the claim by the API server, also when there is one only later.
+    // The API server writes the default StorageClass into the PVC, even if the default is defined later.
     createdAt: timeOf(claim.metadata?.creationTimestamp),
     withoutClass: !claim.spec?.storageClassName && !claim.spec?.volumeName,
     deleting: claim.metadata?.deletionTimestamp !== undefined,
@@ -24,12 +26,12 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
 }
 
 /**
- * The first is said as soon as Kubernetes gives a pod up, five minutes after its node was last heard of; the other one waits, since 1.31,
- * until the pod is gone, and on a lost node it does not go.
+ * Kubernetes sets FailureTarget as soon as it gives up on a pod, five minutes after the pod's node last reported. Since
+ * 1.31 it sets Failed only after the pod is gone, which does not happen on a lost node.
  */
 const hasFailed = ["FailureTarget", "Failed"];
 
-/** The Job that saves, restores or checks. */
+/** Returns the facts about the Job that saves, restores or checks an archive. */
 export function archiveWorkFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWork {
   const pod = pods[0];
   const ended = containerOf(pod)?.state?.terminated;
@@ -41,7 +43,7 @@ export function archiveWorkFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWor
     uid: job.metadata?.uid ?? "",
     run: job.metadata?.annotations?.[annotation.archiveRun],
     admissionHash: job.metadata?.annotations?.[annotation.admissionHash],
-    // Its pod may have gone with its node before the operator read its last words.
+    // The pod may have disappeared with its node before the operator read its termination message.
     phase: !pod && isComplete(job) ? "Succeeded" : phaseOf(pod, failed !== undefined),
     deleting,
     ...(pod && { pod: { name: pod.metadata?.name ?? "", uid: pod.metadata?.uid ?? "" } }),
@@ -56,8 +58,9 @@ export function archiveWorkFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWor
 }
 
 /**
- * A Job that copies the running cluster, and where a bucket is given brings the copy there in the same pod. It tries again by itself, each time
- * with another pod; until it has ended `trouble` is why the last one failed.
+ * Returns the facts about a backup Job. The Job copies the running cluster and, if a bucket is configured, uploads the
+ * copy from the same pod. It retries with a new pod each time. Until the Job ends, `trouble` explains the most recent
+ * failure.
  */
 export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWork {
   const newestFirst = pods.toSorted((a, b) => createdAt(b) - createdAt(a));
@@ -66,7 +69,7 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWork {
   const [{ copied, sent, isOnItsWay } = {}] = ends;
   const hasFailedForGood = job.status?.conditions?.some((c) => hasFailed.includes(c.type) && c.status === "True");
   const { failure, failedIn } = ends.find((each) => each.failure) ?? {};
-  // It is good on the volume, whatever becomes of its way to the bucket.
+  // The copy on the volume is valid even if the upload to the bucket fails.
   const result = copied?.exitCode === 0 ? readArchiveResult(copied.message) : undefined;
   const location = sent?.exitCode === 0 ? readArchiveResult(sent.message)?.location : undefined;
   const isDone = !isOnItsWay && (copied?.exitCode === 0 || (pods.length === 0 && isComplete(job)));
@@ -74,7 +77,7 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveWork {
     ...work,
     phase: hasFailedForGood ? "Failed" : isDone ? "Succeeded" : "Starting",
     endedAt: work.endedAt ?? timeOf(sent?.finishedAt),
-    // Each pod waits a moment for its node and its volume: that is no news of a backup.
+    // Every pod waits briefly for its node and volume, so waiting is not reported as a problem with the backup.
     trouble: isDone
       ? undefined
       : failure
@@ -114,7 +117,7 @@ function endsOf({ metadata, status }: V1Pod) {
 
 const createdAt = ({ metadata }: V1Pod) => timeOf(metadata?.creationTimestamp) ?? 0;
 
-/** By its name: a mesh or a log shipper may have put containers of its own into the pod. */
+/** Finds the container by name, because a service mesh or log shipper may have injected other containers. */
 function containerOf(pod: V1Pod | undefined): V1ContainerStatus | undefined {
   return pod?.status?.containerStatuses?.find(({ name }) => name === archiveContainerName);
 }
@@ -123,7 +126,10 @@ function isComplete({ status }: V1Job): boolean {
   return status?.conditions?.some((c) => c.type === "Complete" && c.status === "True") ?? false;
 }
 
-/** By the pod's own end: the Job's controller tells of it later, and its last words are the pod's. */
+/**
+ * Derives the phase from the pod, because the Job controller reports the end later and only the pod has the termination
+ * message.
+ */
 function phaseOf(pod: V1Pod | undefined, failed: boolean): ArchiveWork["phase"] {
   const ended = containerOf(pod)?.state?.terminated;
   if (ended?.exitCode === 0) return "Succeeded";

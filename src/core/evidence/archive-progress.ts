@@ -3,27 +3,27 @@ import { sizeText, timeText } from "./amounts.ts";
 
 const amount = z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
-/** As the Job's program tells it; a later version may tell more. */
+/** The progress that the archive program reports. Later versions may add fields. */
 const progress = z.object({
-  /** What it does now, in its own words: `copying`, `reading back`, `restoring`. */
+  /** The current step, such as `copying`, `reading back` or `restoring`. */
   step: z.string().regex(/^[a-z][a-z ]{0,31}$/),
   entries: amount,
   entriesTotal: amount,
-  /** Of keys and values, so far. */
+  /** The bytes of keys and values processed so far. */
   bytes: amount,
   bytesPerSecond: amount,
-  /** Absent before the first entry. */
+  /** Absent until the first entry has been processed. */
   millisLeft: amount.optional(),
 });
 
 export type ArchiveProgress = z.output<typeof progress>;
 
-/** How far the Job that saves or restores is; a known undefined while it has not begun with any entry. */
+/** The progress of the Job that saves or restores. `progress` is undefined until the Job starts on the first entry. */
 export type ProgressFacts =
   | { readonly known: true; readonly progress: ArchiveProgress | undefined }
   | { readonly known: false; readonly reason: string };
 
-/** @returns not known for anything but what the Job's program writes. */
+/** Parses the archive program's progress report. Any other text yields `known: false`. */
 export function readProgress(text: string): ProgressFacts {
   let json: unknown;
   try {
@@ -37,12 +37,12 @@ export function readProgress(text: string): ProgressFacts {
   return { known: false, reason: `Malformed: ${parsed.error.issues[0]?.path.join(".") || "answer"}` };
 }
 
-/** Seconds until this step is done, by the entries that are left of it. */
+/** Returns the estimated seconds until the current step is done, based on its remaining entries. */
 export function secondsLeft({ millisLeft }: ArchiveProgress): number | undefined {
   return millisLeft === undefined ? undefined : Math.ceil(millisLeft / 1_000);
 }
 
-/** In one sentence; undefined where there is nothing to tell. */
+/** Describes the progress in one sentence. Returns undefined if there is nothing to report. */
 export function progressText(facts: ProgressFacts | undefined): string | undefined {
   if (!facts) return undefined;
   if (!facts.known) return `progress not known (${facts.reason})`;

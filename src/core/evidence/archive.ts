@@ -4,56 +4,68 @@ import type { Stamp } from "../stamp.ts";
 import type { JobFacts, Millis, Observation } from "./observation.ts";
 import { recordedStatements } from "./sql-statement.ts";
 
-/** The cluster's archive volume and the Job that works on it now. Undefined in the observation where the mode is another. */
+/**
+ * The cluster's archive PVC and the Job that currently uses it. The observation omits this in other `losslessRestart`
+ * modes.
+ */
 export interface ArchiveFacts {
-  /** The operator does not know which image can save and restore. */
+  /** True if the operator does not know which image to use for saving and restoring. */
   readonly withoutImage?: boolean;
   readonly claim:
     | {
         readonly name: string;
         readonly uid: string;
         readonly bound: boolean;
-        /** Nothing will ever make a volume for it: it names no StorageClass, and the Kubernetes cluster has no default. */
+        /**
+         * True if no volume will be provisioned, because the PVC names no StorageClass and Kubernetes has no default
+         * one.
+         */
         readonly withoutClass?: boolean;
         readonly createdAt?: Millis | undefined;
         readonly deleting: boolean;
         readonly requested: string | undefined;
-        /** What it really has, once it is bound, as written. */
+        /** The actual capacity of the bound PVC, as a Kubernetes quantity. */
         readonly capacity?: string | undefined;
         readonly stamp: Stamp | undefined;
         readonly tied: boolean;
-        /** It holds archives from an operator version whose helper pods took their identity from `spec.podSecurityContext` only. */
+        /**
+         * True if the PVC holds archives from an operator version whose helper pods took their identity only from
+         * `spec.podSecurityContext`.
+         */
         readonly hasLegacyOwner?: boolean;
       }
     | undefined;
-  /** At most one at a time: its object has a fixed name. */
+  /** The archive Job. There is at most one, because its name is fixed. */
   readonly work: ArchiveWork | undefined;
-  /** Those that copy the running cluster, or did. */
+  /** The running and finished Jobs that back up the running cluster. */
   readonly backups?: readonly ArchiveWork[];
 }
 
-/** `check` reads all of an archive, and writes nowhere. `fetch` brings the one that a new cluster begins with. */
+/** `check` reads a whole archive and writes nothing. `fetch` downloads the archive from which a new cluster starts. */
 export type ArchiveWorkKind = "save" | "restore" | "check" | "fetch" | "select";
 
-/** The Kubernetes Job that saves, restores or checks. */
+/** The Kubernetes Job that saves, restores or checks an archive. */
 export interface ArchiveWork {
   readonly name: string;
   readonly uid: string;
-  /** What it was made for, see `runOf`: another one is of an earlier operation. */
+  /**
+   * The attempt for which the Job was created (see `archiveRunId`). A Job with another value belongs to an earlier
+   * operation.
+   */
   readonly run: string | undefined;
   /** The `podAdmissionHash` that it was created with. Jobs of earlier operator versions have none. */
   readonly admissionHash?: string | undefined;
-  /** Ready: it has mounted the volume, found room and reached the members. */
+  /** Ready means that the Job has mounted the volume, found enough free space and connected to the members. */
   readonly phase: "Starting" | "Ready" | "Succeeded" | "Failed";
   readonly deleting: boolean;
   readonly pod?: { readonly name: string; readonly uid: string };
-  /** Of its pod, once it has one. */
+  /** The address of the Job's pod, once it has one. */
   readonly address: string | undefined;
-  /** When it failed, or was done. */
+  /** When the Job failed or completed. */
   readonly endedAt: Millis | undefined;
-  /** What keeps it from running, or why it failed. */
+  /** Why the Job cannot run, or why it failed. */
   readonly trouble: string | undefined;
-  /** Why it refused to go on, in one word, and the job that this is about. */
+  /** The reason code with which the Job refused to continue. `refusedJob` is the Jet job that caused the refusal. */
   readonly refusal?: string | undefined;
   readonly refusedJob?: string | undefined;
   readonly result: ArchiveResult | undefined;
@@ -61,11 +73,11 @@ export interface ArchiveWork {
   readonly failedIn?: { readonly pod: string; readonly container: string };
   /** Set when a download found that the bucket has no backup yet. */
   readonly noBackup?: true;
-  /** Of a backup: none of its containers has run yet, and why, where its pod says so. */
+  /** Set for a backup Job while none of its containers has run. `why` is the reason that its pod reports, if any. */
   readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
 }
 
-/** What the Job is made for: one attempt of one operation. */
+/** Returns the ID of one attempt of one operation. Each archive Job is created for one such attempt. */
 export function runOf(does: ArchiveWorkKind, nonce: string): string {
   return `${does}/${nonce}`;
 }
@@ -74,32 +86,35 @@ const result = z.object({
   generation: z.int().min(1),
   nonce: z.string().min(1),
   digest: z.string().min(1),
-  /** The engine's own id of the cluster that was copied. */
+  /** The engine's ID of the cluster that was copied. */
   clusterId: z.string().min(1),
   version: z.string().min(1),
   entries: z.number().min(0),
   bytes: z.number().min(0),
   jobs: z.int().min(0),
-  /** Of the files on the volume. */
+  /** The size of the files on the volume. */
   storedBytes: z.number().min(0).optional(),
-  /** The same of each older archive that stays beside it, newest first. */
+  /** The file size of each older archive that remains on the volume, newest first. */
   olderStoredBytes: z.array(z.number().min(0)).optional(),
-  /** From the first entry that was copied until all was read back. */
+  /** The time from copying the first entry until everything was read back. */
   millis: z.number().min(0).optional(),
   /** ISO 8601. */
   savedAt: z.iso.datetime().optional(),
-  /** Of a running cluster: when the copy began. */
+  /** For a backup of a running cluster: when the copy began. */
   since: z.iso.datetime().optional(),
-  /** The same: how many members one of its jobs needs at most. */
+  /** For a backup of a running cluster: the highest quorum of its jobs. */
   quorum: z.int().min(0).optional(),
-  /** Of the jobs, as many as there was room for. */
+  /** The names of as many jobs as fit into the termination message. */
   names: z.array(z.string()).optional(),
-  /** Where it is, too: `s3://bucket/prefix/generation-…`. */
+  /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
-  /** Of a restored one: ids of the jobs that ran, or of the others. Neither where there are too many. */
+  /**
+   * After a restore: the IDs of the jobs that were running (`ran`) or of the other jobs (`rested`). Both are absent if
+   * there are too many.
+   */
   ran: z.array(z.string()).optional(),
   rested: z.array(z.string()).optional(),
-  /** Of one that was restored into another line of the engine: jobs that have no state to go on from. */
+  /** After a restore into another minor version of the engine: the jobs that have no state to resume from. */
   withoutState: z.array(z.string()).optional(),
   /** What a stop did not save, or what a restore skipped, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
@@ -107,10 +122,13 @@ const result = z.object({
   sqlObjects: z.int().min(0).optional(),
 });
 
-/** What a Job that ended well says of its work, as its pod's last words (at most 4 kB, so no list of jobs or maps is in it). */
+/**
+ * The result that a successful Job writes to its pod's termination message. The message is limited to 4 kB, so it has
+ * no full list of jobs or maps.
+ */
 export type ArchiveResult = z.output<typeof result>;
 
-/** @returns undefined for anything but the words of a Job that did its work. */
+/** Parses the termination message of a successful Job. Returns undefined for any other text. */
 export function readArchiveResult(text: string | undefined): ArchiveResult | undefined {
   if (text === undefined) return undefined;
   try {
@@ -129,26 +147,32 @@ export function reportsNoBackup(text: string | undefined): boolean {
   }
 }
 
-/** What the last words of a Job that refused begin with: see src/archive/work/last-words.ts. */
+/**
+ * Parses the reason code and job at the start of a refusing Job's termination message. See
+ * src/archive/work/last-words.ts.
+ */
 export function readRefusal(text: string | undefined): Pick<ArchiveWork, "refusal" | "refusedJob"> {
   const [, refusal, refusedJob] = /^([A-Z][A-Za-z]+)(?: \(job ([\w-]+)\))?: /.exec(text ?? "") ?? [];
   return { ...(refusal && { refusal }), ...(refusedJob && { refusedJob }) };
 }
 
-/** What an archive says of a job. */
+/** The facts about a job that an archive records. */
 export type ArchivedFacts = Pick<JobFacts, "id" | "name" | "statement"> & { readonly quorum: number };
 
-/** What the operator knows of jobs that it saves. */
+/** What the operator knows about the jobs that it saves. */
 interface KnownOfJobs {
-  /** Ids of those that the stop itself has asked to be suspended: they go on after the restore. */
+  /** The IDs of the jobs that the stop suspended. They are resumed after the restore. */
   readonly ran: readonly string[];
-  /** Those that had been suspended before, and not by their users. */
+  /** The jobs that were already suspended, but not by their users. */
   readonly waiting?: readonly WaitingJob[] | undefined;
-  /** Those that did not come to rest. */
+  /** The jobs whose suspension did not finish. */
   readonly busy?: readonly BusyJob[];
 }
 
-/** @param jobs the jobs of the cluster while it stands still. */
+/**
+ * Builds the job list that the ledger records for an archive.
+ * @param jobs The jobs of the quiesced cluster.
+ */
 export function archivedJobs(
   jobs: readonly ArchivedFacts[],
   { ran, waiting = [], busy = [] }: KnownOfJobs,
@@ -166,7 +190,10 @@ export function archivedJobs(
   });
 }
 
-/** @param savedWith of the members that run. */
+/**
+ * Builds the ledger's record of an archive from the Job's result.
+ * @param savedWith The serialization settings. Those of the running members are recorded.
+ */
 export function archiveOf(
   saved: ArchiveResult,
   { savedWith }: Pick<Observation, "savedWith">,

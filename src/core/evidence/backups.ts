@@ -7,16 +7,19 @@ import { presentSize } from "./sizes.ts";
 import { zoneGroupsOf } from "./zones.ts";
 
 /**
- * Copies of jobs' state on other members that the engine really keeps: fewer than `backupCount` where it knows fewer groups of members
- * than that.
- * @param groups of all members, where they are known
+ * Returns the number of partition backups that the engine actually keeps of job state. It is lower than `backupCount`
+ * if there are too few partition groups.
+ * @param groups The group of each member, if known.
  */
 export function backupsKept(spec: JetClusterSpec, groups?: readonly number[]): number {
   if (hasUntoldGroups(spec)) return Math.min(1, spec.backupCount);
   return Math.min(spec.backupCount, backupsOfGroups(spec, groups) ?? spec.backupCount);
 }
 
-/** The same of the members that there are. While one of them has no pod, what they were when all were there counts. */
+/**
+ * Returns `effectiveBackupCount` for the current members. While a member has no pod, it uses the groups that the ledger
+ * recorded when all members were present.
+ */
 export const backupsNow = oncePerObservation((observation) => {
   const { cluster, statefulSet } = observation;
   const hosts = observation.pods.flatMap(({ address, terminating }) => (terminating ? [] : (address ?? [])));
@@ -29,7 +32,7 @@ export const backupsNow = oncePerObservation((observation) => {
   );
 });
 
-/** `with only 1 backup`, `without backups`. */
+/** Returns a phrase such as `with only 1 backup` or `without backups`. */
 export function fewBackupsText(count: number): string {
   return count === 0 ? "without backups" : `with only ${countText(count, "backup")}`;
 }

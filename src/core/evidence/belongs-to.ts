@@ -9,9 +9,10 @@ interface Child {
 }
 
 /**
- * By the controller's uid: a name proves nothing, and a predecessor of the same name has another uid. An object without any controller has
- * lost it, as those do that a backup tool restores: the operator's labels tell whose it is. Not while the JetCluster is being deleted:
- * then it may be the garbage collector that takes the owners away, because the children are to stay.
+ * Returns whether an object belongs to the JetCluster. The controller's UID decides, because an earlier JetCluster may
+ * have had the same name. If the object has no controller, for example after a backup tool restored it, the operator's
+ * labels decide. Labels do not count while the JetCluster is being deleted, because the garbage collector may be
+ * removing owner references in order to orphan the children.
  */
 export function belongsTo({ uid, name, deletionTimestamp }: JetCluster["metadata"], { metadata }: Child): boolean {
   const owner = metadata?.ownerReferences?.find(({ controller }) => controller === true);

@@ -1,26 +1,32 @@
 import { versionPattern } from "../../api/limits.ts";
 
-/** What each engine version and edition can do. The one table that decides by version; everything else asks it. */
+/** The capabilities of an engine version and edition. Other code checks these flags instead of comparing versions. */
 export interface Engine {
-  /** `5.7.0`; also the tag of the public image. */
+  /** A version such as `5.7.0`. It is also the tag of the public image. */
   readonly version: string;
-  /** Hazelcast Platform 5.x with the Jet engine on, or stand-alone Jet 4.x. */
+  /** Hazelcast Platform 5.x with the Jet engine enabled, or standalone Jet 4.x. */
   readonly line: "platform" | "jet";
   readonly edition: "OpenSource" | "Enterprise";
-  /** `/hazelcast/health/ready` tells whether a member has joined: from 5.2. Before, nothing but its own view does. */
+  /**
+   * From 5.2, `/hazelcast/health/ready` reports whether a member has joined. Before that, only the member's own view
+   * shows it.
+   */
   readonly readyEndpoint: boolean;
-  /** One message lists jobs with names and status: from 5.2. */
+  /** From 5.2, a single message lists the jobs with their names and statuses. */
   readonly jobSummaryList: boolean;
-  /** A suspended job's protection can be switched off and on, which refreshes its quorum: from 5.3. */
+  /** From 5.3, the split-brain protection of a suspended job can be switched off and on, which refreshes its quorum. */
   readonly jobConfigUpdate: boolean;
 }
 
-/** Taken where `spec.version` is absent, once, and kept in the ledger from then on. */
+/** The default for `spec.version`. It is resolved once and then kept in the ledger. */
 export const newestVersion = "5.7.0";
 
 const accepted = new RegExp(versionPattern);
 
-/** @throws RangeError for a version that the schema would have refused. */
+/**
+ * Returns the capabilities of an engine version and edition.
+ * @throws RangeError if the schema would reject the version.
+ */
 export function engineOf(version: string, edition: Engine["edition"]): Engine {
   if (!accepted.test(version)) {
     throw new RangeError(`engine version "${version}": 4.5.x, or 5.2.x and newer are accepted`);
@@ -37,7 +43,10 @@ export function engineOf(version: string, edition: Engine["edition"]): Engine {
   };
 }
 
-/** Stand-alone Jet reads nothing that 5.x has written; all else is read, of jobs at least their state. */
+/**
+ * Returns whether the engine can read data written by the given version. Standalone Jet cannot read anything written by
+ * 5.x. All other combinations work, although only the state of a job may be readable.
+ */
 export function canRead({ line }: Engine, writtenBy: string): boolean {
   return line === "platform" || writtenBy.startsWith("4.");
 }

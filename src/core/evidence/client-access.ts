@@ -1,9 +1,10 @@
 import type { Ledger } from "../ledger.ts";
 
 /**
- * Clients are let in once one view of full size existed: before, one that submits jobs or writes data could reach a
- * member that is not yet part of the cluster. They are kept out again while the cluster stops and starts, but not while a
- * stop is only being prepared, or undone: the volume, or the job's last snapshot, that it waits for may never come.
+ * Returns whether clients may connect. Access opens once the cluster has formed at full size. Before that, a client
+ * could submit jobs or write data to a member that has not joined yet. Access closes while the cluster stops and
+ * starts. It stays open while a stop is being prepared or aborted, because the volume or final job snapshot that the
+ * stop waits for may never arrive.
  */
 export function clientAccess(ledger: Ledger | undefined): "open" | "closed" {
   if (ledger?.formedSize === undefined || ledger.stopped) return "closed";

@@ -1,3 +1,5 @@
+/** Builds the kubectl commands that status messages suggest to the user. */
+
 import { annotation, childNames, engineContainerName } from "../../api/names.ts";
 
 interface Ref {
@@ -5,11 +7,11 @@ interface Ref {
   readonly name: string;
 }
 
-/** A pod as its commands name it. */
+/** Identifies a pod in a command. */
 export interface PodRef extends Ref {
-  /** The JetCluster that it belongs to. */
+  /** The name of the JetCluster that the pod belongs to. */
   readonly cluster: string;
-  /** The claim of the volume that it waits for; absent: a member's own. */
+  /** The PVC that the pod waits for. Defaults to the member's own data PVC. */
   readonly claim?: string;
 }
 
@@ -20,22 +22,21 @@ export function describeCommand(
   return `kubectl describe ${kind} -n ${namespace} ${name}`;
 }
 
-/** Takes a line KEY=VALUE for each key from the terminal: values stay out of the shell's history. */
+/** The command reads one KEY=VALUE line per key from the terminal, which keeps the values out of the shell history. */
 export function createCommand(kind: "secret generic" | "configmap", { namespace, name }: Ref): string {
   return `kubectl create ${kind} -n ${namespace} ${name} --from-env-file=/dev/stdin`;
 }
 
-/** Opens the object in an editor, and writes it back. */
 export function editCommand(kind: "jetcluster" | "resourcequota", { namespace, name }: Ref): string {
   return `kubectl edit ${kind} -n ${namespace} ${name}`;
 }
 
-/** @param spec what is merged into the JetCluster's. */
+/** @param spec The fields to merge into the JetCluster's spec. */
 export function patchCommand({ namespace, name }: Ref, spec: object): string {
   return `kubectl patch jetcluster -n ${namespace} ${name} --type=merge --patch='${JSON.stringify({ spec })}'`;
 }
 
-/** Members restart one by one. */
+/** The command triggers a rolling restart of the members. */
 export function restartCommand({ namespace, name }: Ref): string {
   return `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.restartAt}="$(date +%s)"`;
 }
@@ -44,12 +45,15 @@ export function describeClaimCommand({ namespace, name, claim }: PodRef): string
   return describeCommand("pvc", { namespace, name: claim ?? `${childNames(name).dataClaimTemplate}-${name}` });
 }
 
-/** Time for what the member holds to go to the others first, and not the eleven minutes that one which never ends would take. */
+/**
+ * The grace period lets the member migrate its data, but is shorter than the eleven minutes that a hung member would
+ * otherwise take.
+ */
 export function deletePodCommand({ namespace, name }: Ref): string {
   return `kubectl delete pod -n ${namespace} ${name} --grace-period=120`;
 }
 
-/** What the container wrote before it ended. */
+/** The command prints the log of the container's previous run. */
 export function previousLogCommand({ namespace, name }: PodRef): string {
   return `kubectl logs -n ${namespace} ${name} --previous`;
 }
@@ -58,12 +62,15 @@ export function logCommand({ namespace, name }: Ref, container: string): string 
   return `kubectl logs -n ${namespace} ${name} -c ${container}`;
 }
 
-/** Runs a command of the engine's own tools where the member is. */
+/** The command runs one of the engine's tools in the member's container. */
 export function execCommand({ namespace, name }: Ref, command: string): string {
   return `kubectl exec -n ${namespace} ${name} -c ${engineContainerName} -- ${command}`;
 }
 
-/** Only for a node that is off: Kubernetes lets its pods go without having heard of them. */
+/**
+ * The command is safe only for a node that is powered off, because Kubernetes then removes the node's pods without
+ * confirming that they have stopped.
+ */
 export function outOfServiceCommand({ namespace, name }: Ref): string {
   const node = `$(kubectl get pod -n ${namespace} ${name} -o 'jsonpath={.spec.nodeName}')`;
   return `kubectl taint node "${node}" node.kubernetes.io/out-of-service=:NoExecute`;

@@ -2,10 +2,13 @@ import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { describeCommand, editCommand, type PodRef, previousLogCommand } from "./commands.ts";
 import type { ContainerEnd } from "./observation.ts";
 
-/** 128 and the signal's number: what SIGKILL, of the kernel or the kubelet, and the kubelet's SIGTERM leave behind. */
+/**
+ * Exit codes caused by signals (128 plus the signal number). SIGKILL comes from the kernel or the kubelet, and SIGTERM
+ * from the kubelet.
+ */
 const signals: Readonly<Record<number, string>> = { 137: "SIGKILL", 143: "SIGTERM" };
 
-/** By a signal, and not for lack of memory, which the kubelet says of it. */
+/** Returns whether a signal ended the container, unless the kubelet reports it as OOMKilled. */
 export function isKilled({ reason, exitCode }: ContainerEnd): boolean {
   return reason !== "OOMKilled" && signals[exitCode] !== undefined;
 }
@@ -19,8 +22,8 @@ interface Explained {
 type Limited = Pick<JetClusterSpec, "resources" | "jvm">;
 
 /**
- * Why a member's container ended, and what helps.
- * @param probe the kubelet's own sentence, where it ended the container because of a probe
+ * Explains why a member's container terminated and suggests a remedy.
+ * @param probe The kubelet's message, if it killed the container because a probe failed.
  */
 export function explainEnd(end: ContainerEnd, spec: Limited, pod: PodRef, probe: string | undefined): Explained {
   const command = previousLogCommand(pod);

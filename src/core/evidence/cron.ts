@@ -1,8 +1,8 @@
-/** When something is due, in local time: on which days, and in which of their minutes. */
+/** A parsed cron schedule in local time: the days on which it is due, and the minutes within those days. */
 export interface Schedule {
-  /** Counted from midnight, ascending. */
+  /** Minutes since midnight, in ascending order. */
   readonly minutes: readonly number[];
-  /** @param day any time of it, as if local time were UTC. */
+  /** @param day Any time on that day, with the local time expressed as UTC. */
   readonly isDue: (day: Date) => boolean;
 }
 
@@ -10,8 +10,10 @@ const months = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "
 const weekdays = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
 /**
- * The libraries for this refuse what the CRD has always accepted: ranges over the end (FRI-MON) and steps from a number on (5/20).
- * @param expression minute, hour, day of month, month, day of week, as Kubernetes' CronJobs have them; the CRD has checked it.
+ * Parses a cron expression. Cron libraries reject forms that the CRD accepts: ranges that wrap around (FRI-MON) and
+ * steps that start at a number (5/20).
+ * @param expression Minute, hour, day of month, month and day of week, as in a Kubernetes CronJob. The CRD has already
+ * validated it.
  */
 export function readSchedule(expression: string): Schedule {
   const [minute = "", hour = "", day = "", month = "", weekday = ""] = expression.split(" ");
@@ -19,7 +21,7 @@ export function readSchedule(expression: string): Schedule {
   const days = valuesOf(day, 1, 31);
   const inMonths = valuesOf(month, 1, 12, months);
   const onWeekdays = valuesOf(weekday, 0, 6, weekdays);
-  // Where both say something, either day will do.
+  // If both the day of month and the day of week are restricted, a match of either is enough.
   const isEither = !isAny(day) && !isAny(weekday);
   return {
     minutes: valuesOf(hour, 0, 23).flatMap((each) => minutes.map((of) => each * 60 + of)),
@@ -48,7 +50,10 @@ export function kubernetesSchedule(expression: string): string {
 
 const isAny = (field: string) => field.split(",").some((item) => item === "*" || item === "*/1");
 
-/** @param names of the values, from the first on. */
+/**
+ * Expands one cron field into its sorted values.
+ * @param names The names of the values, starting with `first`.
+ */
 function valuesOf(field: string, first: number, last: number, names: readonly string[] = []): number[] {
   const count = last - first + 1;
   const read = (text: string) => (names.includes(text) ? names.indexOf(text) + first : Number(text));
@@ -56,7 +61,7 @@ function valuesOf(field: string, first: number, last: number, names: readonly st
     const [range = "*", step] = item.split("/");
     const [from = first, to = step === undefined ? from : last] =
       range === "*" ? [first, last] : range.split("-").map(read);
-    // A range may go on from the beginning: FRI-MON, or SAT-7.
+    // A range may wrap around, as in FRI-MON or SAT-7.
     const length = to < from ? to - from + count : to - from;
     const steps = Math.floor(length / Number(step ?? 1)) + 1;
     return Array.from({ length: steps }, (_, index) => first + ((from - first + index * Number(step ?? 1)) % count));

@@ -5,10 +5,10 @@ import { majorityOf } from "./quorum.ts";
 import { isLongUnchecked } from "./snapshots.ts";
 
 /**
- * How many members an eviction may take away now: one, where the cluster is whole and quiet, a backup covers the loss, more
- * than half of Q stays and jobs come back with all of their state; else none. Drains wait for the operation under way instead
- * of adding to it.
- * @param quiet nothing is under way or waited for, and every member is settled and safe.
+ * Returns how many members may be evicted now. One may be evicted if the cluster is in steady state, a partition backup
+ * covers the loss, a majority of `quorumBase` remains, and jobs would restart with all their state. A drain therefore
+ * waits for a running operation instead of overlapping with it.
+ * @param quiet True if no operation is running or waiting, and every member is settled and safe.
  */
 export function disruptionsOf(observation: Observation, quiet: boolean, quorumBase: number | undefined): 0 | 1 {
   const size = observation.statefulSet?.replicas ?? 0;
@@ -17,8 +17,8 @@ export function disruptionsOf(observation: Observation, quiet: boolean, quorumBa
 }
 
 /**
- * An eviction restarts jobs from their snapshots, as a rolling update does. Keep the budget closed until they are checked:
- * the drain may have just restarted this operator.
+ * An eviction restarts jobs from their snapshots, as a rolling update does. The budget stays closed until the snapshots
+ * have been checked, because the drain may have just restarted this operator.
  */
 function jobsKeepTheirState(observation: Observation): boolean {
   if (userAccepted(observation, "lose-data")) return true;
@@ -27,7 +27,7 @@ function jobsKeepTheirState(observation: Observation): boolean {
     .map((job) => job.completeness);
   if (snapshots.some(({ kind }) => kind === "Incomplete")) return false;
   const beingCompared = snapshots.some((each) => each.kind === "Unchecked" && !isLongUnchecked(each, observation.now));
-  // A job that is just starting again may hang when the next member goes.
+  // A job that is restarting may hang if another member leaves.
   const known = observation.jobs?.known === true && !beingCompared && startingJobs(observation).length === 0;
   return known || observation.budget?.maxUnavailable !== 0;
 }

@@ -5,12 +5,14 @@ import type { Observation } from "./observation.ts";
 
 const familyOf = (address: string): IpFamily => (address.includes(":") ? "IPv6" : "IPv4");
 
-/** The family of the member in a pod, or in the pods of a template. */
+/** Returns the IP family that the member uses, given the metadata of a pod or pod template. */
 export function memberFamily(metadata: V1ObjectMeta | undefined): IpFamily {
   return metadata?.annotations?.[annotation.ipFamily] === "IPv6" ? "IPv6" : "IPv4";
 }
 
-/** In a dual stack `podIP` may be of the other family. */
+/**
+ * Returns the pod's address in the member's IP family. In a dual-stack cluster, `podIP` may belong to the other family.
+ */
 export function memberAddress({ metadata, status }: V1Pod): string | undefined {
   const family = memberFamily(metadata);
   return status?.podIPs?.find(({ ip }) => familyOf(ip) === family)?.ip ?? status?.podIP;
@@ -18,17 +20,26 @@ export function memberAddress({ metadata, status }: V1Pod): string | undefined {
 
 export const podFamilies = ({ status }: V1Pod) => status?.podIPs?.map(({ ip }) => familyOf(ip));
 
-/** A Service that prefers a dual stack gets every family that Kubernetes has; any other tells nothing of them. */
+/**
+ * Returns the IP families that Kubernetes supports. Only a Service with PreferDualStack reveals them, because it gets
+ * all of them.
+ */
 export function serviceFamilies(service: V1Service | undefined): readonly string[] | undefined {
   return service?.spec?.ipFamilyPolicy === "PreferDualStack" ? service.spec.ipFamilies : undefined;
 }
 
-/** The family with which members run and restart until all have stopped. Undefined: the next ones follow the spec. */
+/**
+ * Returns the IP family that members keep, even across restarts, until all of them have stopped. Undefined means that
+ * the next members follow the spec.
+ */
 export function runningFamily({ statefulSet }: Pick<Observation, "statefulSet">): IpFamily | undefined {
   return statefulSet?.replicas ? statefulSet.ipFamily : undefined;
 }
 
-/** Java writes `fd00:0:0:0:0:0:0:5`, Kubernetes `fd00::5` (RFC 5952), as URLs do. */
+/**
+ * Converts an address to the form that Kubernetes and URLs use (RFC 5952). Java writes `fd00:0:0:0:0:0:0:5` for
+ * `fd00::5`.
+ */
 export function canonicalAddress(address: string): string {
   if (familyOf(address) === "IPv4") return address;
   const url = `http://[${address.replace(/%.*/, "")}]`;

@@ -2,23 +2,32 @@ import type { JobFacts, Millis, Observation } from "./observation.ts";
 import { oncePerObservation } from "./once.ts";
 import { majorityOf } from "./quorum.ts";
 
-/** Jobs that have not ended. A job that is COMPLETING may be one that is being suspended: it counts. */
+/**
+ * Returns the jobs that have not ended. COMPLETING jobs are included, because a job that is being suspended also has
+ * that status.
+ */
 export function unfinishedJobs({ jobs }: Pick<Observation, "jobs">): JobFacts[] {
   if (!jobs?.known) return [];
   return jobs.jobs.filter((job) => job.status !== "COMPLETED" && job.status !== "FAILED");
 }
 
-/** Its memory has more than its last snapshot. One that is suspended has taken its last. */
+/**
+ * Returns whether the job may hold state that is newer than its last snapshot. A suspended job has taken its final
+ * snapshot.
+ */
 export function isAtWork({ status }: JobFacts): boolean {
   return status === "RUNNING" || status === "STARTING";
 }
 
-/** A member may take eleven minutes to leave; a job that does not start some minutes later, or once it was resumed, may never do. */
+/**
+ * How long a job may take to start. A member can take eleven minutes to leave. A job that has not started a few minutes
+ * after that, or after it was resumed, may never start.
+ */
 const startMillis: Millis = 15 * 60_000;
 
 /**
- * Jobs with snapshots that wait to be started, as they do since a member came or went, or an operation has let them go on. Of those that
- * need more members than there are nothing comes.
+ * Returns the jobs with snapshots that are waiting to start after a membership change or after an operation resumed
+ * them. Jobs whose quorum exceeds the cluster size are excluded, because they cannot start.
  */
 export function startingJobs(observation: Observation): JobFacts[] {
   const { now, pods, statefulSet } = observation;
@@ -27,7 +36,7 @@ export function startingJobs(observation: Observation): JobFacts[] {
   const operations = [operation?.startedAt, changing?.at, lastOperation?.finishedAt].map(
     (at = "") => Date.parse(at) || 0,
   );
-  // Far in the future: by a clock that has been set since.
+  // Ignore times far in the future. They come from a clock that has since been corrected.
   const told = operations.filter((at) => at - now <= startMillis);
   if (now - Math.max(...pods.map((pod) => pod.createdAt), ...told) > startMillis) return [];
   return unfinishedJobs(observation).filter(
@@ -36,12 +45,16 @@ export function startingJobs(observation: Observation): JobFacts[] {
   );
 }
 
-/** Twenty snapshots or half an hour, whichever is longer: large state may take minutes to be stored. */
+/**
+ * A job is suspected of hanging after twenty snapshot intervals or half an hour, whichever is longer. Storing a large
+ * state can take minutes.
+ */
 const silence = { intervals: 20, leastMillis: 30 * 60_000 } as const;
 
 /**
- * By its status it works, but it has long stored no state: the engine's own bookkeeping may have failed, and says so in a log only.
- * @returns since when, in milliseconds
+ * Detects a job that is reported as running but has not stored a snapshot for a long time. The engine's bookkeeping may
+ * have failed, which the engine reports only in its log.
+ * @returns The time since which the job has stored nothing, in milliseconds.
  */
 export function silentSince(job: JobFacts, now: Millis): Millis | undefined {
   const { status, keepsState, snapshotInterval, snapshot, recordedAt } = job;
@@ -52,8 +65,8 @@ export function silentSince(job: JobFacts, now: Millis): Millis | undefined {
 }
 
 /**
- * The engine found a job's snapshot incomplete when it was to start from it. Its words, at the beginning of which are
- * "State for job 'x'", or "snapshot "x" … is damaged" (seen on real engines).
+ * Returns whether the engine found the job's snapshot incomplete when starting from it. The engine's message begins
+ * with "State for job 'x'" or "snapshot "x" … is damaged" (observed on real engines).
  */
 export function isDamaged({ status, suspension, failure }: JobFacts): boolean {
   const words = status === "SUSPENDED" ? suspension : status === "FAILED" ? failure : undefined;
@@ -67,27 +80,30 @@ export function jobById(observation: Observation, id: string): JobFacts | undefi
 }
 
 /**
- * Protected jobs that would not start again with `size` members: the engine's quorum never goes down, it keeps the largest
- * number of members that the job ever saw, and stepping down slowly does not help (seen on real engines).
+ * Returns the protected jobs that could not restart with `size` members. The engine never lowers a job's quorum, which
+ * follows the largest cluster that the job has seen. Scaling down slowly does not help (observed on real engines).
  */
 export function strandedAt(observation: Observation, size: number): JobFacts[] {
   return unfinishedJobs(observation).filter((job) => (job.quorum ?? 0) > size);
 }
 
-/** Protected jobs whose quorum, after a shrink to `size`, would be more than a majority: they tolerate less. */
+/**
+ * Returns the protected jobs whose quorum would exceed a majority after a scale-down to `size`. They would tolerate
+ * fewer failures.
+ */
 export function stricterThan(observation: Observation, size: number): JobFacts[] {
   return unfinishedJobs(observation).filter((job) => (job.quorum ?? 0) > majorityOf(size));
 }
 
 /**
- * Jobs of which it is not known how many members they need: their record cannot be read, and they may be protected. Unknown
- * is not none.
+ * Returns the jobs that may be protected but whose quorum is unknown, because their record cannot be read. An unknown
+ * quorum must not be treated as zero.
  */
 export function withoutKnownQuorum(observation: Pick<Observation, "jobs">): JobFacts[] {
   return unfinishedJobs(observation).filter((job) => job.quorum === undefined && job.protected !== false);
 }
 
-/** `orders (0123-4567)`, or the id of a job without a name. */
+/** Formats a job as `orders (0123-4567)`, or as its ID if it has no name. */
 export function nameAndId(job: { readonly id: string; readonly name?: string | undefined }): string {
   return job.name ? `${job.name} (${job.id})` : job.id;
 }

@@ -5,12 +5,15 @@ import { momentOf, timeZoneOf } from "./time-zone.ts";
 
 type Window = NonNullable<JetClusterSpec["maintenanceWindows"]>[number];
 
-/** The maintenance window that opens first, or that none ever will. */
+/** The next maintenance window. `opensAt` is undefined if no window will ever open. */
 export type NextWindow =
   | { readonly name: string; readonly opensAt: Millis; readonly timeZone: string }
   | { readonly opensAt: undefined };
 
-/** Undefined where voluntary restarts of members may begin: in a window, and at any time without windows. */
+/**
+ * Returns the window that voluntary restarts must wait for. Returns undefined if they may begin now, because a window
+ * is open or none is configured.
+ */
 export function nextWindow({ cluster, now }: Pick<Observation, "cluster" | "now">): NextWindow | undefined {
   const windows = cluster.spec.maintenanceWindows ?? [];
   const openings = windows
@@ -26,12 +29,12 @@ export function nextWindow({ cluster, now }: Pick<Observation, "cluster" | "now"
 
 const minute: Millis = 60_000;
 const day: Millis = 24 * 60 * minute;
-/** Longer than clocks are ever put back by. */
+/** A margin that is longer than any backward clock change. */
 const slack: Millis = 3 * 60 * minute;
-/** From one 29 February to the next there may be eight years. */
+/** How many days to search. Two occurrences of February 29 can be eight years apart. */
 const farthest = 8 * 366;
 
-/** The first opening that has not ended yet. */
+/** Returns the start of the window's first occurrence that has not ended yet. */
 function openingOf({ schedule, durationSeconds, timeZone }: Omit<Window, "name">, now: Millis): Millis | undefined {
   const zone = timeZoneOf(timeZone);
   if (!zone) return undefined;

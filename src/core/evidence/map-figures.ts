@@ -2,7 +2,7 @@ import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { matchesAny } from "../../api/map-name.ts";
 import { hasMapStore, mapStoresOf } from "../../api/map-stores.ts";
 
-/** What the members hold of one map as the owners of its entries, as they measure it themselves. */
+/** The statistics that the members report for a map. They count only owned entries, not partition backups. */
 export interface MapFigures {
   readonly name: string;
   readonly entries: number;
@@ -13,12 +13,15 @@ export interface MapFigures {
 
 const ownMaps = ["__jet.", "__sql."];
 
-/** The engine's own; no user can leave it out. */
+/** Returns whether the map is internal to the engine. Users cannot exclude such maps from an archive. */
 export function isOwnMap(name: string): boolean {
   return ownMaps.some((start) => name.startsWith(start));
 }
 
-/** Users' maps with entries that an archive leaves out because they have a `map-store`, and that the spec does not list. */
+/**
+ * Returns the non-empty user maps that an archive omits because they have a `map-store`, unless the spec includes or
+ * excludes them explicitly.
+ */
 export function mapsWithStore(maps: readonly MapFigures[], spec: JetClusterSpec): MapFigures[] {
   const { exclude, include = [] } = spec.losslessRestart.archive.maps;
   const stores = mapStoresOf(spec);

@@ -1,9 +1,13 @@
+/** Reproduces how the engine assigns members to the custom partition groups in `spec.config`. */
+
 import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 
-/** Addresses of the members of one group, each part a number, a range or `*`. */
+/** The address masks of one group. Each part of a mask is a number, a range or `*`. */
 type MemberGroup = readonly string[];
 
-/** The groups that the user gives by addresses; undefined where the engine groups members by anything else. */
+/**
+ * Returns the groups that the user defines by address. Returns undefined if the engine groups members in another way.
+ */
 function givenGroups({ config }: Pick<JetClusterSpec, "config">): readonly MemberGroup[] | undefined {
   const hazelcast: Readonly<Record<string, unknown>> = { ...config?.hazelcast };
   const section: Readonly<Record<string, unknown>> = { ...Object(hazelcast["partition-group"]) };
@@ -15,8 +19,9 @@ function givenGroups({ config }: Pick<JetClusterSpec, "config">): readonly Membe
 }
 
 /**
- * Of each member the number of its group, as the engine finds it: the first that has its address. -1: it is in none, and holds nothing.
- * @returns undefined where the user gives no groups
+ * Returns each member's group index. Like the engine, it picks the first group that matches the member's address. A
+ * member with index -1 is in no group and holds no data.
+ * @returns Undefined if the user defines no groups.
  */
 export function groupsOf(spec: Pick<JetClusterSpec, "config">, hosts: readonly string[]): number[] | undefined {
   const groups = givenGroups(spec);
@@ -24,9 +29,11 @@ export function groupsOf(spec: Pick<JetClusterSpec, "config">, hosts: readonly s
 }
 
 /**
- * Copies of an entry beside the first one that groups allow: one in each, and a group that is alone is divided in two.
- * @param groups of all members, see `groupsOf`; undefined where they are not known: then what the user's groups allow at most
- * @returns undefined where groups cost none: there are none, or as many copies as members
+ * Returns how many partition backups the groups allow. Each group holds one replica, and the engine splits a single
+ * group in two.
+ * @param groups The group of each member (see `partitionGroupIndexes`). If undefined, the result is the most that the
+ * configured groups allow.
+ * @returns Undefined if groups impose no limit, because there are none or they allow one replica per member.
  */
 export function backupsOfGroups(
   spec: Pick<JetClusterSpec, "config">,
@@ -43,9 +50,10 @@ export function backupsOfGroups(
 }
 
 /**
- * How many copies of an entry can be gone with these members: those of one group have none in common. How the engine has divided a
- * group that is alone nobody knows.
- * @param gone their groups, among those of all members
+ * Returns how many replicas of an entry can be lost with the given members. Members of the same group never hold the
+ * same partition. If there is only one group, every member counts, because it is unknown how the engine split the
+ * group.
+ * @param gone The groups of the lost members. `all` has the groups of all members.
  */
 export function copiesIn(gone: readonly number[], all: readonly number[]): number {
   const held = gone.filter((group) => group >= 0);
@@ -53,7 +61,7 @@ export function copiesIn(gone: readonly number[], all: readonly number[]): numbe
   return used === 1 ? held.length : new Set(held).size;
 }
 
-/** As the engine compares them: a mask with one part that is no number, range or `*` matches nothing. */
+/** Matches an address as the engine does. A mask with a part that is not a number, a range or `*` matches nothing. */
 function matches(mask: string, host: string): boolean {
   const [masks, parts] = [partsOf(mask), partsOf(host)];
   if (!masks || masks.length !== parts?.length) return false;
@@ -66,7 +74,7 @@ function matches(mask: string, host: string): boolean {
   });
 }
 
-/** Not a number, which is in no range, where the engine takes it for none. */
+/** Returns NaN, which is in no range, for text that the engine does not accept as a number. */
 function decimal(text: string): number {
   return /^\d+$/.test(text) && Number(text) <= 255 ? Number(text) : Number.NaN;
 }
@@ -75,7 +83,10 @@ function hexadecimal(text: string): number {
   return /^[\da-f]{1,4}$/i.test(text) ? Number.parseInt(text, 16) : Number.NaN;
 }
 
-/** Four of an IPv4 address, also where it is written as an IPv6 one, and eight of any other; undefined of what is no address. */
+/**
+ * Splits an IPv4 address into four parts, even in IPv6 notation, and an IPv6 address into eight. Returns undefined for
+ * anything else.
+ */
 function partsOf(address: string): readonly string[] | undefined {
   if (address.includes(".")) {
     const parts = address.replace(/^.*:.*:/, "").split(".");

@@ -4,35 +4,44 @@ import type { Stamp } from "../stamp.ts";
 import type { Observation } from "./observation.ts";
 import { desiredReplicas } from "./sizes.ts";
 
-/** What is still known of a cluster whose ledger is gone. */
+/** What can be recovered about a cluster whose ledger is lost. */
 export interface Memory {
-  /** Members it had; those that the spec asks for where it is a predecessor's, and no member of that is left. */
+  /**
+   * The number of members that the cluster had. If the state comes from an earlier JetCluster that has no members left,
+   * this is the size in the spec.
+   */
   readonly size: number;
-  /** A JetCluster before this one had its members. */
+  /** True if the state comes from an earlier JetCluster of the same name. */
   readonly ofPredecessor: boolean;
   readonly quorumBase: number;
-  /** Largest epoch that a stamp names; 0 where none does. */
+  /** The highest epoch in any PVC stamp, or 0 if there is none. */
   readonly epoch: number;
   readonly version: string;
-  /** Of the engine's cluster as last seen whole, where it was at work and another one has lost what that had in memory. */
+  /**
+   * The engine's cluster ID when the cluster was last seen complete. It is set if the cluster was running and a
+   * different ID would mean that its in-memory state is lost.
+   */
   readonly clusterId?: string | undefined;
-  /** What was lost when the JetCluster before this one was deleted. */
+  /** What was lost when the earlier JetCluster was deleted. */
   readonly unsaved: Stamp["unsaved"];
-  /** The newest good one. */
+  /** The newest verified archive. */
   readonly archive: Archive | undefined;
-  /** It was stopped with this archive, and no job has gone on since: the archive is all that there is of it. */
+  /**
+   * True if the cluster was stopped with this archive and no job has resumed since, so the archive holds all its state.
+   */
   readonly stopped: boolean;
-  /** Jobs that this operator suspended, and that are to go on. */
+  /** The jobs that the operator suspended and must resume. */
   readonly suspended: readonly SuspendedJob[];
-  /** Jobs that were stopped with the cluster, and that the engine does not start again by itself. */
+  /** The jobs that were stopped with the cluster and that the engine does not restart automatically. */
   readonly waiting: readonly WaitingJob[];
 }
 
 /**
- * The ledger is gone with its StatefulSet, or was taken away. What lives counts most: a StatefulSet's replicas, pods
- * that were orphaned; then status, then the newest stamp of a claim. Q is the largest that any of them names, so that
- * forgetting never lowers it (invariant I6).
- * @returns undefined for a cluster that never was.
+ * Recovers the cluster's state after the ledger was removed or was deleted with its StatefulSet. Live objects take
+ * precedence: the StatefulSet's replicas and orphaned pods. Next comes the status, and then the newest PVC stamp.
+ * `quorumBase` is the highest value from any source, because losing the ledger must not let a minority pass as a
+ * majority.
+ * @returns Undefined if the cluster has never existed.
  */
 export function memoryOf(observation: Observation): Memory | undefined {
   const { status } = observation.cluster;
@@ -61,13 +70,14 @@ export function memoryOf(observation: Observation): Memory | undefined {
 
 interface Stamped {
   readonly stamp: Stamp | undefined;
-  /** Of the member whose volume it is; the claim of archives has none. */
+  /** The ordinal of the member that uses the PVC. The archive PVC has none. */
   readonly ordinal?: number;
 }
 
 /**
- * A claim stamped by this JetCluster, or by a predecessor of the same name, cluster name and mode: that is a stopped
- * cluster, to be started again. Another cluster's data are never mounted by guess.
+ * Returns whether the PVC was stamped by this JetCluster, or by an earlier one with the same name, cluster name and
+ * mode. The latter counts as a stopped cluster that is to be started again. The operator never mounts another cluster's
+ * data on a guess.
  */
 export function isOfThisCluster({ stamp, ordinal }: Stamped, observation: Observation): boolean {
   const { metadata, spec } = observation.cluster;
@@ -78,8 +88,8 @@ export function isOfThisCluster({ stamp, ordinal }: Stamped, observation: Observ
 }
 
 /**
- * What the spec asks for, where a predecessor has left nothing but its claim: an archive is restored into any number of members. 0 where
- * there are pods of it, or volumes of members, which all have to come back.
+ * Returns the size in the spec if an earlier JetCluster left only its archive PVC, because an archive can be restored
+ * into any number of members. Returns 0 if it left pods or member volumes, which must all come back.
  */
 function sizeAnew(observation: Observation): number {
   const { pods, earlierPods, cluster } = observation;
@@ -89,8 +99,9 @@ function sizeAnew(observation: Observation): number {
 }
 
 /**
- * Where the StatefulSet is gone, pods that we do not see may be there all the same: a cache lags, one is just made again.
- * Status tells its size until a pass has seen that it is gone, and Q after that.
+ * Returns the last known size. If the StatefulSet is gone, there may be pods that the operator does not see, because a
+ * cache lags or a pod is being recreated. The status then supplies the size: `replicas` until a reconcile has noticed
+ * the deletion, and the quorum base afterwards.
  */
 function rememberedSize({ statefulSet, pods, cluster }: Observation): number {
   const living = pods.filter((pod) => !pod.terminating).map((pod) => pod.ordinal + 1);

@@ -1,3 +1,5 @@
+/** Determines which in-memory state would be lost if all members were stopped and restored from an archive. */
+
 import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { isObject, mapConfigsOf } from "../../api/map-configs.ts";
 import { matchesAny } from "../../api/map-name.ts";
@@ -17,31 +19,34 @@ import { unfinishedJobs } from "./jobs.ts";
 import { type MapFigures, mapsWithStore } from "./map-figures.ts";
 import type { ConfigFacts, Observation } from "./observation.ts";
 
-/** Something in the members' memory that a stop of all of them does not keep. */
+/** An item in the members' memory that does not survive a stop of all members. */
 export interface NotKept {
-  /** `job`, `queue` …: one of `src/api/kinds-not-kept.ts`. */
+  /** One of the kinds in `src/api/kinds-not-kept.ts`, such as `job` or `queue`. */
   readonly kind: string;
   readonly name: string;
-  /** Entries, items or tasks in it, or the value of a counter; two digits of it count. Absent: not known. */
+  /**
+   * The number of entries, items or tasks, or the value of a counter, rounded to two significant digits. Absent if
+   * unknown.
+   */
   readonly amount?: number;
 }
 
-/** What the members say they hold, maps and all else. */
+/** The maps and other objects that the members report. */
 export interface HeldState {
   readonly maps: readonly MapFigures[];
-  /** By the engine's services. */
+  /** The distributed objects, each with the engine service that it belongs to. */
   readonly objects: readonly { readonly service: string; readonly name: string; readonly amount: number | undefined }[];
   readonly lightJobs: readonly { readonly name: string; readonly runsMillis: number }[];
   /** The configurations of data structures, including those that clients added. */
   readonly configs: readonly StructureConfig[];
-  /** By kind: configurations with and without a store that has the content. */
+  /** For each kind of data structure, which configurations have a store that holds the content. */
   readonly stores: Readonly<Record<string, MapStores>>;
 }
 
-/** Queries come and go: one that ends sooner is not worth a word. */
+/** Light jobs that have run for less time than this are short-lived queries and are not reported. */
 const lastingMillis = 60_000;
 
-/** All but jobs and event journals, which are known without a question of its own. */
+/** Lists what a stop would lose, except for jobs and event journals, which are known without an extra query. */
 export function structuresNotKept(held: HeldState, spec: JetClusterSpec, { config, line }: Running = {}): NotKept[] {
   const found: NotKept[] = [
     ...mapsWithStore(held.maps, spec).map(({ name, entries }) => ({ kind: "map", name, amount: rounded(entries) })),
@@ -61,7 +66,7 @@ export function structuresNotKept(held: HeldState, spec: JetClusterSpec, { confi
   return found.sort(byKindAndName);
 }
 
-/** What the members run with. */
+/** The configuration and engine type of the running members. */
 interface Running {
   readonly config?: ConfigFacts | undefined;
   readonly line?: Engine["line"] | undefined;
@@ -113,7 +118,10 @@ export function sqlObjectCount({ objects }: HeldState): number {
   return objects.reduce((sum, { name, amount = 0 }) => (name === sqlCatalog ? sum + amount : sum), 0);
 }
 
-/** Jobs without a processing guarantee, the engine's default, have no snapshots. Undefined while the jobs are not known. */
+/**
+ * Lists the jobs without a processing guarantee (the engine's default), which have no snapshots. Returns undefined
+ * while the jobs are unknown.
+ */
 export function jobsNotKept(observation: Observation): NotKept[] | undefined {
   if (!observation.jobs?.known) return undefined;
   return unfinishedJobs(observation)
@@ -123,8 +131,8 @@ export function jobsNotKept(observation: Observation): NotKept[] | undefined {
 }
 
 /**
- * Jobs that may have no snapshots: they have none yet, and only the members can read their configuration, as a serializer of the user's
- * has written it.
+ * Lists the jobs that may never take snapshots. They have none yet, and only the members can read their configuration,
+ * because a custom serializer wrote it.
  */
 export function jobsPerhapsNotKept(observation: Observation): NotKept[] {
   return unfinishedJobs(observation)
@@ -133,20 +141,23 @@ export function jobsPerhapsNotKept(observation: Observation): NotKept[] {
     .sort(byKindAndName);
 }
 
-/** The restored entries make a new journal in another order, and a job that reads it goes on from where it was in the old one. */
+/**
+ * Lists the event journals. A restore fills a new journal in a different order, but a job that reads it resumes from
+ * its position in the old one.
+ */
 export function journalsNotKept(spec: JetClusterSpec): NotKept[] {
   return Object.entries(mapConfigsOf(spec)).flatMap(([name, { "event-journal": journal }]) =>
     isObject(journal) && String(journal["enabled"]) !== "false" ? [{ kind: "event journal", name }] : [],
   );
 }
 
-/** These are not lost by a stop. They can keep a later restore from being complete. */
+/** A stop does not lose these kinds, but they can make a later restore incomplete. */
 const risksOfRestore = ["uploaded classes", "SQL catalog"];
 const droppedAtMost = 50;
 
 /**
- * Lists what a stop loses and the spec does not accept, as `kind/name`. The status knows what only metrics show, and the
- * archive Job knows what was created in the last minutes.
+ * Lists what a stop loses and the spec does not accept, as `kind/name`. It combines the status, which has what only
+ * metrics show, with the archive Job's list, which includes objects created in the last minutes.
  */
 export function droppedByStop({ cluster: { spec, status } }: Observation, leftOut: readonly string[] = []): string[] {
   const known = (status?.notKept ?? []).filter(({ kind }) => !risksOfRestore.includes(kind));
@@ -159,7 +170,7 @@ export function droppedByStop({ cluster: { spec, status } }: Observation, leftOu
 
 const few = 10;
 
-/** Whether status is to say it again: something else is not kept, or much more or less of it. */
+/** Returns whether the status needs an update, because the items differ or an amount has changed substantially. */
 export function isOtherLoss(before: readonly NotKept[], now: readonly NotKept[]): boolean {
   if (before.length !== now.length) return true;
   return now.some(({ kind, name, amount }, index) => {

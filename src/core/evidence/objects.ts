@@ -1,3 +1,5 @@
+/** Converts the StatefulSet, pods, data PVCs and PodDisruptionBudget into the facts of an observation. */
+
 import type { V1PersistentVolumeClaim, V1Pod, V1PodDisruptionBudget, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jet-cluster.ts";
 import { readMapStores } from "../../api/map-stores.ts";
@@ -10,7 +12,7 @@ import type { BudgetFacts, ClaimFacts, ContainerEnd, PodFacts, StatefulSetFacts 
 import { changedSecrets, starting, unreadyContainer } from "./other-containers.ts";
 import { placeOf, untold } from "./placement.ts";
 
-/** Raw JSON of the API server carries times as text; the client's types say Date. */
+/** Marks raw JSON from the API server. Its times are strings, although the client's types declare them as Date. */
 type Raw<T> = T;
 
 export function statefulSetFacts(statefulSet: Raw<V1StatefulSet>): StatefulSetFacts {
@@ -31,7 +33,7 @@ export function statefulSetFacts(statefulSet: Raw<V1StatefulSet>): StatefulSetFa
   };
 }
 
-/** Pods of the cluster by ordinal. */
+/** Returns the facts about the cluster's pods, sorted by ordinal. */
 export function podFacts(cluster: JetCluster, pods: readonly Raw<V1Pod>[]): PodFacts[] {
   return pods
     .flatMap((pod) => {
@@ -44,12 +46,14 @@ export function podFacts(cluster: JetCluster, pods: readonly Raw<V1Pod>[]): PodF
     .sort((a, b) => a.ordinal - b.ordinal);
 }
 
-/** Each pass looks several times, and no object is ever changed in place. */
+/**
+ * Each reconcile reads the pods several times. Caching by object identity is safe, because objects are never mutated.
+ */
 const readPods = new WeakMap<object, PodFacts>();
 
 function factsOfPod(pod: Raw<V1Pod>, ordinal: number): PodFacts {
   const terminating = pod.metadata?.deletionTimestamp !== undefined;
-  // A pod stays Pending for a sidecar without an image, while its member has joined and holds data.
+  // A pod stays Pending if a sidecar's image is missing, even though its member has joined and holds data.
   const running = pod.status?.phase === "Running" || (pod.status?.phase === "Pending" && startOf(pod) !== undefined);
   const [other, place, startedAt] = [unreadyContainer(pod), placeOf(pod), startOf(pod)];
   const failsBeforeEngine = pod.status?.phase === "Pending" && other?.failure !== undefined && startedAt === undefined;
@@ -83,8 +87,8 @@ function factsOfPod(pod: Raw<V1Pod>, ordinal: number): PodFacts {
 }
 
 /**
- * Kubernetes takes a pod's readiness away when its node stops reporting, and leaves the containers' own as the kubelet
- * last told it: not ready with all containers ready is that, unless the kubelet itself says that a readiness gate is open.
+ * Returns whether the pod's node has stopped reporting. Kubernetes then marks the pod as not ready, but keeps the
+ * container readiness that the kubelet last reported. An unmet readiness gate looks the same, so it is excluded.
  */
 export function isNodeLost(pod: Raw<V1Pod>): boolean {
   const condition = (type: string) => pod.status?.conditions?.find((c) => c.type === type);
@@ -97,7 +101,7 @@ function isGated({ status }: Raw<V1Pod>): boolean {
   return status?.conditions?.find((c) => c.type === "Ready")?.reason === "ReadinessGatesNotReady";
 }
 
-/** The budget as the disruption controller has taken it up. */
+/** Returns the PodDisruptionBudget's limit, and whether the disruption controller has observed it. */
 export function budgetFacts(budget: Raw<V1PodDisruptionBudget> | undefined): BudgetFacts | undefined {
   if (!budget) return undefined;
   const { maxUnavailable } = budget.spec ?? {};
@@ -110,12 +114,15 @@ export function budgetFacts(budget: Raw<V1PodDisruptionBudget> | undefined): Bud
 
 const messageLimit = 300;
 
-/** By its name: an admission webhook may put another one before it. */
+/** Finds the container by name, because an admission webhook may insert another container before it. */
 function engineOf(pod: Raw<V1Pod>) {
   return pod.status?.containerStatuses?.find((container) => container.name === engineContainerName);
 }
 
-/** A container needs seconds to be ready; the kubelet may write down that its predecessor was not only once it runs. */
+/**
+ * A container takes seconds to become ready. An earlier change of the Ready condition does not indicate recovery,
+ * because the kubelet may record that the previous container was unready only after the new one runs.
+ */
 const readyAfterMillis = 5_000;
 
 function endOf(pod: Raw<V1Pod>): ContainerEnd | undefined {
@@ -134,13 +141,13 @@ function endOf(pod: Raw<V1Pod>): ContainerEnd | undefined {
 
 const byLimitRange = new RegExp(`memory[^;]* limit for container ${engineContainerName}(;|$)`);
 
-/** The kubelet tells the limits since Kubernetes 1.33; a LimitRange leaves its mark in every version. */
+/** The kubelet reports the limits since Kubernetes 1.33. A LimitRange leaves an annotation in every version. */
 function hasMemoryLimit(pod: Raw<V1Pod>): boolean {
   const mark = pod.metadata?.annotations?.["kubernetes.io/limit-ranger"] ?? "";
   return byLimitRange.test(mark) || engineOf(pod)?.resources?.limits?.["memory"] !== undefined;
 }
 
-/** Another container of the pod may wait while the member runs. */
+/** Checks only the engine container, because another container may be waiting while the member runs. */
 function isDown(pod: Raw<V1Pod>): boolean {
   const reason = engineOf(pod)?.state?.waiting?.reason;
   return reason !== undefined && !starting.has(reason);
@@ -151,7 +158,7 @@ function startOf(pod: Raw<V1Pod>): number | undefined {
   return startedAt === undefined ? undefined : Date.parse(String(startedAt));
 }
 
-/** What the scheduler or the kubelet says keeps the pod from running. */
+/** Returns the reason why the pod does not run, as reported by the scheduler or the kubelet. */
 function troubleOf(pod: Raw<V1Pod>): string | undefined {
   const unscheduled = pod.status?.conditions?.find((c) => c.type === "PodScheduled" && c.status === "False");
   if (unscheduled) return told(unscheduled.reason ?? "Unschedulable", unscheduled.message);
@@ -195,7 +202,7 @@ export function stampOn(claim: Raw<V1PersistentVolumeClaim>): Stamp | undefined 
   return readStamps.get(claim);
 }
 
-/** `orders-2` of `orders` → 2; undefined for anything else. */
+/** Returns 2 for the name `orders-2` and the prefix `orders`. Returns undefined if the name does not have that form. */
 function ordinalOf(name: string, prefix: string): number | undefined {
   if (!name.startsWith(`${prefix}-`)) return undefined;
   const rest = name.slice(prefix.length + 1);

@@ -13,57 +13,73 @@ import type { StateFacts } from "./state-size.ts";
 /** Milliseconds since the epoch. */
 export type Millis = number;
 
-/** All that a decision may rest on: what one pass saw, with its time. Plain data, so that a test or a simulation can make it up. */
+/**
+ * Everything that one reconcile observed, including the time. Decisions may depend on nothing else. It is plain data,
+ * so that tests and the simulation can construct it.
+ */
 export interface Observation {
   readonly now: Millis;
   readonly cluster: JetCluster;
   readonly engine: Engine;
   readonly statefulSet: StatefulSetFacts | undefined;
   readonly pods: readonly PodFacts[];
-  /** Pods of a StatefulSet before this one: no members, but who is to have their name comes only after them. */
+  /** Pods of a previous StatefulSet. They do not count as members, but they block new pods of the same name. */
   readonly earlierPods: readonly EarlierPod[];
   readonly claims: readonly ClaimFacts[];
-  /** Undefined unless the state is saved to an archive when the cluster stops, or a stopped cluster was. */
+  /** Undefined unless the cluster saves its state to an archive when it stops, or is stopped and did so. */
   readonly archive: ArchiveFacts | undefined;
-  /** Of the Job that saves or restores; undefined where there is none at work. */
+  /** The progress of the Job that saves or restores. Undefined if no such Job is running. */
   readonly archiveProgress: ProgressFacts | undefined;
-  /** How much a stop would save to the archive, asked seldom; undefined where it was not asked yet, or is not needed. */
+  /**
+   * How much a stop would save to the archive. It is queried rarely. Undefined before the first query, or if it is not
+   * needed.
+   */
   readonly stateSize: StateFacts | undefined;
-  /** One for each pod that has an address, asked in this pass or a few seconds ago. */
+  /** One entry for each pod that has an address, polled in this reconcile or a few seconds ago. */
   readonly members: readonly MemberFacts[];
-  /** What the engine says of its jobs; undefined where it was not asked in this pass. */
+  /** The engine's job list. Undefined if it was not queried in this reconcile. */
   readonly jobs: JobsFacts | undefined;
-  /** Smaller sides of a split, where the user wants their jobs suspended (`splitBrain.minority: SuspendJobs`). */
+  /**
+   * The minority sides of a network split, if the user wants their jobs suspended (`splitBrain.minority: SuspendJobs`).
+   */
   readonly sides: readonly SideFacts[];
-  /** The PodDisruptionBudget as the API server's controller has taken it up. */
+  /** The PodDisruptionBudget, and whether the disruption controller has observed it. */
   readonly budget: BudgetFacts | undefined;
-  /** What pods are told their place from. Absent in a forecast. */
+  /** The per-member Services from which pods get their public addresses. Absent in a forecast. */
   readonly placement?: { readonly services: readonly MemberService[] };
-  /** The IP families that Kubernetes gives to Services; undefined where the client Service does not tell. */
+  /** The IP families that Kubernetes assigns to Services. Undefined if the client Service does not reveal them. */
   readonly serviceFamilies?: readonly string[] | undefined;
-  /** When this operator first saw that the JetCluster is being deleted; undefined while it is not. */
+  /**
+   * When this operator process first saw that the JetCluster is being deleted. Undefined if it is not being deleted.
+   */
   readonly deletionSeenAt: Millis | undefined;
-  /** The namespace is being deleted: nothing can be created in it any more. */
+  /** True if the namespace is being deleted, so nothing can be created in it. */
   readonly namespaceTerminating: boolean;
-  /** Objects that carry the name of a child of ours but are not controlled by this JetCluster: `Kind/name`. */
+  /** Objects (`Kind/name`) that have the name of a child but are not controlled by this JetCluster. */
   readonly namesTaken: readonly string[];
-  /** Writes of ours that the API server, or commands that the engine, would not take when they were last tried. */
+  /** The writes that the API server rejected, and the commands that the engine rejected, on their last attempt. */
   readonly refused: readonly Refusal[];
-  /** What Kubernetes' events say of pods and claims that have long been wanting; nothing at rest. */
+  /** Warning events about pods and PVCs that have been unavailable for a long time. Empty in steady state. */
   readonly troubles: readonly WarningEvent[];
-  /** Claims whose volume is made with the first pod that uses them, as their events say; asked only of those without a volume. */
+  /**
+   * The PVCs whose events show that they are provisioned when the first pod uses them. Only unbound PVCs are checked.
+   */
   readonly bindLater: readonly string[];
-  /** Hash of the part of the spec that the pods are made from, as this operator computes it. */
+  /** The hash of the part of the spec that determines the pods, as computed by this operator version. */
   readonly specHash: string;
-  /** Hash of what all members must share, so that a change of it cannot be rolled out member by member. */
+  /** The hash of the settings that all members must share. A change of it cannot be applied by a rolling update. */
   readonly restartHash: string;
-  /** Keys of the engine's configuration that all members must share, and that the spec gives another value than they run with. */
+  /**
+   * The engine configuration keys that all members must share and whose value in the spec differs from the running one.
+   */
   readonly sharedChanges: readonly SharedChange[];
-  /** What the members' serialization saves with now, where that is known, and would with the spec. */
+  /** The serialization settings of the running members, if known, and those that the spec would give them. */
   readonly savedWith: { readonly running: SavedWith | undefined; readonly wanted: SavedWith };
-  /** The configuration file that the members have read, and the one that the spec gives them. Undefined if unknown. */
+  /**
+   * The configuration that the running members have read, and the one that the spec gives them. Undefined if unknown.
+   */
   readonly config?: { readonly running: ConfigFacts | undefined; readonly wanted: ConfigFacts | undefined };
-  /** Hash of the pod template that this operator would write. */
+  /** The hash of the pod template that this operator version would write. */
   readonly templateHash: string;
 }
 
@@ -81,27 +97,27 @@ export interface Protection {
 }
 
 export interface SharedChange {
-  /** As the spec has it: `hazelcast.serialization.enable-compression`. */
+  /** The key as it appears in the spec, such as `hazelcast.serialization.enable-compression`. */
   readonly key: string;
-  /** False: the members could not read with the new value what was saved with the old one. */
+  /** False if members with the new value could not read what was saved with the old one. */
   readonly keepsState: boolean;
-  /** The members run with a value of the user's that the spec takes away or replaces. */
+  /** True if the members run with a user-defined value that the spec removes or replaces. */
   readonly replaces: boolean;
 }
 
 export interface Refusal {
   /** `Kind/name`. */
   readonly object: string;
-  /** Kind of the effect that it was; absent for a child that is put right at any time. */
+  /** The kind of the rejected effect. Absent for a child object that is applied regardless of the plan. */
   readonly effect?: string;
-  /** The sentence of who refused it. */
+  /** The error message of the API server or the engine. */
   readonly says: string;
 }
 
 export interface WarningEvent {
   /** `Kind/name`. */
   readonly object: string;
-  /** Of a pod that is there and does not start; absent for one that is not even made. */
+  /** The UID of a pod that exists but does not start. Absent if the pod has not been created. */
   readonly uid?: string;
   /** The event's reason and message. */
   readonly says: string;
@@ -112,22 +128,24 @@ export interface StatefulSetFacts {
   readonly replicas: number;
   readonly deleting: boolean;
   readonly ledger: LedgerReading;
-  /** The annotation as it stands, for the `test` of the next patch. */
+  /** The unparsed ledger annotation, for the `test` operation of the next patch. */
   readonly ledgerText: string | undefined;
   readonly specHash: string | undefined;
   readonly restartHash: string | undefined;
-  /** Of the members that its template makes. */
+  /** The IP family of the members that the template creates. */
   readonly ipFamily?: IpFamily;
-  /** What its members call their cluster. */
+  /** The Hazelcast cluster name that the members use. */
   readonly clusterName: string | undefined;
-  /** By its members' configuration. */
+  /** The map stores in the members' configuration. */
   readonly mapStores: MapStores | undefined;
   readonly templateHash: string | undefined;
 }
 
 export interface BudgetFacts {
   readonly maxUnavailable: number;
-  /** The disruption controller has taken up this very budget: evictions are judged by it. */
+  /**
+   * True if the disruption controller has observed this generation of the budget, so evictions are checked against it.
+   */
   readonly inForce: boolean;
 }
 
@@ -136,73 +154,79 @@ export interface PodFacts {
   readonly ordinal: number;
   readonly uid: string;
   readonly address: string | undefined;
-  /** Of all its addresses; undefined while it has none. */
+  /** The IP families of all the pod's addresses. Undefined while it has none. */
   readonly ipFamilies?: readonly IpFamily[] | undefined;
   readonly ready: boolean;
   readonly terminating: boolean;
-  /** End of the grace period of a terminating pod. */
+  /** The end of a terminating pod's grace period. */
   readonly goneBy: Millis | undefined;
-  /** Address of its node; undefined until it has one. */
+  /** The address of the pod's node. Undefined until the pod is scheduled. */
   readonly node: string | undefined;
-  /** Its node has stopped reporting: it is not known whether it runs. */
+  /** True if the node has stopped reporting, so it is unknown whether the pod still runs. */
   readonly nodeLost: boolean;
-  /** Its member does not run: the kubelet waits before it starts it again, or cannot get its image. */
+  /** True if the member does not run, because the kubelet is backing off before a restart or cannot pull the image. */
   readonly down: boolean;
   readonly createdAt: Millis;
-  /** When its member's process began; undefined while none runs. */
+  /** When the member's process started. Undefined while it is not running. */
   readonly startedAt: Millis | undefined;
   readonly templateHash: string | undefined;
-  /** What keeps it from running, in the words of the scheduler or the kubelet. */
+  /** Why the pod does not run, as reported by the scheduler or the kubelet. */
   readonly trouble: string | undefined;
-  /** Its member's container has a memory limit that the spec does not name: by a LimitRange or another admission. */
+  /**
+   * True if the member's container has a memory limit that comes from a LimitRange or another admission plugin instead
+   * of the spec.
+   */
   readonly limitedElsewhere: boolean;
-  /** How its member's container ended last; undefined where it never did. */
+  /** The last termination of the member's container. Undefined if it has never terminated. */
   readonly ended: ContainerEnd | undefined;
-  /** An init container or a sidecar that keeps it from being ready. */
+  /** An init container or sidecar that prevents the pod from becoming ready. */
   readonly otherContainer?: OtherContainer | undefined;
-  /** Its member's container is ready, and a sidecar or a readiness gate is not. */
+  /** True if the member's container is ready, but a sidecar or a readiness gate is not. */
   readonly readyButForSidecar?: boolean;
-  /** Names in `config.secrets` whose value has changed since its member started. */
+  /** The names in `config.secrets` whose values have changed since the member started. */
   readonly changedSecrets?: readonly string[] | undefined;
   readonly place?: PodPlace;
 }
 
 export interface OtherContainer {
   readonly name: string;
-  /** Undefined: it runs, and has not failed. */
+  /** Undefined if the container is running and has not failed. */
   readonly failure: string | undefined;
 }
 
 export type Placement = "zone" | "public-address";
 
-/** What the pod has been told. */
+/** The zone and public address that have been assigned to the pod. */
 export interface PodPlace extends Readonly<Record<Placement, string | undefined>> {
   readonly nodeName: string | undefined;
-  /** What its member does not start without. */
+  /** The values that the member waits for before it starts. */
   readonly uses: readonly Placement[];
 }
 
-/** Of one member, for clients outside Kubernetes. */
+/** The Service through which clients outside Kubernetes reach one member. */
 export interface MemberService {
   readonly name: string;
   readonly ordinal: number;
   readonly type: string | undefined;
-  /** Without a host: on the member's node. Undefined: its load balancer has no address. */
+  /**
+   * The external address. Without a host, the port is on the member's node. Undefined while the load balancer has no
+   * address.
+   */
   readonly reachedAt: { readonly host?: string; readonly port: number } | undefined;
 }
 
-/** As the kubelet recorded it in the pod's status. */
+/** A container termination, as the kubelet recorded it in the pod's status. */
 export interface ContainerEnd {
   /** Such as `OOMKilled`, `Error` or `Completed`. */
   readonly reason: string | undefined;
   readonly exitCode: number;
-  /** The cause in the engine's own last words, where the kubelet has kept them. */
+  /** The cause, extracted from the termination message if the kubelet kept one. */
   readonly lastWords: string | undefined;
-  /** It was ready again since: what is wrong now has another cause. */
+  /** True if the container has been ready since, so any current problem has another cause. */
   readonly recovered: boolean;
 }
 
-/** Only how it goes: its member is neither asked nor counted on. */
+/** Only the facts about the pod's termination. Its member is neither polled nor counted. */
 export type EarlierPod = Pick<PodFacts, "name" | "ordinal" | "goneBy" | "nodeLost">;
 
 export interface ClaimFacts {
@@ -210,13 +234,15 @@ export interface ClaimFacts {
   readonly uid: string;
   readonly ordinal: number;
   readonly bound: boolean;
-  /** Made from a snapshot or another volume: bound or not, it does not stay empty. */
+  /**
+   * True if the PVC was created from a snapshot or another volume, so it will have data even if it is not bound yet.
+   */
   readonly restored: boolean;
   readonly deleting: boolean;
-  /** Storage that it asks for, as written. */
+  /** The requested storage, as a Kubernetes quantity. */
   readonly requested: string | undefined;
   readonly stamp: Stamp | undefined;
-  /** True when an owner reference lets the garbage collector take it with the JetCluster. */
+  /** True if an owner reference makes the garbage collector delete the PVC with the JetCluster. */
   readonly tied: boolean;
 }
 
@@ -227,15 +253,18 @@ export interface SeenMember {
   readonly address: string;
 }
 
-/** What one member said, or that it said nothing. An unknown member is never taken for a dead one. */
+/**
+ * One member's response, or the reason why it did not respond. A member that does not respond is never assumed to be
+ * dead.
+ */
 export type MemberFacts = { readonly pod: string; readonly podUid: string } & (
   | { readonly known: false; readonly reason: string }
   | {
       readonly known: true;
       readonly uuid: string;
-      /** Its own view in join order: the first is the master. */
+      /** The member's own view, in join order. The first entry is the master. */
       readonly view: readonly SeenMember[];
-      /** Undefined where the engine cannot say (before 5.2). */
+      /** Whether the member reports that it has joined. Undefined before 5.2, where the engine does not report it. */
       readonly joinedByOwnWord: boolean | undefined;
       readonly nodeState: string;
       readonly clusterState: ClusterState;
@@ -255,92 +284,111 @@ type JobStatus =
   | "COMPLETING"
   | "FAILED"
   | "COMPLETED"
-  /** One that this operator does not know: nothing is done to such a job. */
+  /** A status that this operator does not recognize. The operator leaves such a job alone. */
   | "UNKNOWN";
 
 /**
- * What is known of a job's last snapshots: with large ones the engine loses entries without an error. Numbers are of
- * entries, over all the snapshots compared. `chunks`: what the last snapshot was stored in.
+ * Whether a job's recent snapshots are complete. The engine can silently lose entries of large snapshots. `emitted` and
+ * `stored` count entries over all compared snapshots. `chunks` is the number of chunks in the last snapshot.
  */
 export type Completeness =
-  /** No state, no snapshot yet, or too small for anything to get lost. */
+  /** The job has no state or no snapshot yet, or the snapshot is too small to lose entries. */
   | { readonly kind: "Small"; readonly chunks: number }
   | { readonly kind: "Complete"; readonly chunks: number; readonly emitted: number; readonly stored: number }
   | { readonly kind: "Incomplete"; readonly chunks: number; readonly emitted: number; readonly stored: number }
-  /** Large, and not compared yet, or nothing can be compared. */
+  /** The snapshot is large, and has not been compared yet or cannot be compared. */
   | { readonly kind: "Unchecked"; readonly chunks: number; readonly why: string; readonly since: Millis };
 
 export interface JobFacts {
   readonly id: string;
   readonly name: string | undefined;
   readonly status: JobStatus;
-  /** Split-brain protection; undefined where the configuration could not be read. */
+  /** Whether the job has split-brain protection. Undefined if its configuration could not be read. */
   readonly protected: boolean | undefined;
-  /** Members without which the engine will not start it: a ratchet; 0 for an unprotected job. */
+  /**
+   * The number of members that the engine requires to start the job. The engine only ever raises it. It is 0 for an
+   * unprotected job.
+   */
   readonly quorum: number | undefined;
-  /** A job without a processing guarantee has no snapshot, and so no state that an operation could lose. */
+  /**
+   * False for a job without a processing guarantee. It has no snapshots, and therefore no state that an operation could
+   * lose.
+   */
   readonly keepsState: boolean | undefined;
   /**
-   * Why it is suspended, in the engine's words. Empty: on a user's request, or because a member was lost and the job does
-   * not scale by itself; the engine says the same of both (seen on real engines), see evidence/suspension.ts.
+   * The engine's reason for the suspension. It is empty both after a user's request and after a job without
+   * auto-scaling lost a member, because the engine does not distinguish the two (observed on real engines). See
+   * src/core/evidence/suspension.ts.
    */
   readonly suspension: string | undefined;
-  /** Why it failed, in the engine's words; undefined where it has not, or the engine does not say (before 5.2). */
+  /**
+   * The engine's reason for the failure. Undefined if the job has not failed, and before 5.2, where the engine does not
+   * report it.
+   */
   readonly failure: string | undefined;
   /** The CREATE JOB statement of an SQL job. */
   readonly statement?: string;
-  /** False: the engine does not start it again by itself after it has lost a member or its master. */
+  /** False if the engine does not restart the job automatically after it loses a member or the master. */
   readonly autoScaling: boolean | undefined;
   /** Milliseconds between two snapshots. */
   readonly snapshotInterval: Millis | undefined;
   readonly snapshot: SnapshotFacts | undefined;
-  /** By the clock of the member that was told. */
+  /** The submission time, by the clock of the member that received the job. */
   readonly submittedAt: Millis;
   /**
-   * When its record last changed, by the master's clock: for a suspended job, when it was suspended; for one that starts, when it began
-   * to. Undefined also for one that never came so far (`JobRepository.writeJobExecutionRecord`).
+   * When the job's execution record last changed, by the master's clock. For a suspended job this is the time of the
+   * suspension, and for a starting job the time when the start began. Undefined also for a job that never got that far
+   * (`JobRepository.writeJobExecutionRecord`).
    */
   readonly recordedAt: Millis | undefined;
   /**
-   * For a job that is neither at work nor suspended: how long this operator has seen it so, and how long it has not got on with what it
-   * does. Not times: the clock that measures them is another than the observation's.
+   * For a job that is neither running nor suspended: how long the operator has seen it in transition, and how long it
+   * has made no progress. These are durations, because they are measured with a different clock than the observation's.
    */
   readonly moving?: { readonly forMillis: Millis; readonly idleMillis: Millis } | undefined;
-  /** Its snapshot when it was last seen neither suspended nor on its way there; undefined where this process never saw that. */
+  /**
+   * The job's snapshot when it was last seen neither suspended nor being suspended. Undefined if this operator process
+   * has never seen it so.
+   */
   readonly lastActive: { readonly snapshot: SnapshotFacts | undefined } | undefined;
-  /** Whether its snapshots hold all of its state. */
+  /** Whether the job's snapshots contain all its state. */
   readonly completeness: Completeness;
 }
 
-/** The last snapshot that was finished, by the clock of the master of that time. */
+/** The last completed snapshot. The times are by the clock of the member that was master then. */
 export interface SnapshotFacts {
   readonly id: number;
   readonly startedAt: Millis;
   readonly endedAt: Millis;
 }
 
-/** What one side of a split says of its jobs. */
+/** The job list of one side of a network split. */
 export interface SideFacts {
-  /** UUIDs of its members. */
+  /** The UUIDs of the members on this side. */
   readonly members: readonly string[];
   readonly jobs: JobsFacts;
 }
 
-/** Those that have not ended. Enough to contradict what was known before, and not to know anything by. */
+/**
+ * The unfinished jobs from a single job list. One list can contradict earlier knowledge, but cannot establish anything.
+ */
 export interface UnconfirmedJobs {
   readonly clusterId: string | undefined;
   readonly jobs: readonly Pick<JobFacts, "id" | "status">[];
 }
 
 /**
- * A list counts once two that agree came from the same cluster and master: one empty list proves nothing. `unconfirmed`: the
- * first one, while the second is due.
+ * The job list is known only after two matching lists have come from the same cluster and master, because a single
+ * empty list proves nothing. `unconfirmed` holds the first list while the second is pending.
  */
 export type JobsFacts =
   | {
       readonly known: false;
       readonly reason: string;
-      /** The members answer, and cannot read what they hold: it was written with another serialization. */
+      /**
+       * True if the members respond but cannot read their data, because it was written with other serialization
+       * settings.
+       */
       readonly otherSerialization?: boolean;
       readonly unconfirmed?: UnconfirmedJobs;
     }

@@ -1,6 +1,6 @@
 import type { Observation } from "./observation.ts";
 
-/** Several rules ask the same of an observation: it is computed the first time. */
+/** Memoizes a function of the observation, because several rules need the same derived values. */
 export function oncePerObservation<T>(compute: (observation: Observation) => T): (observation: Observation) => T {
   const known = new WeakMap<Observation, { readonly answer: T }>();
   return (observation) => {

@@ -1,22 +1,26 @@
+/** Determines whether the operator itself caused a cluster state other than ACTIVE. */
+
 import type { LedgerOperation } from "../ledger.ts";
 import type { MemberFacts, Millis, Observation } from "./observation.ts";
 
 /**
- * Snapshots may take hours, but no stop is written off before they have ended (`noPassivePending`). What is left then is
- * the engine's own transaction, of a minute at most; the other minute is for the operator to look.
+ * How long after an aborted stop the cluster may still become PASSIVE. Snapshots can take hours, but the abort does not
+ * finish before they have ended (`noPassivePending`). After that, the engine's transaction takes at most a minute, and
+ * the operator gets another minute to notice the change.
  */
 export const latePassiveMillis: Millis = 120_000;
 
-/** A state that a stop leaves for a while, on its way down or back. */
+/** Returns whether the member is in a cluster state that a stop sets temporarily, while it proceeds or is aborted. */
 export function isByStop(member: MemberFacts): boolean {
   return member.known && (member.clusterState === "PASSIVE" || member.clusterState === "NO_MIGRATION");
 }
 
-/** Steps of a stop in which the operator has asked for PASSIVE, or goes back from it. */
+/** The steps of a stop in which the operator has requested PASSIVE or is reverting it. */
 const passiveSteps = ["Quiescing", "Saving", "Halting", "Reactivating", "ResumingJobs"];
 
 /**
- * The cluster is not ACTIVE because of this operator, which makes it ACTIVE again by itself: to set it back meanwhile aborts the stop.
+ * Returns whether the operator moved the cluster out of ACTIVE and will move it back. Setting the cluster to ACTIVE in
+ * the meantime aborts the stop.
  */
 export function isOperatorsState({ now, members, statefulSet }: Observation): boolean {
   const ledger = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
@@ -31,7 +35,10 @@ function isOnTheWay(member: MemberFacts): boolean {
   return isByStop(member) || (member.known && member.clusterState === "IN_TRANSITION");
 }
 
-/** Members that come back with their volumes are PASSIVE until all are there. Those that an archive is restored into never are. */
+/**
+ * Members that restart from their volumes are PASSIVE until all have joined. Members that an archive is restored into
+ * are never PASSIVE.
+ */
 function changesState({ kind, step, lossless, archive }: LedgerOperation): boolean {
   if (kind === "Stop") return passiveSteps.includes(step);
   return kind === "Start" && lossless === true && archive === undefined;

@@ -4,12 +4,12 @@ import type { PodRef } from "./commands.ts";
 import { lastWordsOf } from "./last-words.ts";
 import type { OtherContainer } from "./observation.ts";
 
-/** What init containers and sidecars of a member's pod tell. */
+/** Interprets the statuses of the init containers and sidecars in a member's pod. */
 
-/** Waiting reasons that are just a start going on. */
+/** The waiting reasons of a container that is starting normally. */
 export const starting = new Set(["ContainerCreating", "PodInitializing"]);
 
-/** The first one that fails; else the first that the pod waits for. */
+/** Returns the first failing container or, if none fails, the first running container that is not ready. */
 export function unreadyContainer({ status }: V1Pod): OtherContainer | undefined {
   const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const unready = all
@@ -43,7 +43,10 @@ export function explainContainer({ name, failure }: OtherContainer, pod: PodRef)
   return { observed: `${what}: ${failure}`, remedy, command };
 }
 
-/** Names in `config.secrets` whose value has changed since the engine read it (core/desired/config-secrets.ts). */
+/**
+ * Returns the names in `config.secrets` whose values have changed since the engine read them. See
+ * src/core/desired/config-secrets.ts.
+ */
 export function changedSecrets({ status }: V1Pod, engineStartedAt: number | undefined): string[] | undefined {
   const watcher = status?.containerStatuses?.find(({ name }) => name === secretsContainerName);
   const end = watcher?.state?.terminated ?? watcher?.lastState?.terminated;

@@ -7,9 +7,9 @@ import type { ClaimFacts, Observation } from "./observation.ts";
 export type AnyClaim = ClaimFacts | NonNullable<ArchiveFacts["claim"]>;
 
 /**
- * The claim of archives has one that this cluster has not come from: of another cluster name, or of a predecessor.
- * Only the claim remembers it, and the next archives would push it off the volume. A claim without an archive is
- * free for the JetCluster that has its name now.
+ * Returns whether the archive PVC holds an archive that this cluster was not restored from, such as one with another
+ * cluster name or from an earlier JetCluster. Only the PVC records that archive, and new archives would displace it. A
+ * PVC without an archive may be used by whichever JetCluster has its name.
  */
 export function isForeignArchive(observation: Observation): boolean {
   const claim = observation.archive?.claim;
@@ -17,17 +17,18 @@ export function isForeignArchive(observation: Observation): boolean {
   if (!claim || !archive || uid === observation.cluster.metadata.uid) return false;
   if (!isOfThisCluster(claim, observation)) return true;
   const ledger = ledgerIn(observation);
-  // A cluster that was made from it counts its generations on.
+  // A cluster that was restored from the archive continues its generation numbers.
   return ledger !== undefined && (ledger.archive?.generation ?? 0) < archive.generation;
 }
 
 /**
- * Claims whose stamp, owner and size are this JetCluster's to write. While there is no ledger only those that it has
- * stamped itself; the archive's also while the mode is another: it must not say for ever what once was so.
+ * Returns the PVCs whose stamp, owner and size this JetCluster may write. Without a ledger, these are only the PVCs
+ * that it has stamped itself. An archive PVC that it stamped is included even after the mode has changed, so that the
+ * stamp does not go stale.
  */
 export function ownClaims(observation: Observation): readonly AnyClaim[] {
   const { cluster, archive, claims, statefulSet } = observation;
-  // Its stamps may say what this operator cannot read, and would leave out.
+  // A newer operator's stamps may have fields that this version cannot read and would drop.
   if (statefulSet?.ledger.kind === "tooNew") return [];
   const isAtWork = ledgerIn(observation) !== undefined;
   const isStamped = ({ stamp }: AnyClaim) => stamp?.uid === cluster.metadata.uid;

@@ -4,7 +4,10 @@ import { describeCommand } from "./commands.ts";
 import type { MemberService, Observation, Placement, PodFacts, PodPlace } from "./observation.ts";
 import { desiredReplicas } from "./sizes.ts";
 
-/** Where a member is: its zone, and its address for clients outside. Both are known only once its pod has a node. */
+/**
+ * A member's placement is its zone and its address for external clients. Both are known only after its pod has been
+ * scheduled.
+ */
 
 const placements: readonly Placement[] = ["zone", "public-address"];
 
@@ -18,17 +21,20 @@ export function placeOf({ metadata, spec }: V1Pod): PodPlace {
   };
 }
 
-/** Of these, what a pod that has a node has not been told yet. By default: what its member waits for. */
+/**
+ * Returns the values in `wanted` that a scheduled pod has not been assigned yet. By default, it checks the values that
+ * the member waits for.
+ */
 export function untold(place: PodPlace | undefined, wanted = place?.uses ?? []): Placement[] {
   return place?.nodeName === undefined ? [] : wanted.filter((what) => place[what] === undefined);
 }
 
-/** What its member was started with. A pod may have a zone that the engine knows nothing of. */
+/** Returns the value that the member was started with. A pod may have a zone label that the engine does not use. */
 export function inUse({ place }: PodFacts, what: Placement): string | undefined {
   return place?.uses.includes(what) ? place[what] : undefined;
 }
 
-/** @param services all that the cluster owns */
+/** @param services All Services that the cluster owns. */
 export function memberServiceFacts(cluster: string, services: readonly V1Service[]): MemberService[] {
   return services.flatMap(({ metadata, spec, status }) => {
     const name = metadata?.name ?? "";
@@ -43,7 +49,10 @@ export function memberServiceFacts(cluster: string, services: readonly V1Service
   });
 }
 
-/** Undefined: there is none yet. One of a Service that is about to get another type does not count. */
+/**
+ * Returns the member's external address, or undefined if it has none yet. The address of a Service whose type is about
+ * to change does not count.
+ */
 export function reachedAt({ cluster, placement }: Observation, ordinal: number): MemberService["reachedAt"] {
   const service = placement?.services.find((each) => each.ordinal === ordinal);
   const { type = service?.type } = cluster.spec.externalAccess ?? {};
@@ -54,7 +63,10 @@ export function addressText(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
-/** Members that are there or to come. A stopped cluster keeps its addresses. */
+/**
+ * Returns how many per-member Services are needed for existing and upcoming members. A stopped cluster keeps its
+ * addresses.
+ */
 export function memberServicesWanted({ cluster, statefulSet, pods }: Observation): number {
   if (!cluster.spec.externalAccess) return 0;
   const ledger = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
@@ -63,19 +75,22 @@ export function memberServicesWanted({ cluster, statefulSet, pods }: Observation
   return Math.max(desiredReplicas(cluster.spec), ledger?.formedSize ?? 0, made, ...members);
 }
 
-/** Without `externalAccess` they stay until the last member that gave clients such an address has been replaced. */
+/**
+ * Returns the per-member Services to delete. After `externalAccess` is removed, they remain until the last member that
+ * advertises a public address has been replaced.
+ */
 export function surplusServices(observation: Observation): MemberService[] {
   const { cluster, pods, placement } = observation;
   if (!cluster.spec.externalAccess && pods.some(({ place }) => place?.uses.includes("public-address"))) return [];
   return (placement?.services ?? []).filter(({ ordinal }) => ordinal >= memberServicesWanted(observation));
 }
 
-/** The `object` of the refusal where a pod could not be told. */
+/** Returns the `object` under which a failure to assign a placement to a pod is recorded. */
 export const placementOf = (pod: string, what: Placement) => `Placement/${pod}/${what}`;
 
 interface Unplaced {
   readonly observed: string;
-  /** Absent: the operator is about to tell it. */
+  /** Absent if the operator is about to assign the value. */
   readonly remedy?: string;
   readonly command?: string;
 }

@@ -22,7 +22,7 @@ const createMissing: CommandOf = ({ namespace }, said) => {
   return createCommand(kind === "secret" ? "secret generic" : "configmap", { namespace, name });
 };
 
-/** What helps, by what Kubernetes says; the first that matches. Sentences as of 1.30 to 1.34. */
+/** Remedies for Kubernetes error messages, as worded in 1.30 to 1.34. The first match wins. */
 const remedies: readonly (readonly [said: RegExp, remedy: string, command?: CommandOf])[] = [
   [/being terminated/, "wait: the namespace is being deleted"],
   [
@@ -109,18 +109,21 @@ const remedies: readonly (readonly [said: RegExp, remedy: string, command?: Comm
   [/is invalid/, "correct the field of the spec that it names", editSpec],
 ];
 
-/** The command of `remedyFor`, for this pod; undefined where the remedy has none. @param otherwise for a sentence that is not known */
+/**
+ * Returns the command that goes with `remedyFor` for this pod, or undefined if the remedy has none.
+ * @param otherwise The command for an unrecognized message.
+ */
 export function commandFor(said: string, pod: PodRef, otherwise?: string): string | undefined {
   const known = remedies.find(([pattern]) => pattern.test(said));
   return known ? known[2]?.(pod, said) : otherwise;
 }
 
-/** @returns undefined for a sentence that is not known. */
+/** Returns the remedy for a Kubernetes error message, or undefined if the message is not recognized. */
 export function remedyFor(said: string): string | undefined {
   return remedies.find(([pattern]) => pattern.test(said))?.[1];
 }
 
-/** The remedies of several sentences, each once. */
+/** Joins the distinct remedies for several error messages. */
 export function remediesFor(said: readonly string[], otherwise: string): string {
   const all = said.map((each) => remedyFor(each) ?? otherwise);
   return [...new Set(all)].join("; ");

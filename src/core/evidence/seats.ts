@@ -4,23 +4,31 @@ import { oncePerObservation } from "./once.ts";
 import { troubleOf } from "./troubles.ts";
 import { inSomeView, joiningBudget, membershipViews } from "./views.ts";
 
-/** Longer than a pod normally takes to run, and than members take to notice that one of them is gone. */
+/** Longer than a pod normally takes to start, and longer than members take to notice that one of them is gone. */
 const startsWithin: Millis = 120_000;
 
 /**
- * How far the pod's process is, as Kubernetes tells it. `CannotStart`: long without an address (no node has room for it, its image is
- * not there), or it cannot be made at all (a quota). `Crashing`: its container ends or cannot be started. `Starting`: recent, and
- * nothing says that it cannot run. `Pending`: it does not run, and whether it will is not known yet.
+ * The state of the pod's process according to Kubernetes.
+ * - `CannotStart`: the pod has had no address for a long time (no node has capacity, or the image is missing), or it
+ * cannot be created (a quota).
+ * - `Crashing`: its container exits or cannot be started.
+ * - `Starting`: the pod is new and shows no problem.
+ * - `Pending`: the pod is not running, and it is not yet known whether it will.
  */
 export type Phase = "Running" | "Starting" | "Pending" | "Crashing" | "CannotStart";
 
 /**
- * Whether the cluster counts it. `Member`: it answers, is ready, or is in the view of a member. `None`: members answer, and none of
- * them knows it. `Unknown`: there is no member that could tell.
+ * Whether the pod is part of the cluster.
+ * - `Member`: it responds, is ready, or is in a member's view.
+ * - `None`: members respond, and none of them knows it.
+ * - `Unknown`: there is no member to ask.
  */
 type Membership = "Member" | "None" | "Unknown";
 
-/** One for each ordinal that the StatefulSet asks for, and for each pod beyond them that has not gone yet. */
+/**
+ * An ordinal with its pod, if any. There is a slot for each replica of the StatefulSet and for each surplus pod that
+ * still exists.
+ */
 export interface Seat {
   readonly ordinal: number;
   readonly pod: PodFacts | undefined;
@@ -28,7 +36,7 @@ export interface Seat {
   readonly membership: Membership;
 }
 
-/** By ordinal. */
+/** Returns all slots, sorted by ordinal. */
 export const seatsOf = oncePerObservation(computeSeats);
 
 function computeSeats(observation: Observation): readonly Seat[] {
@@ -65,37 +73,41 @@ function lacksVolumeSource({ name, uid, address, terminating }: PodFacts, observ
   return trouble !== undefined && /(secret|configmap) "[^"]*" not found/.test(trouble);
 }
 
-/** Where one pod is refused Kubernetes does not try the others that are missing, and says nothing of them. */
+/** After one pod is rejected, Kubernetes does not try to create the other missing pods and emits no events for them. */
 function phaseOfMissing(ordinal: number, observation: Observation): Phase {
   const { cluster, troubles } = observation;
   if (troubleOf(observation, `Pod/${cluster.metadata.name}-${ordinal}`) !== undefined) return "CannotStart";
   return troubles.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/")) ? "Pending" : "Starting";
 }
 
-/** Its member does not run, whether it ever did (a crash loop) or not. */
+/** Returns whether the member is not running, either because it never started or because it is in a crash loop. */
 function isDown({ phase }: Seat): boolean {
   return phase === "CannotStart" || phase === "Crashing";
 }
 
-/** It is no member, and will not be one as it is. */
+/** Returns whether the pod is not a member and cannot become one without a change. */
 export function cannotJoin({ phase, membership }: Seat): boolean {
   return phase === "CannotStart" && membership === "None";
 }
 
-/** Pods that are no members, as all members say. */
+/** Returns the pods that no member knows. */
 export function nonMembers(observation: Observation): PodFacts[] {
   return seatsOf(observation).flatMap(({ pod, membership }) => (pod && membership === "None" ? [pod] : []));
 }
 
-/** Pods that take no member with them when they are deleted: non-members, and where no member is left those that do not run. */
+/**
+ * Returns the pods that can be deleted without losing a member. These are the non-members and, if no member is left,
+ * the pods that are not running.
+ */
 export function replaceablePods(observation: Observation): PodFacts[] {
   const isReplaceable = (seat: Seat) => seat.membership === "None" || (seat.membership === "Unknown" && isDown(seat));
   return seatsOf(observation).flatMap((seat) => (seat.pod && isReplaceable(seat) ? [seat.pod] : []));
 }
 
 /**
- * Is there a pod that is no member, and will be none as it is? Kubernetes says that it does not run; or it runs and has long not joined,
- * of which Kubernetes says nothing: its probe ends it so late that no back-off is seen.
+ * Returns whether an expected pod is not a member and will not become one without a change. Either Kubernetes reports
+ * that it is not running, or it runs but has not joined for a long time. Kubernetes does not report the second case,
+ * because the probe kills the container too late for a back-off to appear.
  */
 export function anyStuck(observation: Observation): boolean {
   return expectedSeats(observation).some((seat) => {
@@ -110,23 +122,26 @@ export function anyCannotStart(observation: Observation): boolean {
   return expectedSeats(observation).some(({ phase }) => phase === "CannotStart");
 }
 
-/** Is a pod that is asked for, with this ordinal or a higher one, unable to join? */
+/** Returns whether an expected pod with an ordinal of at least `from` cannot join. */
 export function anyCannotJoin(observation: Observation, from = 0): boolean {
   return expectedSeats(observation).some((seat) => seat.ordinal >= from && cannotJoin(seat));
 }
 
-/** The lowest ordinal from this one on whose pod cannot join. */
+/** Returns the lowest ordinal, starting at `from`, whose pod cannot join. */
 export function firstThatCannotJoin(observation: Observation, from: number): number | undefined {
   return expectedSeats(observation).find((seat) => seat.ordinal >= from && cannotJoin(seat))?.ordinal;
 }
 
-/** How many pods at the end of the StatefulSet, one after the other, cannot join. */
+/** Counts the consecutive pods with the highest ordinals that cannot join. */
 export function countLastThatCannotJoin(observation: Observation): number {
   const seats = expectedSeats(observation);
   return seats.length - 1 - seats.findLastIndex((seat) => !cannotJoin(seat));
 }
 
-/** Not one pod of the cluster runs, or can as it is. A pod on a node that does not report has an address, and may run. */
+/**
+ * Returns whether no pod runs or can start without a change. A pod on an unreachable node has an address and may still
+ * be running.
+ */
 export function noPodRuns(observation: Observation): boolean {
   const expected = expectedSeats(observation);
   const silent = observation.pods.every((pod) => pod.address === undefined || pod.down);

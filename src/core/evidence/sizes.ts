@@ -2,14 +2,17 @@ import type { JetClusterSpec } from "../../api/jet-cluster.ts";
 import { maxReplicas } from "../../api/limits.ts";
 import type { Observation } from "./observation.ts";
 
-/** Members that there are to be now; where the StatefulSet was deleted without its pods, these go on. */
+/**
+ * Returns the number of members that should exist now. If the StatefulSet was deleted without its pods, the orphaned
+ * pods count.
+ */
 export function presentSize({ statefulSet, pods }: Pick<Observation, "statefulSet" | "pods">): number {
   return statefulSet?.replicas ?? pods.filter(({ terminating }) => !terminating).length;
 }
 
 /**
- * The number of members the spec asks for, made odd where the user allows it (`evenReplicas: RoundUp`).
- * Seed: with an even number a job may not restart at all after a split into two equal halves.
+ * Returns the number of members in the spec, rounded up to an odd number if the user allows it (`evenReplicas:
+ * RoundUp`). With an even number, a job may not restart at all after a split into two equal halves.
  */
 export function desiredReplicas(spec: Pick<JetClusterSpec, "replicas">): number {
   if (spec.replicas === 0 || spec.replicas % 2 === 1) return spec.replicas;

@@ -1,38 +1,55 @@
+/**
+ * Decides whether a job's large snapshots are complete, by comparing the entries that the job emitted with those that
+ * were stored.
+ */
+
 import type { Completeness, Millis } from "./observation.ts";
 
 /**
- * Operations in flight on one member from which on the engine may lose entries of a snapshot: a constant of it, shared by
- * all jobs. A snapshot has at most one in flight for each of its chunks (decision 0013).
+ * The number of in-flight operations on one member at which the engine may lose snapshot entries. It is a constant of
+ * the engine and is shared by all jobs. A snapshot has at most one operation in flight per chunk (decision 0013).
  */
 export const engineLimit = 1_000;
 
-/** Chunks a member up to which a snapshot is whole by its size: keys that lie unevenly may more than double a member's part. */
+/**
+ * Up to this many chunks per member, a snapshot is assumed to be complete. The margin allows for skewed keys, which can
+ * more than double a member's share.
+ */
 const smallChunks = 400;
 
-/** Of a large state most snapshots lose entries, but not all: so many in a row must be whole. */
+/**
+ * This many consecutive snapshots must be complete. If the state is too large, most snapshots lose entries, but not
+ * all.
+ */
 export const enoughInARow = 3;
 
-/** A state that has grown by more than this factor is another one, of which nothing is known. */
+/** Earlier comparisons no longer apply once the state has grown by more than this factor. */
 const growthFactor = 1.25;
 
-/** No comparison for so long: what was once found whole may have changed since. */
+/** A finding that snapshots are complete expires after this long without a comparison. */
 const validMillis: Millis = 3_600_000;
 
-/** What was not compared for so long may never be: the job's metrics are off, or its snapshots too far apart. */
+/**
+ * A job that has not been compared for this long may never be, because its metrics are disabled or its snapshots are
+ * too far apart.
+ */
 const comparableMillis: Millis = 600_000;
 
-/** A last snapshot with a smaller part of the entries than this lost some; the smallest loss seen was 0.75 %. */
+/**
+ * A final snapshot with less than this fraction of the expected entries has lost some. The smallest observed loss was
+ * 0.75%.
+ */
 const finalPart = 0.995;
 
-/** One comparison of what a job gave to snapshots with what was stored of it. */
+/** One comparison of the entries that a job emitted to snapshots with the entries that were stored. */
 export interface Comparison {
   readonly emitted: number;
   readonly stored: number;
-  /** How many snapshots it spans. */
+  /** The number of snapshots that the comparison covers. */
   readonly snapshots: number;
 }
 
-/** What was found out about one job's snapshots so far, with a certain size and number of members. */
+/** The comparison results so far for one job, at a given snapshot size and number of members. */
 export interface Tally {
   readonly members: number;
   readonly chunks: number;
@@ -40,11 +57,14 @@ export interface Tally {
   /** Undefined before the first comparison. */
   readonly comparedAt: Millis | undefined;
   readonly last: Comparison | undefined;
-  /** Whole snapshots since the last loss. */
+  /** The number of complete snapshots since the last loss. */
   readonly inARow: number;
-  /** The greatest loss since then: its numbers stand in status, where nothing should move without need. */
+  /**
+   * The largest recent loss. It is kept instead of the latest one, because its numbers appear in the status, which
+   * should not change needlessly.
+   */
   readonly loss: Comparison | undefined;
-  /** Why the last attempt gave nothing. */
+  /** Why the last attempt to compare produced no result. */
   readonly trouble: string | undefined;
 }
 
@@ -70,7 +90,10 @@ export function newTally({ chunks, members }: SnapshotSize, now: Millis): Tally 
   };
 }
 
-/** Whether the tally is of this state: on other members, or much larger, nothing of it counts. */
+/**
+ * Returns whether the tally still applies. It does not if the number of members has changed or the state has grown
+ * substantially.
+ */
 export function isOf(tally: Tally, { chunks, members }: SnapshotSize): boolean {
   return tally.members === members && chunks <= tally.chunks * growthFactor;
 }
@@ -87,8 +110,8 @@ export function compared(tally: Tally, comparison: Comparison, now: Millis): Tal
 }
 
 /**
- * The job's execution has ended: its last snapshot must have about as many entries as the ones before were given. How
- * many it was given itself cannot be told any more.
+ * Checks the final snapshot after the job's execution has ended. The number of entries emitted to it is no longer
+ * available, so it must have about as many entries as were emitted to the preceding snapshots.
  */
 export function ended(tally: Tally, storedLast: number): Tally {
   if (!tally.last) return tally;
@@ -97,7 +120,7 @@ export function ended(tally: Tally, storedLast: number): Tally {
   return { ...tally, inARow: 0, loss: { emitted, stored: storedLast, snapshots: 1 } };
 }
 
-/** Nothing is known, and waiting does not change that. */
+/** Returns whether the snapshots have been unchecked for so long that waiting will not help. */
 export function isLongUnchecked(completeness: Completeness, now: Millis): boolean {
   return completeness.kind === "Unchecked" && now - completeness.since > comparableMillis;
 }
@@ -106,7 +129,7 @@ function lostBy(loss: Comparison | undefined): number {
   return loss ? loss.emitted - loss.stored : 0;
 }
 
-/** What the tally says now. */
+/** Derives the current completeness from the tally. */
 export function verdictOf(tally: Tally, now: Millis): Completeness {
   const { chunks, last, loss, comparedAt, since, inARow } = tally;
   if (loss) return { kind: "Incomplete", chunks, emitted: loss.emitted, stored: loss.stored };

@@ -6,15 +6,18 @@ import type { FewBackups } from "./few-backups.ts";
 import { isOwnMap, type MapFigures, mapsWithStore } from "./map-figures.ts";
 import { isOtherLoss, type NotKept } from "./not-kept.ts";
 
-/** What a stop would have to save. */
+/** An estimate of what a stop would have to save. */
 export interface StateSize {
-  /** About the bytes of keys and values, the state of jobs and the maps of users, each once. Two digits of it count. */
+  /**
+   * The approximate bytes of keys and values in job state and user maps, without partition backups. Rounded to two
+   * significant digits.
+   */
   readonly bytes: number;
-  /** Maps with entries that an archive leaves out although the spec does not ask for it. */
+  /** The non-empty maps that an archive omits although the spec does not exclude them. */
   readonly lacking: readonly LackingMap[];
-  /** There are entries of users' maps in it, which have backups of their own. */
+  /** True if the state includes entries of user maps, which have their own backup counts. */
   readonly users: boolean;
-  /** What it would lose, beside jobs and event journals. Absent where the members did not tell. */
+  /** What a stop would lose, apart from jobs and event journals. Absent if the members did not report it. */
   readonly notKept?: readonly NotKept[];
   readonly fewBackups?: readonly FewBackups[];
   /** The number of mappings, views and other objects in the SQL catalog. */
@@ -30,14 +33,17 @@ export type StateFacts = (
   | ({ readonly known: true } & StateSize)
   | { readonly known: false; readonly reason: string }
 ) & {
-  /** The spec or the members have changed since this was read, and a new reading is under way. */
+  /** True if the spec or the members have changed since this was read, and a new reading is in progress. */
   readonly outdated?: true;
 };
 
-/** What the engine needs beside key and value to keep an entry; measured, see docs/decisions/0024-archive-estimate.md. */
+/** The engine's measured overhead per entry, beyond key and value. See docs/decisions/0024-archive-estimate.md. */
 const entryBytes = 100;
 
-/** As `archive save` will decide it: all of the engine's own maps, and users' maps but the excluded and those with a store. */
+/**
+ * Selects maps as `archive save` does: all of the engine's internal maps, and the user maps that are not excluded and
+ * have no store.
+ */
 export function stateSizeOf(maps: readonly MapFigures[], spec: JetClusterSpec): StateSize {
   const stored = new Set(mapsWithStore(maps, spec).map(({ name }) => name));
   const { exclude } = spec.losslessRestart.archive.maps;
@@ -53,7 +59,7 @@ export function stateSizeOf(maps: readonly MapFigures[], spec: JetClusterSpec): 
   return { bytes: roundedUp(bytes), users, lacking };
 }
 
-/** To two digits, so that what status says of it seldom moves. */
+/** Rounds up to two significant digits, so that the status rarely changes. */
 function roundedUp(bytes: number): number {
   const step = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(1, bytes))) - 1);
   return Math.ceil(bytes / step) * step;
@@ -61,7 +67,10 @@ function roundedUp(bytes: number): number {
 
 const smallBytes = 1_000_000;
 
-/** Whether status is to say it again: growth below a quarter, and what fits anywhere, is no news. */
+/**
+ * Returns whether the status needs an update. A size change of at most a quarter, or of a negligible number of bytes,
+ * is ignored.
+ */
 export function isNews(before: StateSize, now: StateSize): boolean {
   const names = ({ lacking }: StateSize) => lacking.map(({ name }) => name).join("\n");
   if (names(before) !== names(now) || before.users !== now.users) return true;
@@ -72,14 +81,14 @@ export function isNews(before: StateSize, now: StateSize): boolean {
   return difference > smallBytes && difference > before.bytes / 4;
 }
 
-/** Of a volume the file system takes a part: a twentieth of 1 GiB with ext4, less of larger ones. */
+/** A factor for file system overhead. With ext4 it is a twentieth of a 1 GiB volume, and less for larger ones. */
 const fileSystem = 1.1;
 
 /**
- * Bytes that the archive's volume needs: those archives that are kept, each as large as it is or will be, and what the Job that
- * saves demands for the next one. So a volume with less is known before the Job refuses it. Until an archive was saved nothing
- * is known of how well the data can be compressed.
- * @param bytes that a stop would save now; 0 where that is not known
+ * Returns the capacity in bytes that the archive volume needs. It covers the retained archives, each at its current or
+ * expected size, and the free space that the save Job requires for the next one. This reveals a volume that is too
+ * small before the Job refuses it. The compression ratio is unknown until an archive has been saved.
+ * @param bytes The bytes that a stop would save now, or 0 if unknown.
  */
 export function neededRoom(bytes: number, keep: number, last: Archive | undefined): number {
   const now = bytes * storedShare(last);
@@ -89,7 +98,7 @@ export function neededRoom(bytes: number, keep: number, last: Archive | undefine
   return Math.round((kept + roomForNext(sizes[0] ?? 0)) * fileSystem);
 }
 
-/** What is left of keys and values on the volume, by the last archive; 1 where that is not known. */
+/** Returns the last archive's size on disk as a fraction of its keys and values, or 1 if unknown. */
 function storedShare(last: Archive | undefined): number {
   if (!last?.storedBytes || last.bytes === 0) return 1;
   return Math.min(1, last.storedBytes / last.bytes);

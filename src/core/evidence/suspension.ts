@@ -2,33 +2,37 @@ import type { WaitingJob } from "../ledger.ts";
 import type { JobFacts, Millis } from "./observation.ts";
 
 /**
- * The engine suspends a job that does not scale by itself when a member is lost or its master goes, and says then just what
- * it says of a user's suspension: nothing, or "Requested by user" (seen on 5.7.0 and 4.5.4). What differs is the
- * last snapshot: for a user the engine takes one more and suspends the job at once (a tenth of a second later; more than two
- * seconds were seen on members that starved), a loss leaves it where it was. So a loss is told by any of these, and
- * otherwise the cause is unknown.
+ * The engine suspends a job without auto-scaling when a member or the master is lost. It reports the same cause as for
+ * a user's suspension: nothing, or "Requested by user" (observed on 5.7.0 and 4.5.4). Only the last snapshot differs.
+ * For a user, the engine takes one more snapshot and suspends the job about 0.1 seconds later (more than two seconds
+ * were observed on starved members). After a loss, it takes no snapshot. A gap of this length, or one of the other
+ * signs below, therefore indicates a loss. Otherwise the cause is unknown.
  */
 const suspendedLongAfter: Millis = 8_000;
 
-/** True only where a loss is certain; false where a user may have suspended the job as well. */
+/** Returns true only if a member loss certainly caused the suspension, and false if a user could have caused it. */
 export function wasLossSuspended(job: JobFacts): boolean {
   if (job.status !== "SUSPENDED" || job.suspension !== "" || job.autoScaling !== false) return false;
-  // Without a guarantee it would have failed, and a user's suspension takes no snapshot.
+  // A job without a processing guarantee would have failed after a loss, and a user's suspension of it takes no
+  // snapshot.
   if (job.keepsState !== true || job.recordedAt === undefined) return false;
   return isSameAsWhenActive(job) || isInTurn(job) || stoodBefore(job);
 }
 
-/** The strictest sign: it has taken no snapshot since it was seen at work. */
+/** The strictest sign of a loss: the job has taken no snapshot since it was last seen running. */
 export function isSameAsWhenActive({ lastActive, snapshot }: JobFacts): boolean {
   return lastActive !== undefined && stamp(lastActive.snapshot) === stamp(snapshot);
 }
 
-/** Some time passed between the last snapshot and the suspension: it ran on without one. */
+/** Returns whether the job kept running for some time between its last snapshot and the suspension. */
 function stoodBefore({ snapshot, recordedAt }: JobFacts): boolean {
   return snapshot !== undefined && (recordedAt ?? 0) - snapshot.endedAt >= suspendedLongAfter;
 }
 
-/** Snapshots come an interval after the one before has ended. One that a user's suspension takes comes out of turn. */
+/**
+ * Returns whether the last snapshot was a periodic one, which starts one interval after the previous one ends. The
+ * snapshot for a user's suspension is off that schedule.
+ */
 function isInTurn({ lastActive, snapshot, snapshotInterval }: JobFacts): boolean {
   if (!lastActive?.snapshot || !snapshot || !snapshotInterval) return false;
   const turns = snapshot.id - lastActive.snapshot.id;
@@ -36,19 +40,25 @@ function isInTurn({ lastActive, snapshot, snapshotInterval }: JobFacts): boolean
   return turns > 0 && late >= 0 && late <= snapshotInterval / 10;
 }
 
-/** What tells one snapshot of a job from every other, also from that of the same number on another side of a split. */
+/**
+ * Returns a unique ID of the job's last snapshot. It also distinguishes snapshots that have the same number on
+ * different sides of a split.
+ */
 export function snapshotStamp({ snapshot }: JobFacts): string | undefined {
   return snapshot && stamp(snapshot);
 }
 
-/** Nothing has come after what a waiting job was suspended on; "none" where it had no snapshot then. */
+/**
+ * Returns whether a waiting job still has the snapshot on which it was suspended. The value "none" stands for a job
+ * that had no snapshot.
+ */
 export function standsOn(job: JobFacts, { snapshots }: { readonly snapshots: readonly string[] }): boolean {
   return snapshots.includes(stamp(job.snapshot));
 }
 
 /**
- * A stop that was given up had asked for its suspension, which was still under way. The engine refuses a second request meanwhile, so
- * that no user has suspended it.
+ * Returns whether an aborted stop had requested the job's suspension, which was still in progress. The engine rejects a
+ * second request during that time, so no user can have suspended the job.
  */
 export function isAskedByStop({ by, asked }: WaitingJob): boolean {
   return by === "Stop" && asked !== undefined;

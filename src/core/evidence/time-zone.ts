@@ -1,9 +1,12 @@
 import type { Millis } from "./observation.ts";
 
-/** What local time is ahead of UTC at a moment. */
+/** Returns how far local time is ahead of UTC at a given instant. */
 export type TimeZone = (at: Millis) => Millis;
 
-/** @param name of the IANA database. @returns undefined for one that this runtime does not know. */
+/**
+ * @param name An IANA time zone name.
+ * @returns Undefined if this runtime does not know the time zone.
+ */
 export function timeZoneOf(name: string): TimeZone | undefined {
   const format = formatOf(name);
   return format && ((at) => offsetIn(format.formatToParts(at)));
@@ -18,22 +21,23 @@ function formatOf(timeZone: string): Intl.DateTimeFormat | undefined {
   }
 }
 
-/** `GMT`, `GMT+05:30`, `GMT-03:00`. */
+/** Parses an offset such as `GMT`, `GMT+05:30` or `GMT-03:00`. */
 function offsetIn(parts: readonly Intl.DateTimeFormatPart[]): Millis {
   const text = parts.find(({ type }) => type === "timeZoneName")?.value ?? "";
   const [, sign, hours, minutes] = /([+-])(\d\d):(\d\d)/.exec(text) ?? [];
   return (sign === "-" ? -1 : 1) * (Number(hours ?? 0) * 60 + Number(minutes ?? 0)) * 60_000;
 }
 
-/** As clocks show it there: `2026-03-29 03:30`. */
+/** Formats an instant as local time in the time zone, such as `2026-03-29 03:30`. */
 export function localTime(at: Millis, timeZone: string): string {
   const local = at + (timeZoneOf(timeZone)?.(at) ?? 0);
   return new Date(local).toISOString().slice(0, 16).replace("T", " ");
 }
 
 /**
- * The moment at which clocks show `local` (as if it were UTC). One that is shown twice is meant the first time; one that is skipped comes as
- * much later as the clocks are put forward. Both as in iCalendar (RFC 5545, 3.3.5).
+ * Converts a local time, expressed as if it were UTC, to an instant. A time that occurs twice means its first
+ * occurrence. A time that is skipped is shifted forward by the length of the gap. Both rules follow iCalendar (RFC
+ * 5545, 3.3.5).
  */
 export function momentOf(local: Millis, zone: TimeZone): Millis {
   const day = 86_400_000;

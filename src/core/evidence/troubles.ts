@@ -1,8 +1,8 @@
 import type { Observation } from "./observation.ts";
 
 /**
- * What Kubernetes' events say of an object (`Kind/name`) that has long been wanting.
- * @param uid of a pod that is there; without it one is meant that is not.
+ * Returns the text of the warning event about an object (`Kind/name`) that has been unavailable for a long time.
+ * @param uid The UID of an existing pod. Omit it for a pod that has not been created.
  */
 export function troubleOf({ troubles }: Observation, object: string, uid?: string): string | undefined {
   return troubles.find((trouble) => trouble.object === object && trouble.uid === uid)?.says;

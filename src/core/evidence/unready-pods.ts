@@ -7,17 +7,17 @@ import { untold, whyUntold } from "./placement.ts";
 import { commandFor, remedyFor } from "./remedies.ts";
 import { troubleOf } from "./troubles.ts";
 
-/** An expected pod that is not ready, and why. */
+/** An expected pod that is not ready, with the reason. */
 export interface UnreadyPod {
   readonly pod: string;
   readonly observed: string;
-  /** Only where waiting alone does not help. */
+  /** Set only if waiting will not help. */
   readonly remedy?: string;
-  /** The command that the remedy names, complete. */
+  /** The complete command that the remedy refers to. */
   readonly command?: string | undefined;
 }
 
-/** By ordinal: what keeps each pod that the StatefulSet asks for from being ready. */
+/** Explains why each expected pod is not ready, in order of ordinals. */
 export function unreadyPods(observation: Observation): UnreadyPod[] {
   const replicas = observation.statefulSet?.replicas ?? 0;
   return Array.from({ length: replicas }, (_, ordinal) => whyNotReady(observation, ordinal)).filter(
@@ -47,7 +47,10 @@ function whyNotReady(observation: Observation, ordinal: number): UnreadyPod | un
   return why === "" ? { pod: name, observed: "not ready" } : inTrouble(ref, why, describeCommand("pod", ref));
 }
 
-/** The operator's own containers have the engine's image, and what helps with that is said of the engine. */
+/**
+ * Explains causes outside the engine container. The operator's own containers are skipped, because they use the
+ * engine's image and the remedy is reported for the engine.
+ */
 function besideEngine(pod: PodFacts, observation: Observation, ref: PodRef): Omit<UnreadyPod, "pod"> | undefined {
   const [lacking] = untold(pod.place);
   if (lacking) return whyUntold(observation, pod, lacking);
@@ -69,14 +72,17 @@ function inTrouble(ref: PodRef, why: string, look: string): UnreadyPod {
   };
 }
 
-/** Its member ran and ended, and has not been ready since. That the kubelet waits before the next start is no cause. */
+/**
+ * Explains a member that terminated and has not been ready since. CrashLoopBackOff is only a consequence, so it does
+ * not count as another cause.
+ */
 function endOf({ ended, trouble, name, uid }: PodFacts, observation: Observation, ref: PodRef) {
   const hasAnotherCause = trouble !== undefined && !trouble.startsWith("CrashLoopBackOff");
   if (!ended || ended.recovered || hasAnotherCause) return undefined;
   return explainEnd(ended, observation.cluster.spec, ref, troubleOf(observation, `Pod/${name}`, uid));
 }
 
-/** A pod without its volume says only that the volume is wanting; the claim says why. */
+/** A pod without its volume reports only that the volume is missing. The PVC's events give the reason. */
 function troubleOfClaim(observation: Observation, ordinal: number): string | undefined {
   const claim = observation.claims.find((c) => c.ordinal === ordinal);
   const why = claim && troubleOf(observation, `PersistentVolumeClaim/${claim.name}`);

@@ -1,3 +1,8 @@
+/**
+ * Groups the members by their view, which is the member list that each one reports. Different views indicate a network
+ * split or a membership change in progress.
+ */
+
 import { keepsStateOnMemberVolumes } from "../../api/lossless-restart.ts";
 import { countText } from "./amounts.ts";
 import { canonicalAddress } from "./ip-families.ts";
@@ -5,23 +10,27 @@ import type { KnownMember, MemberFacts, Millis, Observation, PodFacts, SeenMembe
 import { oncePerObservation } from "./once.ts";
 
 /**
- * How long a young Jet 4.x member that sees only itself counts as joining: the engine looks for others for so long. From 5.2 it
- * says itself whether it has joined; before the join it already answers ACTIVE, size 1, safe (seen on real engines).
+ * How long a new Jet 4.x member that sees only itself counts as joining. The engine searches for other members for this
+ * long, and meanwhile already reports ACTIVE, size 1 and safe (observed on real engines). From 5.2, a member reports
+ * whether it has joined.
  */
 export const joiningBudget: Millis = 300_000;
 
-/** Members that agree on who is in the cluster. */
+/** A member list, with the pods that report it. */
 export interface View {
-  /** UUIDs, sorted: equal text means equal sets. */
+  /** The sorted UUIDs and the master, so that equal keys mean equal views. */
   readonly key: string;
   readonly members: readonly SeenMember[];
   readonly master: string | undefined;
-  /** Names of the pods that hold this view. */
+  /** The names of the pods that report this view. */
   readonly heldBy: readonly string[];
 }
 
 export interface Views {
-  /** Views of members that have joined, the largest first. More than one: the cluster is divided or still converging. */
+  /**
+   * The views of the members that have joined, largest first. More than one means that the cluster is split or still
+   * converging.
+   */
   readonly views: readonly View[];
   readonly joining: readonly string[];
   readonly unknown: readonly string[];
@@ -44,7 +53,10 @@ function computeViews(observation: Observation): Views {
   };
 }
 
-/** A member that answers but is not yet part of the cluster: neither a split nor safe. */
+/**
+ * Returns whether a member responds but is not yet part of the cluster. Such a member neither indicates a split nor
+ * counts as safe.
+ */
 export function isJoining(member: MemberFacts, observation: Observation): boolean {
   if (!member.known) return false;
   if (member.joinedByOwnWord !== undefined) return !member.joinedByOwnWord;
@@ -55,8 +67,8 @@ export function isJoining(member: MemberFacts, observation: Observation): boolea
 }
 
 /**
- * It was part of the last whole view under this id: who is alone now was cut off. A member that starts again has another one, unless
- * its volume keeps it.
+ * Returns whether this UUID was in the last complete view. If so, a member that is alone now was cut off. A restarted
+ * member gets a new UUID, unless its volume preserves the old one.
  */
 function hasJoinedBefore({ uuid }: KnownMember, observation: Observation): boolean {
   if (keepsStateOnMemberVolumes(observation)) return false;
@@ -64,12 +76,12 @@ function hasJoinedBefore({ uuid }: KnownMember, observation: Observation): boole
   return reading?.kind === "ledger" && reading.ledger.members?.includes(uuid) === true;
 }
 
-/** The one view of all joined members that answered, if they agree on members and master. */
+/** Returns the single view if all responding members that have joined agree on the members and the master. */
 export function undividedView(views: Views): View | undefined {
   return views.views.length === 1 ? views.views[0] : undefined;
 }
 
-/** The pod of the one whole view's master. */
+/** Returns the master's pod if there is a single view. */
 export function masterPodOf(observation: Observation): PodFacts | undefined {
   const view = undividedView(membershipViews(observation));
   const master = view?.members.find((member) => member.uuid === view.master);
@@ -77,15 +89,15 @@ export function masterPodOf(observation: Observation): PodFacts | undefined {
 }
 
 /**
- * Sides of a split of which everything is known: each of their members answered and names just these, and they share
- * no member with another side (views that overlap are members that have not heard of the latest change yet).
+ * Returns the fully known sides of a split. Every member of such a side has responded with exactly this view, and no
+ * member is in another view. Overlapping views only mean that some members have not seen the latest change yet.
  */
 export function sidesOf({ views }: Views): View[] {
   const apart = (view: View) => views.every((other) => other === view || !shareMember(view, other));
   return views.length < 2 ? [] : views.filter((v) => v.heldBy.length === v.members.length && apart(v));
 }
 
-/** `orders-0, orders-1 see 2 members; orders-2 sees 1 member`. */
+/** Describes the views, for example `orders-0, orders-1 see 2 members; orders-2 sees 1 member`. */
 export function sidesText({ views }: Views): string {
   const sides = views.map(({ heldBy, members }) => {
     return `${heldBy.join(", ")} ${heldBy.length === 1 ? "sees" : "see"} ${countText(members.length, "member")}`;
@@ -93,7 +105,7 @@ export function sidesText({ views }: Views): string {
   return sides.join("; ");
 }
 
-/** Those that are certainly less than half of `size`. */
+/** Returns the sides that certainly have fewer than half of `size` members. */
 export function smallerSides(views: Views, size: number): View[] {
   return sidesOf(views).filter((side) => side.members.length * 2 < size);
 }
@@ -102,24 +114,27 @@ function shareMember(a: View, b: View): boolean {
   return a.members.some(({ uuid }) => b.members.some((other) => other.uuid === uuid));
 }
 
-/** Is the pod's member in the view of any member? */
+/** Returns whether the pod's member is in any member's view. */
 export function inSomeView(pod: PodFacts, views: Views): boolean {
   return views.views.some((view) => view.members.some((m) => ipOf(m.address) === pod.address));
 }
 
-/** `[10.244.0.5]:5701` → `10.244.0.5`, written as Kubernetes writes the addresses of pods. */
+/** Extracts `10.244.0.5` from `[10.244.0.5]:5701`, in the form that Kubernetes uses for pod addresses. */
 export function ipOf(address: string): string {
   const end = address.startsWith("[") ? address.lastIndexOf("]:") : -1;
   return end < 0 ? address : canonicalAddress(address.slice(1, end));
 }
 
-/** Which of these members are not in the view. */
+/** Returns the given member UUIDs that are not in the view. */
 export function missingFrom(view: readonly SeenMember[], members: readonly string[]): string[] {
   const there = new Set(view.map(({ uuid }) => uuid));
   return members.filter((uuid) => !there.has(uuid));
 }
 
-/** Of views that were seen before: at rest members give the same ones again and again, and those of a forecast share one. */
+/**
+ * Caches the key of each view. In steady state, members report the same views repeatedly, and the members of a forecast
+ * share one.
+ */
 const keys = new WeakMap<KnownMember["view"], string>();
 
 function keyOf({ view }: KnownMember): string {

@@ -1,23 +1,33 @@
+/**
+ * Compares the spec with the running cluster to determine whether a stop, a rolling update or a full restart is needed.
+ */
+
 import type { Observation } from "./observation.ts";
 import { noPodRuns } from "./seats.ts";
 import { desiredReplicas } from "./sizes.ts";
 
-/** The whole cluster is to be stopped: by `suspend`, by `replicas: 0`, or because the JetCluster is being deleted. */
+/**
+ * Returns whether the whole cluster must stop, because of `suspend`, `replicas: 0` or the deletion of the JetCluster.
+ */
 export function isStopRequested({ cluster }: Observation): boolean {
   return (
     cluster.spec.suspend || desiredReplicas(cluster.spec) === 0 || cluster.metadata.deletionTimestamp !== undefined
   );
 }
 
-/** The user's own change of what pods are made from; a newer operator's different template is only pending. */
+/**
+ * Returns whether the user changed the part of the spec that determines the pods. A template that differs only because
+ * the operator was upgraded does not count, and remains pending.
+ */
 export function podSpecChanged({ statefulSet, specHash }: Observation): boolean {
   return statefulSet?.specHash !== undefined && statefulSet.specHash !== specHash;
 }
 
 /**
- * What all members must share has changed, or there is only one, which runs: it cannot be rolled out member by member. An edit that
- * writes a default out makes the very same pods, and stops no member. Of a single one its own pod tells that: a growth that found no room
- * may have left the StatefulSet another template.
+ * Returns whether a spec change cannot be applied by a rolling update, because it affects a setting that all members
+ * must share or because the only member is running. An edit that only spells out a default produces identical pods and
+ * restarts nothing. For a single member, the pod's own template hash decides, because a scale-up that found no capacity
+ * may have left another template in the StatefulSet.
  */
 export function needsFullRestart(observation: Observation): boolean {
   const { statefulSet, templateHash, pods } = observation;
@@ -30,9 +40,9 @@ export function needsFullRestart(observation: Observation): boolean {
 }
 
 /**
- * A change of how they serialize came to the members one by one: they cannot read what was written before it, nor start a job, and
- * nothing can be saved. Taken back in the same way it mends them, since what they hold moves from member to member as it was
- * written (seen on real engines).
+ * Returns whether the spec reverts a serialization change that was applied by a rolling update. After such a change,
+ * members can neither read older data nor start jobs, and nothing can be saved. Reverting it by another rolling update
+ * repairs them, because data migrates between members in its serialized form (observed on real engines).
  */
 export function mendsReading(observation: Observation): boolean {
   const { statefulSet, restartHash, sharedChanges } = observation;
@@ -51,8 +61,9 @@ function sharesOther({ statefulSet, restartHash, sharedChanges }: Observation): 
 }
 
 /**
- * A member that comes back is a new one to the others, and takes no part in the CP subsystem: with the last of the old ones it is gone,
- * and its data structures never answer again (seen on real engines). Members that start together make a new one.
+ * Returns whether the CP subsystem is enabled, which rules out rolling updates. A restarted member counts as new and
+ * does not rejoin the CP subsystem. When the last original member leaves, the subsystem is gone and its data structures
+ * never respond again (observed on real engines). Members that start together form a new one.
  */
 function keepsConsensus({ cluster }: Observation): boolean {
   const consensus = cluster.spec.config?.hazelcast?.["cp-subsystem"];
@@ -60,7 +71,9 @@ function keepsConsensus({ cluster }: Observation): boolean {
   return count && Number(consensus["cp-member-count"]) > 0;
 }
 
-/** What the members that run call their cluster: a name that was edited since is that of the next ones. */
+/**
+ * Returns the cluster name of the running members. A name that was edited in the spec applies only to the next members.
+ */
 export function runningName({ cluster, statefulSet }: Pick<Observation, "cluster" | "statefulSet">): string {
   return statefulSet?.clusterName ?? cluster.spec.clusterName ?? cluster.metadata.name;
 }

@@ -12,30 +12,36 @@ import { type ForecastStep, type OpenWindow, toldOf } from "./told.ts";
 
 export interface Forecast {
   readonly steps: readonly ForecastStep[];
-  /** What a person is to do before or between them, as status will say it. */
+  /** Actions that the user must take before or between the steps, as the status will report them. */
   readonly waits: readonly BlockedBy[];
   /**
-   * `Blocked`: the operator refuses what would come next. `Waits`: no step of its own ends what that waits for. `NeverBegins`: no
-   * maintenance window ever opens.
+   * How the forecast ends.
+   * - `Blocked`: the operator refuses the next step.
+   * - `Waits`: the operator waits for something that none of its own steps brings about.
+   * - `NeverBegins`: no maintenance window ever opens.
    */
   readonly ends: "Done" | "Blocked" | "Waits" | "NeverBegins";
   readonly obstacles: readonly BlockedBy[];
-  /** Clients are kept out at the end, as they are from a stopped cluster. */
+  /** Whether clients are blocked at the end, as they are when the cluster is stopped. */
   readonly clientsOut: boolean;
-  /** What only the attempt can tell, as clauses. */
+  /** What cannot be predicted without applying the change. Each entry is a clause. */
   readonly notKnown: readonly string[];
 }
 
-/** Beyond what the largest cluster needs. */
+/** More steps than the largest cluster needs. */
 const mostSteps = 5_000;
-/** Members that start so far apart are never taken for a loss of several at once. */
+/**
+ * Simulated time per step. Members that start this far apart are never mistaken for a simultaneous loss of several
+ * members.
+ */
 const stepMillis: Millis = 20_000;
-/** The operator never waits for so long before it tries again what has failed. */
+/** Longer than any delay after which the operator retries a failed action. */
 const retryMillis: Millis = 90_000;
 
 /**
- * What the operator will do if nothing fails: its own planner is asked for each next step, and sees then what has come of it.
- * @param present the cluster as it is, with the spec that it is to have
+ * Predicts what the operator will do if nothing fails. It calls the real planner for each step and simulates the result
+ * of that step.
+ * @param present the current state of the cluster, with the desired spec
  */
 export function forecast(present: Observation): Forecast {
   const way: Way = { seen: present, steps: [], waits: [], window: undefined, before: undefined, hasWaited: false };
@@ -53,15 +59,15 @@ export function forecast(present: Observation): Forecast {
   throw new Error(`no end after ${mostSteps} steps`);
 }
 
-/** How far the forecast has come. */
+/** The progress of the simulation. */
 interface Way {
   seen: Observation;
   readonly steps: ForecastStep[];
   readonly waits: BlockedBy[];
-  /** It has opened since the last step. */
+  /** The maintenance window that has opened since the last step. */
   window: OpenWindow | undefined;
   before: Step | undefined;
-  /** It has been waited for the same long enough for another attempt. */
+  /** Whether the same wait has lasted long enough for a retry. */
   hasWaited: boolean;
 }
 
@@ -116,7 +122,7 @@ function openingOf(postponed: Postponed | undefined): OpenWindow | undefined {
   return postponed?.window.opensAt === undefined ? undefined : postponed.window;
 }
 
-/** At rest jobs that wait go on only once the whole view has stood for so long. */
+/** In steady state, waiting jobs are resumed only after the complete membership has been stable for this long. */
 function settledMillis({ cluster }: Observation): Millis {
   return cluster.spec.splitBrain.settleSeconds * 1_000 + stepMillis;
 }

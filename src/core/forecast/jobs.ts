@@ -1,8 +1,13 @@
+/** Simulates the state changes of Jet jobs for the forecast. */
+
 import type { JobFacts, Observation } from "../evidence/observation.ts";
 import { majorityOf } from "../evidence/quorum.ts";
 import type { Ledger } from "../ledger.ts";
 
-/** What the forecast knows of a job that it was told nothing else of: it keeps state, and its snapshots are whole. */
+/**
+ * Fills in defaults for the facts that the forecast does not know. By default a job keeps state and its snapshots are
+ * complete.
+ */
 export function jobFacts(job: Pick<JobFacts, "id" | "name" | "status"> & Partial<JobFacts>): JobFacts {
   return {
     ...{ protected: false, quorum: 0, keepsState: true, suspension: undefined, failure: undefined, autoScaling: true },
@@ -23,7 +28,7 @@ export function changeJobs(seen: Observation, change: (job: JobFacts) => JobFact
   return jobs?.known ? { ...seen, jobs: { ...jobs, jobs: jobs.jobs.map(change) } } : seen;
 }
 
-/** On the snapshot that it takes for it. */
+/** Returns the job as suspended, with the snapshot that it takes for the suspension. */
 export function suspended(job: JobFacts, now: number): JobFacts {
   const snapshot = { id: (job.snapshot?.id ?? 0) + 1, startedAt: now, endedAt: now };
   return { ...job, status: "SUSPENDED", suspension: "", snapshot, recordedAt: now };
@@ -38,12 +43,15 @@ export function withProtection(job: JobFacts, protection: "On" | "Off", size: nu
   return { ...job, protected: isOn, quorum: isOn ? majorityOf(size) : 0 };
 }
 
-/** The engine raises it with each member that joins, and never lowers it. */
+/** The engine raises the quorum of a protected job whenever a member joins, and never lowers it. */
 export function withQuorumOf(job: JobFacts, size: number): JobFacts {
   return job.protected ? { ...job, quorum: Math.max(job.quorum ?? 0, majorityOf(size)) } : job;
 }
 
-/** Of a stopped cluster: what the archive has of them. A backup says only how many there are until it has been restored. */
+/**
+ * Returns the jobs in the archive of a stopped cluster. For a backup, only the number of jobs is known until it has
+ * been restored.
+ */
 export function archivedJobs({ archive, operation }: Ledger, now: number): JobFacts[] {
   if (operation?.asSnapshots) return [];
   const { jobs = [], live } = archive ?? {};
@@ -56,7 +64,10 @@ export function archivedJobs({ archive, operation }: Ledger, now: number): JobFa
   });
 }
 
-/** Of a stopped cluster whose members have their state on their volumes. The engine does not start all of them by itself. */
+/**
+ * Returns the jobs of a stopped cluster whose members keep their state on volumes. The engine does not start all of
+ * them automatically.
+ */
 export function jobsOnVolumes({ jobs }: Ledger): JobFacts[] {
   return (jobs?.stopped ?? []).map(({ id, name }) => {
     const waiting = jobs?.waiting.find((job) => job.id === id);
@@ -66,7 +77,7 @@ export function jobsOnVolumes({ jobs }: Ledger): JobFacts[] {
   });
 }
 
-/** Once the cluster is ACTIVE. */
+/** Returns the job as it will be once the cluster is ACTIVE. */
 export function started(job: JobFacts): JobFacts {
   if (job.status === "SUSPENDED_EXPORTING_SNAPSHOT") return { ...job, status: "SUSPENDED", suspension: "" };
   if (job.status === "COMPLETING") return { ...job, status: "COMPLETED" };

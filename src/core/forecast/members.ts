@@ -1,7 +1,12 @@
+/** Simulates pods and cluster membership for the forecast. */
+
 import type { ClusterState, Observation, PodFacts, SeenMember } from "../evidence/observation.ts";
 import { ipOf, membershipViews } from "../evidence/views.ts";
 
-/** A pod as it will be once it runs. Its time tells it from all that had its name before. */
+/**
+ * Returns a pod as it will be once it runs. The timestamp in its UID distinguishes it from earlier pods of the same
+ * name.
+ */
 export function comingPod({ cluster, now, statefulSet }: Observation, ordinal: number): PodFacts {
   const name = `${cluster.metadata.name}-${ordinal}`;
   const uid = `${name}@${now}`;
@@ -13,8 +18,8 @@ export function comingPod({ cluster, now, statefulSet }: Observation, ordinal: n
 }
 
 /**
- * These pods and no others, the members of those that are ready in one view and safe: those that were there before first, the others
- * behind them.
+ * Returns the observation with exactly these pods. The members of the ready pods form one view and are safe. Existing
+ * members come first in the view, followed by the new ones.
  */
 export function withMembers(seen: Observation, pods: readonly PodFacts[], clusterState: ClusterState): Observation {
   const before = membershipViews(seen).views[0]?.members ?? [];
@@ -39,7 +44,7 @@ function memberOf({ uid, address }: PodFacts): SeenMember {
   return { uuid: uid, address: `[${address}]:5701` };
 }
 
-/** What the members say by now; ACTIVE where none does. */
+/** Returns the cluster state that the members report, or ACTIVE if no member responds. */
 export function stateOf({ members }: Observation): ClusterState {
   return members.find((member) => member.known)?.clusterState ?? "ACTIVE";
 }

@@ -4,7 +4,7 @@ import { nameAndId, unfinishedJobs } from "../evidence/jobs.ts";
 import type { Observation } from "../evidence/observation.ts";
 import type { ForecastStep } from "./told.ts";
 
-/** What only the attempt can tell of these steps, as clauses. */
+/** Lists, as clauses, what cannot be predicted about these steps without running them. */
 export function notKnown(present: Observation, steps: readonly ForecastStep[]): string[] {
   const members = new Set(steps.flatMap((step) => step.members));
   if (members.size === 0) return [];

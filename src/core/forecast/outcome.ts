@@ -18,7 +18,7 @@ import {
 } from "./jobs.ts";
 import { comingPod, stateOf, withMembers } from "./members.ts";
 
-/** What is seen after an effect that succeeds, with all that follows from it by itself. */
+/** Returns the observation after an effect has succeeded, including everything that follows from it automatically. */
 export function after(seen: Observation, effect: Effect): Observation {
   switch (effect.kind) {
     case "CreateStatefulSet":
@@ -58,14 +58,17 @@ export function after(seen: Observation, effect: Effect): Observation {
   }
 }
 
-/** Time has passed, and what was under way has come to its end: pods run, jobs too, and the archive is written or read. */
+/**
+ * Returns the observation after everything in progress has finished: pods and jobs are running, and the archive has
+ * been written or read.
+ */
 export function later(seen: Observation): Observation {
   if (seen.statefulSet?.deleting) return withoutStatefulSet(seen);
   const replicas = seen.statefulSet?.replicas ?? 0;
   const stops = ledgerOf(seen)?.operation?.kind === "Stop";
   const pods = Array.from({ length: replicas }, (_, ordinal) => {
     const there = seen.pods.find((pod) => pod.ordinal === ordinal && !pod.terminating);
-    // It goes through without a pod that cannot start, and would be given up for one that came meanwhile.
+    // A stop proceeds without a pod that cannot start, and it would be aborted if a member joined in the meantime.
     if (there && stops) return there;
     return there?.ready && there.address !== undefined ? there : { ...comingPod(seen, ordinal), ...origin(there) };
   });
@@ -74,14 +77,14 @@ export function later(seen: Observation): Observation {
   return settled.archive?.work ? worked(settled, settled.archive.work) : settled;
 }
 
-/** Pods that are not on their way out stay without it, and the next one takes them over. */
+/** Pods that are not terminating outlive the StatefulSet, and the next StatefulSet adopts them. */
 function withoutStatefulSet(seen: Observation): Observation {
   const pods = seen.pods.filter(({ terminating }) => !terminating);
   const next = { ...seen, statefulSet: undefined, earlierPods: [] };
   return pods.length > 0 ? withMembers(next, pods, stateOf(seen)) : { ...next, pods, members: [], jobs: undefined };
 }
 
-/** One that was there already keeps its template: a later step replaces it. */
+/** An existing pod keeps its template, because only a later step replaces the pod. */
 function origin(pod: Observation["pods"][number] | undefined) {
   return pod && { uid: pod.uid, templateHash: pod.templateHash };
 }
@@ -130,7 +133,7 @@ function resized(seen: Observation, to: number): Observation {
   return from === 0 && seen.pods.length === 0 ? comeUp(grown) : grown;
 }
 
-/** Members that come back with their volumes are PASSIVE until all are there; all others begin with nothing. */
+/** Members that restart with their volumes are PASSIVE until all of them are back. All other members start empty. */
 function comeUp(seen: Observation): Observation {
   const ledger = ledgerOf(seen);
   const isBack = keepsStateOnMemberVolumes(seen) && ledger?.operation?.lossless === true;
@@ -139,7 +142,7 @@ function comeUp(seen: Observation): Observation {
   return isBack ? withState(next, "PASSIVE") : next;
 }
 
-/** The StatefulSet's controller makes one for each member that has a volume. */
+/** The StatefulSet controller creates a PVC for each member that has a volume. */
 function withClaims(seen: Observation, size: number): Observation {
   if (!keepsStateOnMemberVolumes(seen)) return seen;
   const { name } = seen.cluster.metadata;
@@ -172,7 +175,10 @@ function withWork(seen: Observation, work: ArchiveWork | undefined): Observation
   return { ...seen, archive: { claim: undefined, ...seen.archive, work } };
 }
 
-/** One that saves copies only once the cluster stands still; one that restores leaves the archive's jobs suspended. */
+/**
+ * Simulates the progress of the archive Job. A save copies only after the cluster is quiesced. A restore leaves the
+ * archived jobs suspended.
+ */
 function worked(seen: Observation, work: ArchiveWork): Observation {
   const ledger = ledgerOf(seen);
   if (work.deleting || !ledger) return withWork(seen, undefined);
@@ -181,7 +187,7 @@ function worked(seen: Observation, work: ArchiveWork): Observation {
   const saved = {
     ...{ generation: (ledger.archive?.generation ?? 0) + 1, nonce, digest: nonce, clusterId: ledger.clusterId ?? "" },
     ...{ version: ledger.version, entries: 0, bytes: 0, jobs: ledger.operation?.archived?.length ?? 0 },
-    // Of a backup: all of them go on.
+    // For a backup, assume that all jobs are resumed.
     rested: [],
   };
   const done = withWork(seen, { ...work, phase: "Succeeded", endedAt: seen.now, result: saved });

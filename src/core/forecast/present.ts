@@ -23,24 +23,25 @@ import { vanished } from "../plan/vanished.ts";
 import { onRequest } from "../status/jobs.ts";
 import { jobFacts } from "./jobs.ts";
 
-/** What the API server has of a cluster. */
+/** The Kubernetes objects that belong to a cluster. */
 export interface Objects {
   readonly statefulSet: V1StatefulSet | undefined;
-  /** Of the StatefulSet. */
+  /** The pods of the StatefulSet. */
   readonly pods: readonly V1Pod[];
   readonly claims: readonly V1PersistentVolumeClaim[];
   /** The configuration that the members have read. */
   readonly configMap: V1ConfigMap | undefined;
   /** The Job that saves or restores, with its pods. */
   readonly archiveJob: { readonly job: V1Job; readonly pods: readonly V1Pod[] } | undefined;
-  /** `Kind/name` of others' objects that have the name of a child. */
+  /** Foreign objects that have the name of a child object, as `Kind/name`. */
   readonly namesTaken: readonly string[];
 }
 
 /**
- * The cluster as it is, with the spec that it is to have. Members and jobs are what status tells of them; that the budget lets no client evict a
- * member is a matter of a moment.
- * @param cluster the edited one, with the status that it has now
+ * Builds the observation that a forecast starts from: the current state of the cluster with the desired spec. Members
+ * and jobs are taken from the status. The PodDisruptionBudget is assumed to block evictions already, because closing it
+ * takes only a moment.
+ * @param cluster the edited JetCluster, with its current status
  */
 export function presentOf(cluster: JetCluster, objects: Objects, operator: OperatorsPart, now: Millis): Observation {
   const statefulSet = objects.statefulSet && statefulSetFacts(objects.statefulSet);
@@ -70,7 +71,7 @@ function membersOf({ status }: JetCluster, pods: readonly PodFacts[]): MemberFac
     if (uuid === undefined || state !== "Joined" || pod?.address === undefined) return [];
     return [{ pod, uuid, master: master === true, safe, address: `[${pod.address}]:5701` }];
   });
-  // The first is the master.
+  // The first member of a view is the master.
   const view = joined
     .toSorted((a, b) => Number(b.master) - Number(a.master))
     .map(({ uuid, address }) => ({ uuid, address }));
@@ -82,10 +83,13 @@ function membersOf({ status }: JetCluster, pods: readonly PodFacts[]): MemberFac
 
 type ToldJob = NonNullable<JetClusterStatus["jobs"]>[number];
 
-/** Status names these, too, and the engine does not list them. */
+/** Job statuses that appear in `status.jobs` for jobs that the engine does not list. */
 const notListed: readonly string[] = [vanished, "UNKNOWN"];
 
-/** Status has no summary while the engine does not answer for them. Before the cluster has formed there are none. */
+/**
+ * The status has no job summary while the engine does not return the job list. A cluster that has not formed yet has no
+ * jobs.
+ */
 function jobsOf({ status }: JetCluster, ledger: Ledger | undefined): JobsFacts {
   if (status?.jobsSummary === undefined && ledger?.formedSize !== undefined) {
     return { known: false, reason: "status does not tell which jobs there are" };
@@ -94,14 +98,17 @@ function jobsOf({ status }: JetCluster, ledger: Ledger | undefined): JobsFacts {
   return { known: true, clusterId: ledger?.clusterId ?? status?.clusterId, jobs };
 }
 
-/** Status tells neither of a job's configuration nor how large its snapshots are; the ledger has those that do not scale by themselves. */
+/**
+ * The status contains neither a job's configuration nor the size of its snapshots. The ledger lists the jobs without
+ * auto-scaling.
+ */
 function jobOf(
   { id, name, status, protected: isProtected, quorum, reason, suspendedBy, snapshot }: ToldJob,
   ledger: Ledger | undefined,
 ): JobFacts {
   const { emitted = 0, stored = 0 } = snapshot ?? {};
   const kind = snapshot?.state === "Incomplete" ? "Incomplete" : "Complete";
-  // Operators of earlier releases tell it by the reason alone.
+  // Earlier operator releases report a requested suspension only through the reason.
   const isByRequest = suspendedBy === "Request" || (suspendedBy === undefined && reason === onRequest);
   return jobFacts({
     ...{ id, name, status: status as JobFacts["status"], protected: isProtected, quorum },
@@ -111,7 +118,7 @@ function jobOf(
   });
 }
 
-/** The operator makes the volume's claim as soon as the mode asks for it. */
+/** Assumes that the archive PVC exists as soon as the mode requires it, because the operator creates it immediately. */
 function archiveOf(
   cluster: JetCluster,
   { claims, archiveJob }: Objects,

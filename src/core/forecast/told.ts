@@ -8,25 +8,28 @@ import type { Effect, Step, Warning } from "../plan/step.ts";
 
 export type OpenWindow = Extract<NextWindow, { readonly name: string }>;
 
-/** One step of the operator, as its event will tell of it. */
+/** One step of the operator, as its event will report it. */
 export interface ForecastStep {
   readonly reason: EventReason | Warning;
   readonly action: Effect["kind"];
-  /** Pods that come, go or are replaced. */
+  /** Pods that are added, removed or replaced. */
   readonly members: readonly string[];
-  /** Jobs that it suspends or lets go on, or that stop with all members. */
+  /** Jobs that the step suspends or resumes, or that stop together with all members. */
   readonly jobs: readonly string[];
-  /** Jobs that start again by themselves from their last snapshot: members come or go, or all are back. */
+  /**
+   * Jobs that restart automatically from their last snapshot, because members join or leave, or because all members are
+   * back.
+   */
   readonly restarts: readonly string[];
-  /** Clients are kept out while it is done. */
+  /** Whether clients are blocked during the step. */
   readonly clientsOut: boolean;
-  /** Of a stop: what jobs, maps and other data have is given up. */
+  /** Set for a stop that discards the state of jobs, maps and other data. */
   readonly losesState?: true;
-  /** The maintenance window that it waits for. */
+  /** The maintenance window that the step waits for. */
   readonly window?: OpenWindow;
 }
 
-/** @returns undefined for what has no event: bookkeeping, or what a condition tells as well */
+/** @returns undefined for a step without an event, which is either bookkeeping or already reported by a condition */
 export function toldOf(
   step: Extract<Step, { readonly kind: "effect" }>,
   before: Observation,
@@ -48,7 +51,7 @@ export function toldOf(
   };
 }
 
-/** Those that go, the last first, and those that come. */
+/** Returns the removed pods in reverse order, followed by the added pods. */
 function changedPods({ pods: before }: Observation, { pods: now }: Observation): string[] {
   const gone = without(before, now).map(({ name }) => name);
   const come = without(now, before).map(({ name }) => name);
@@ -67,7 +70,7 @@ function jobsOf(effect: Effect, seen: Observation): string[] {
     .map(titleOf);
 }
 
-/** One that does not scale by itself goes on where members only join. */
+/** A job without auto-scaling keeps running if members only join. */
 function restartedJobs(effect: Effect, before: Observation, next: Observation): string[] {
   const leaves = without(before.pods, next.pods).length > 0;
   const joins = next.pods.length > before.pods.length;

@@ -6,16 +6,17 @@ import { majorityOf, oddAtLeast } from "../evidence/quorum.ts";
 import type { Archive } from "../ledger.ts";
 import type { Gate } from "./gates.ts";
 
-/** What a person has accepted of a restore into fewer members than its protected jobs need. */
+/** The user's acceptance of a restore into fewer members than the protected jobs need. */
 export interface LoweredQuorum {
   readonly accepted: string;
-  /** No job needs more members than these. */
+  /** The highest quorum that any job has after the restore. */
   readonly mostQuorum: number;
 }
 
 /**
- * The engine never starts a protected job with fewer members than its record says; the record is in the archive, and is
- * changed on the way into the cluster where a person has accepted that.
+ * Requires enough members for the protected jobs of the archive. The engine never starts a protected job with fewer
+ * members than its job record specifies. The record is part of the archive, and the restore lowers its quorum if the
+ * user has accepted that.
  */
 export function enoughMembers(archive: Archive, size: number): Gate {
   return (observation) => {
@@ -32,7 +33,10 @@ export function enoughMembers(archive: Archive, size: number): Gate {
   };
 }
 
-/** As for jobs that are submitted to a cluster of this size. Undefined where none needs it, or nobody has accepted it. */
+/**
+ * Returns the quorum that jobs would get if they were submitted to a cluster of this size. Returns undefined if no job
+ * needs a lower quorum, or if the user has not accepted it.
+ */
 export function loweredQuorum(observation: Observation, archive: Archive, size: number): LoweredQuorum | undefined {
   if (needyOf(archive, size).length === 0 || !userAccepted(observation, "lower-job-quorum")) return undefined;
   return { accepted: requiredAcceptValue(observation, "lower-job-quorum"), mostQuorum: majorityOf(size) };
@@ -45,7 +49,8 @@ interface Needy {
 
 function needyOf({ jobs, live }: Archive, size: number): Needy[] {
   const known = jobs.map((job) => ({ who: nameAndId(job), quorum: job.quorum }));
-  // Which jobs a backup has is known only when it has been restored, and then as they are by now: with fewer, where that was accepted.
+  // The jobs of a backup are known only after the restore. They then have their current quorum, which is lower if the
+  // user accepted that.
   const least = Math.max(0, ...jobs.map(({ quorum }) => quorum));
   const others = live && live.quorum > least ? [{ who: "a job of the backup", quorum: live.quorum }] : [];
   return [...known, ...others].filter(({ quorum }) => quorum > size);

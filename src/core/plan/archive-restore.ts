@@ -29,7 +29,10 @@ import { type Step, type Unmet, waitFor, waitOrBlocked } from "./step.ts";
 import { letJobsGoOn } from "./suspend-jobs.ts";
 import { afterRejectedData } from "./unrestorable-data.ts";
 
-/** A stopped cluster whose state is in an archive: it begins empty, at any size its jobs can start with, and is filled. */
+/**
+ * Starts a stopped cluster whose state is in an archive. The members start empty, at any size that the jobs can run
+ * with, and the archive is then restored into them.
+ */
 export function startFromArchive(observation: Observation, ledger: Ledger, archive: Archive): Step {
   const size = desiredReplicas(observation.cluster.spec);
   const busy = endWork(observation, "releasing the archive's volume");
@@ -42,7 +45,7 @@ export function startFromArchive(observation: Observation, ledger: Ledger, archi
   if (unmet) return waitOrBlocked(unmet);
   const lowered = asSnapshots ? undefined : loweredQuorum(observation, archive, size);
   const accepted = asSnapshots ? { asSnapshots, accepted: submitAgain(observation) } : lowered;
-  // A StatefulSet that was made again has the template of the spec, and a ledger with the version that the claim remembers.
+  // A recreated StatefulSet has the template of the spec, but its ledger has the version that is recorded on the PVC.
   const { version } = observation.engine;
   const known = { ...ledger, version, ...(asSnapshots && { submitAgain: version }) };
   const next = beginRestore(known, size, { archive, ...accepted }, timeOf(observation));
@@ -52,10 +55,13 @@ export function startFromArchive(observation: Observation, ledger: Ledger, archi
   return planEffect(observation, { kind: "Scale", from: 0, to: size, ledger: next }, says);
 }
 
-/** Major and minor version, to which job records are bound. */
+/** Returns `major.minor` of an engine version. Job records are bound to it. */
 export const lineOf = (version: string): string => version.split(".").slice(0, 2).join(".");
 
-/** Job records are bound to the minor version: "the cluster was upgraded since the job was submitted". */
+/**
+ * Requires the minor version that wrote the archive. Job records are bound to it, and any other version fails with "the
+ * cluster was upgraded since the job was submitted".
+ */
 export function versionOf({ version, generation }: Archive): Gate {
   return ({ engine }) =>
     lineOf(engine.version) === lineOf(version)
@@ -77,14 +83,20 @@ const jobsIn = ({ jobs, live }: Archive) => live?.jobs ?? jobs.length;
 const submitAgain = (observation: Observation) =>
   userAccepted(observation, "submit-again") ? requiredAcceptValue(observation, "submit-again") : undefined;
 
-/** Accepted by now, or before. */
+/**
+ * Whether the user has accepted resubmitting the jobs, either in the current annotation or earlier, as recorded in the
+ * ledger.
+ */
 export function isToSubmitAgain(observation: Observation, { submitAgain: version }: Ledger): boolean {
   return (
     userAccepted(observation, "submit-again") || (version !== undefined && !isOfOtherLine(observation, { version }))
   );
 }
 
-/** Maps come back with any version; jobs only as state from which they are submitted again, which is for their users to do. */
+/**
+ * Requires the minor version of the archive, unless the user has accepted resubmitting the jobs. Any version can
+ * restore maps. For jobs, another version restores only their state, from which the user must submit them again.
+ */
 export function versionAccepted(archive: Archive, ledger: Ledger): Gate {
   return (observation) => {
     const other = versionOf(archive)(observation);
@@ -113,7 +125,10 @@ const restoring = (
   ...(skipsUnrestorable && { skipsUnrestorable }),
 });
 
-/** The members are one whole view. @param archive the one that the ledger names. */
+/**
+ * Plans the next step of a restore. The caller has checked that all members form one view.
+ * @param archive the archive that the ledger names
+ */
 export function continueRestore(
   observation: Observation,
   ledger: Ledger,
@@ -143,7 +158,10 @@ function beginLoading(observation: Observation, ledger: Ledger, archive: Archive
   return fill(observation, ledger, `all members are connected and empty: restoring archive ${archive.generation}`);
 }
 
-/** Who is filled is written down: whoever comes later holds nothing, and takes the place of one that may have held it alone. */
+/**
+ * Records the members that the archive is restored into. A member that joins later is empty, and it may replace one
+ * that held the only copy of some data.
+ */
 function fill(observation: Observation, ledger: Ledger, says = "restoring again: members were replaced"): Step {
   const next = fillMembers(ledger, identityNow(observation), timeOf(observation));
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
@@ -154,17 +172,19 @@ function othersThere(observation: Observation, { members = [] }: Ledger): boolea
 }
 
 /**
- * Jobs go on one after the other, so the first of them tells: to fill the cluster once more throws nobody back. One without
- * auto-scaling tells nothing: the engine suspends it itself where members are lost.
+ * Whether no job has been resumed yet, so that restoring again rolls nothing back. Jobs are resumed in order, so
+ * checking the first one is enough. A job without auto-scaling proves nothing, because the engine suspends it when
+ * members are lost.
  */
 function nobodyHasGoneOn(observation: Observation, ledger: Ledger, { jobs = [] }: LedgerOperation): boolean {
   const [first] = jobs;
-  // One that was submitted since keeps an archive from being restored, and may have worked with the maps.
+  // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
   if (!first) return unfinishedJobs(observation).length === 0;
   const facts = jobById(observation, first.id);
-  // Its record went with members: what was restored of the others may have gone, too, and none of them was let go on before it.
+  // The first job's record was lost with members. The restored state of the other jobs may be lost too, and none of
+  // them was resumed before the first.
   if (!facts) {
-    // Of another cluster's jobs nothing is left that could tell.
+    // If the cluster ID has changed, no trace of the earlier jobs is left to decide by.
     if (isAnotherCluster(observation, ledger)) return false;
     return jobs.every(({ id }) => (jobById(observation, id)?.status ?? "SUSPENDED") === "SUSPENDED");
   }
@@ -176,7 +196,10 @@ function isAnotherCluster(observation: Observation, { clusterId: filled }: Ledge
   return clusterId !== undefined && filled !== undefined && clusterId !== filled;
 }
 
-/** To go back to the archive would do again what jobs did since: that is for a person to accept. */
+/**
+ * Records the loss of all members. Restoring the archive again would repeat what the jobs have done since, so the user
+ * must accept that.
+ */
 function allLost(observation: Observation, ledger: Ledger, { generation, jobs }: Archive): Step {
   const loss = { ...identityNow(observation), jobs: jobs.map(nameAndId) };
   const next = { ...loseRestored(ledger, loss, timeOf(observation)), ...acceptedBefore(observation) };
@@ -184,7 +207,7 @@ function allLost(observation: Observation, ledger: Ledger, { generation, jobs }:
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
 }
 
-/** A restore gives a cluster its jobs; others would be mixed up with them. */
+/** Requires a cluster without jobs, because existing jobs would be confused with the restored ones. */
 export const noJobs: Gate = (observation) => {
   const there = unfinishedJobs(observation).map(nameAndId);
   if (there.length === 0) return undefined;
@@ -196,7 +219,10 @@ export const noJobs: Gate = (observation) => {
   };
 };
 
-/** Idempotent: the Job writes the same entries again after any crash, also into a cluster that began anew meanwhile. */
+/**
+ * Runs the restore Job. This is idempotent: after any crash the Job writes the same entries again, even if the cluster
+ * has restarted in the meantime.
+ */
 function load(observation: Observation, ledger: Ledger, operation: LedgerOperation, archive: Archive): Step {
   if (othersThere(observation, ledger))
     return endWork(observation, "restoring again: members were replaced") ?? fill(observation, ledger);
@@ -212,7 +238,7 @@ function load(observation: Observation, ledger: Ledger, operation: LedgerOperati
   if (work.phase !== "Succeeded")
     return waitOrBlocked(work.phase === "Ready" ? loading(observation) : preparing(observation));
   const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(observation, work, archive);
-  // Only the Job's result says what it has skipped.
+  // Only the Job's result lists what it skipped.
   const lacksResult = !work.result && (operation.asSnapshots || operation.skipsUnrestorable);
   const lacking = restored && !lacksResult ? listedAs(observation, restored) : unheard;
   if (lacking) return endWork(observation, `restoring again: ${lacking.observed}`) ?? waitFor(lacking);
@@ -231,16 +257,19 @@ function withoutJobs({ live: _, ...archive }: Archive): Archive {
 }
 
 /**
- * Which jobs a backup has the members say by now: it only said how many there are. Undefined where the pod went with its node before
- * anybody heard from it which ones ran: taken for suspended by their users, none of them would go on.
+ * Completes the archive record of a backup with the jobs that the members now list. Before the restore only their
+ * number was known.
+ * @returns undefined if the restore pod was lost with its node before it reported which jobs had been running. All jobs
+ * would otherwise count as suspended by the user, and none would be resumed.
  */
 function withJobs(observation: Observation, { result }: ArchiveWork, archive: Archive): Archive | undefined {
-  // An earlier release, after a rollback to it, has written the ledger without what it does not know.
+  // After a rollback, an earlier operator release may have written the ledger without the fields that it does not know.
   const told = result?.since === undefined ? undefined : { jobs: result.jobs, quorum: result.quorum ?? 0 };
   const live: Archive["live"] = archive.live ?? told;
   if (!live) return archive;
   if (!result) return undefined;
-  // The first to go on tells whether any has, see `nobodyHasGoneOn`: one without auto-scaling tells nothing.
+  // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a job without auto-scaling
+  // proves nothing.
   const listed = unfinishedJobs(observation)
     .map((job) => ({ ...job, quorum: job.quorum ?? 0 }))
     .sort((a, b) => Number(b.autoScaling === true) - Number(a.autoScaling === true));
@@ -275,7 +304,10 @@ function restoreFailed(says: string | undefined, archive: Archive): Unmet {
   };
 }
 
-/** Exactly the archive's jobs, all suspended: a list from before a crash of the members would be another. */
+/**
+ * Checks that the cluster lists exactly the jobs of the archive, all suspended. A list from before a crash of the
+ * members would differ.
+ */
 function listedAs(observation: Observation, { jobs, live }: Pick<Archive, "jobs" | "live">): Unmet | undefined {
   const there = unfinishedJobs(observation);
   const wrong = [
@@ -295,7 +327,10 @@ function listedAs(observation: Observation, { jobs, live }: Pick<Archive, "jobs"
   };
 }
 
-/** The gate of the seed: jobs go on only where there are more than half of what there was. */
+/**
+ * Begins to resume the restored jobs. Jobs may be resumed only in a cluster that has more than half of its former
+ * members.
+ */
 function release(observation: Observation, ledger: Ledger, operation: LedgerOperation, archive: Archive): Step {
   const over = endWork(observation, "releasing the archive's volume");
   if (over) return over;

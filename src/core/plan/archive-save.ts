@@ -1,3 +1,8 @@
+/**
+ * Plans the steps of a stop that saves the cluster to an archive: preparing the save Job, waiting for the verified
+ * archive, and undoing an aborted stop.
+ */
+
 import type { ArchiveTask } from "../desired/archive-job.ts";
 import { allMembersText, countText } from "../evidence/amounts.ts";
 import { type ArchivedFacts, type ArchiveWork, archivedJobs, archiveOf, readRefusal } from "../evidence/archive.ts";
@@ -46,20 +51,22 @@ import { acceptedUnwritten, entriesWritten } from "./unwritten-entries.ts";
 
 type Because = NonNullable<LedgerOperation["because"]>;
 
-/** What a stop needs before anything of it is begun; the Job that saves finds out about the volume's room itself. */
+/** The gates that must pass before a stop begins. The save Job checks the free space on the volume itself. */
 function readyToArchive(because: Because | undefined): readonly Gate[] {
-  // All members of a restart are to come back: where one cannot run, none of them would work afterwards.
+  // A restart needs every member to come back. If one of them cannot run, none of them would work afterward.
   const members = because === "Restart" ? [healthy] : [savable];
   return [...members, jobsKnown, ledgerHasRoom, archiveVolumeThere, evictionsBlocked];
 }
 
 const retryMillis: Millis = 60_000;
 
-/** Jobs that are suspended and resumed again and again do not get on. */
+/**
+ * Enforces a pause after an aborted stop, because jobs make no progress if they are suspended and resumed repeatedly.
+ */
 const notJustGivenUp: Gate = (observation) => {
   const last = ledgerOf(observation)?.lastOperation;
   if (last?.kind !== "Stop" || last.result !== "Abandoned") return undefined;
-  // Far in the future: by a clock that has been set since.
+  // A timestamp far in the future means that the clock has been reset since.
   if (Math.abs(observation.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
   const unreadable = runningProtectionMet(observation.statefulSet?.replicas ?? 0)(observation);
   if (unreadable) return { ...unreadable, remedy: `set spec.suspend to false and ${unreadable.remedy}; then stop it` };
@@ -71,12 +78,12 @@ const notJustGivenUp: Gate = (observation) => {
   };
 };
 
-/** By then a job that was just submitted runs, or something keeps it from that. */
+/** After this time, a newly submitted job is either running or prevented from running. */
 const startingMillis: Millis = 60_000;
 
 /**
- * The engine suspends no job that does not run (`JobCoordinationService.terminateJob`, 4.5 and 5.7). One that was there before is waited
- * for, but not for ever (`isBusy`).
+ * Waits for jobs to start, because the engine suspends only running jobs (`JobCoordinationService.terminateJob`, 4.5
+ * and 5.7). The wait applies to jobs that were not just submitted, and it is limited by `isBusy`.
  */
 const jobsStarted: Gate = (observation) => {
   const moving = unfinishedJobs(observation).filter(
@@ -89,12 +96,16 @@ const jobsStarted: Gate = (observation) => {
   return moving.length > 0 ? notSuspended(moving) : undefined;
 };
 
-/** What would be saved now is a cluster that has lost everything; the archive that can bring it back would go for it. */
+/**
+ * Prevents saving a cluster that has lost all its state. The new archive would displace the one that can restore that
+ * state.
+ */
 const notLostAll: Gate = (observation) => (ledgerOf(observation)?.archive ? stateKept(observation) : undefined);
 
 /**
- * Being deleted, nobody can say any more what it goes on with: what was saved stays, unless there is something newer. Members that
- * are apart, or silent, may have it.
+ * Whether a deletion should keep the existing archive instead of saving. The user can no longer choose between the two,
+ * so the archive stays unless the cluster has something newer. Members that are partitioned or unresponsive may have
+ * newer state.
  */
 function archiveWorthMore(observation: Observation): boolean {
   return (
@@ -102,7 +113,10 @@ function archiveWorthMore(observation: Observation): boolean {
   );
 }
 
-/** Its claim can never be bound, as LosslessReady has said all the time: no wait of a deletion would save anything. */
+/**
+ * Whether the archive PVC can never be bound, as the LosslessReady condition has reported all along. A deletion would
+ * then save nothing, however long it waited.
+ */
 function neverSaved({ archive }: Observation): boolean {
   return archive?.claim?.withoutClass === true && !archive.claim.bound;
 }
@@ -124,14 +138,14 @@ export function stopToArchive(observation: Observation, ledger: Ledger, because:
   if (because === "Remove" && neverSaved(observation)) {
     return stopUnsaved(observation, ledger, size, "there is no StorageClass to make the archive's volume from");
   }
-  // A deletion has its time: an archive that lacks some entries is better than none.
+  // A deletion has a deadline, so an archive that lacks some entries is better than none.
   const kept = because === "Remove" ? [] : [notLostAll, nothingLostSince, quorumsKnown, unacceptedLoss(relies)];
   const givesUp = because === "Remove" ? undefined : acceptedUnwritten(observation);
   const retry = because === "Remove" ? [notJustGivenUp] : [entriesWritten, ...(givesUp ? [] : [notJustGivenUp])];
   const unmet = firstUnmet(observation, [...readyToArchive(because), ...kept, ...retry, jobsStarted]);
   if (unmet) return waitOrBlocked(unmet);
   const accepted = because === "Remove" ? undefined : (givesUp ?? acceptedLoss(observation, relies));
-  // What the others are on their way to is asked once the stop is written down.
+  // For the other stuck jobs, the engine is queried for their target state after the stop has been recorded.
   const busy = busyJobs(observation).filter((job) => isToRun(observation, ledger, job));
   const begun = { size, because, nonce: nonceOf(ledger), accepted, busy: busy.map(busyJobOf) };
   const next = beginArchive(ledger, { ...begun, dropsUnwritten: givesUp !== undefined }, timeOf(observation));
@@ -142,17 +156,18 @@ export function stopToArchive(observation: Observation, ledger: Ledger, because:
 
 const saving = ({ archive = "", from }: LedgerOperation): Work => ({ does: "save", nonce: archive, size: from });
 
-/** The Job of this attempt; undefined while it is not there. */
+/** Returns the save Job of this attempt, or undefined if it does not exist yet. */
 export function savingWork(observation: Observation, operation: LedgerOperation): ArchiveWork | undefined {
   return workOf(observation, saving(operation));
 }
 
 export function startSavingWork(observation: Observation, { archive }: Ledger, operation: LedgerOperation): Step {
-  // It is told who the members are: all of them, or it could not begin.
+  // The Job receives the list of members, and it cannot begin unless that list is complete.
   const apart = savable(observation);
   if (apart) return waitOrBlocked(apart);
   const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
-  // Until the stop has gone through it is what a person can go back to; and a deletion saves what is left of a loss beside it.
+  // The Job must keep the recorded archive. The user can go back to it until the stop has finished, and a deletion
+  // saves what is left after a loss next to it.
   const task = { ...saving(operation), ...(archive && { noted: archive.nonce }), ...(busy && { busy }) };
   const dropsUnwritten = operation.dropsUnwritten === true || isBeingDeleted(observation);
   return startWork(
@@ -162,20 +177,24 @@ export function startSavingWork(observation: Observation, { archive }: Ledger, o
   );
 }
 
-/** What a deletion does not mind, for nothing would be saved at all. Asked for only where it matters. */
+/**
+ * Returns the checks that a deletion waives, because otherwise nothing would be saved. Each waiver is requested only if
+ * it is needed.
+ */
 function withoutSecondChance(observation: Observation, isBusy: boolean): Pick<ArchiveTask, "clients" | "snapshots"> {
   if (!isBeingDeleted(observation)) return {};
   const { partLost, lastOperation } = ledgerOf(observation) ?? {};
   const isTold = partLost !== undefined || unfinishedJobs(observation).some(isDamaged);
-  // Earlier releases kept the word only at the beginning of the message.
+  // Earlier releases stored the refusal reason only at the beginning of the message.
   const refusal = lastOperation?.refusal ?? readRefusal(lastOperation?.message).refusal;
   const damaged = isTold || refusal === "SnapshotIncomplete";
   return { ...(isBusy && { clients: "Any" as const }), ...(damaged && { snapshots: "Any" as const }) };
 }
 
 /**
- * Nothing is quiesced before the Job has the volume, room on it and all members. What it says when it cannot is in
- * status, and the cluster goes on as if nobody had asked.
+ * Waits until the save Job has mounted the volume, found enough free space and reached all members. Nothing is quiesced
+ * before that. If the Job fails, the status reports its error and the cluster keeps running as if no stop had been
+ * requested.
  */
 export function prepareArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const size = operation.from;
@@ -209,7 +228,7 @@ export function prepareArchive(observation: Observation, ledger: Ledger, operati
   );
 }
 
-/** The cluster was ACTIVE all the time: its jobs go on, and clients are let in. */
+/** Aborts a stop during which the cluster has stayed ACTIVE. Its jobs are resumed and clients are admitted. */
 export function stopNothing(observation: Observation, ledger: Ledger, failure: string): Step {
   const { refusal, refusedJob } = observation.archive?.work ?? {};
   const next = giveUpStop(ledger, { step: "ResumingJobs", failure, refusal, refusedJob }, timeOf(observation));
@@ -217,8 +236,9 @@ export function stopNothing(observation: Observation, ledger: Ledger, failure: s
 }
 
 /**
- * Nothing brings back what a job's last snapshot lacks. But the archive would be all that there is, and in time push out an older one
- * that may have it: so nobody is let go for it without somebody's word.
+ * Aborts the stop if a job's last snapshot lacks entries, unless the user has accepted the loss. The missing entries
+ * cannot be recovered. However, the new archive would be the only state left, and it would eventually displace an older
+ * archive that may still contain them.
  */
 export function giveUpLossy(
   observation: Observation,
@@ -242,7 +262,10 @@ export function notSuspended(jobs: readonly JobFacts[]): Unmet {
   };
 }
 
-/** What there is stands still. A job that is not suspended by now, or gone, makes the save worthless, unless it is left as it is. */
+/**
+ * Checks that the jobs are quiesced. A job that is missing or not suspended at this point invalidates the save, unless
+ * it was skipped as stuck.
+ */
 export function whyNotStandingStill(observation: Observation, operation: LedgerOperation): Unmet | undefined {
   const unmet = firstUnmet(observation, [jobsKnown]);
   if (unmet) return unmet;
@@ -251,7 +274,10 @@ export function whyNotStandingStill(observation: Observation, operation: LedgerO
   return lostMidway(observation) ?? restsAfterAll(observation, operation);
 }
 
-/** What it has done since the snapshot that is copied need not be done again: the next attempt saves it. A deletion has no next one. */
+/**
+ * Fails the attempt if a skipped job was suspended after all. The next attempt saves its latest snapshot, so the job
+ * need not repeat its work since the copied one. A deletion has no next attempt.
+ */
 function restsAfterAll(observation: Observation, { busy = [] }: LedgerOperation): Unmet | undefined {
   const rests = busy.filter(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
   if (rests.length === 0 || isBeingDeleted(observation)) return undefined;
@@ -267,7 +293,10 @@ function lostMidway(observation: Observation): Unmet | undefined {
   return isBeingDeleted(observation) ? undefined : noJobLost(observation);
 }
 
-/** A deletion has its time, also where it comes in the middle of a stop: it saves what there is, which is better than nothing. */
+/**
+ * A deletion has a deadline, even if it arrives in the middle of a stop. It saves whatever there is, which is better
+ * than nothing.
+ */
 function isBeingDeleted({ cluster }: Observation): boolean {
   return cluster.metadata.deletionTimestamp !== undefined;
 }
@@ -281,14 +310,17 @@ export function startSaving(observation: Observation, ledger: Ledger, operation:
   );
 }
 
-/** All that was saved and read back, then replicas 0 in the same write as the archive's name; "failed" when it never comes. */
+/**
+ * Waits until the archive has been written and verified, then scales to zero and records the archive in the same write.
+ * Returns "failed" if this attempt will never produce an archive.
+ */
 export function awaitArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step | "failed" {
   const work = workOf(observation, saving(operation));
   if (!work || work.phase === "Failed") return "failed";
   if (work.phase !== "Succeeded") return waitFor(copying(observation, operation));
   const saved = savedBy(work, ledger, operation);
   if (!saved) return "failed";
-  // Being deleted, what such a job needs is taken from what the cluster was.
+  // During a deletion, an unknown job quorum is derived from the former size of the cluster.
   const unread = firstUnmet(observation, [quorumsKnown]);
   if (unread && !isBeingDeleted(observation)) return waitFor(unread);
   const at = timeOf(observation);
@@ -307,7 +339,10 @@ export function awaitArchive(observation: Observation, ledger: Ledger, operation
   );
 }
 
-/** The Job was ready when the jobs began to be suspended: without it they would stand still for nothing. */
+/**
+ * Detects that the save Job, which was ready when the suspension of jobs began, has failed or disappeared. The jobs
+ * would then be suspended for nothing.
+ */
 export function noLongerSaved(observation: Observation, operation: LedgerOperation): Unmet | undefined {
   const work = workOf(observation, saving(operation));
   return !work || work.phase === "Failed" ? saveFailed(observation) : undefined;
@@ -323,14 +358,14 @@ export function saveFailed({ archive }: Observation): Unmet {
   };
 }
 
-/** What this attempt has verified; undefined where it is not this cluster. */
+/** Returns the verified result of this attempt, or undefined if the Job saved another cluster. */
 function savedBy({ result }: ArchiveWork, { clusterId }: Ledger, { archive }: LedgerOperation) {
   return result?.nonce === archive && result?.clusterId === clusterId ? result : undefined;
 }
 
 function jobsToSave(observation: Observation, ledger: Ledger, operation: LedgerOperation): Archive["jobs"] {
   const ran = operation.jobs?.map(({ id }) => id) ?? [];
-  // One that comes to rest after it was copied is in the archive as it was before.
+  // A job that is suspended after it was copied is archived in its earlier state.
   const wasLeft = operation.archived?.flatMap(({ id, busy }) => (busy ? [id] : [])) ?? [];
   const left = unfinishedJobs(observation).filter((job) => isLeft(job, operation) || wasLeft.includes(job.id));
   const known = { ran, waiting: ledger.jobs?.waiting, busy: left.map(busyJobOf) };
@@ -357,7 +392,10 @@ function copying({ archiveProgress }: Observation, { busy }: LedgerOperation): U
   };
 }
 
-/** The cluster is ACTIVE again: what the stop suspended goes on, whoever works on the volume ends, then it is over. */
+/**
+ * Undoes an aborted stop once the cluster is ACTIVE again. It resumes the jobs that the stop suspended, deletes the
+ * save Job, and ends the operation.
+ */
 export function undoArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const unmet = whyNotAtWork(observation, ledger);
   if (unmet) return waitOrBlocked(unmet);
@@ -372,9 +410,11 @@ export function abandon(observation: Observation, ledger: Ledger, operation: Led
 }
 
 /**
- * The archive was good when the stop could go no further: perhaps because all members were lost in that moment, and then it is the best
- * that there is to go back to. Not one from which a part was missing already. Noted before all else: only the Job says it, which may
- * have to go, and what members lose from now on is told by it.
+ * Records an archive that was verified before its stop was aborted. The cause may be that all members were lost at that
+ * moment, and this archive is then the best one to restore. An archive is not recorded if part of the state was already
+ * missing when it was saved.
+ * This comes before all other steps, because only the save Job has the result and the Job may have to be deleted. Later
+ * losses are also reported relative to this archive.
  */
 export function keepVerified(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step | undefined {
   const { archived, lacking, step } = operation;

@@ -20,14 +20,15 @@ import { type Step, waitFor, waitOrBlocked } from "./step.ts";
 import { suspendListed } from "./suspend-jobs.ts";
 
 /**
- * One after the other, so that each has ended with a whole snapshot of its own. Clients are let in meanwhile: a snapshot may take hours, or
- * never end. They are kept out once all jobs rest, and the jobs that came until then are suspended as well.
+ * Suspends the jobs one at a time, so that each ends with a complete snapshot of its own. Clients stay connected
+ * meanwhile, because a snapshot may take hours or never finish. Once all jobs are suspended, clients are blocked, and
+ * jobs that were submitted in the meantime are suspended too.
  */
 export function suspendAll(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const changed = giveUpLossy(observation, ledger, "ResumingJobs") ?? leaveBusy(observation, ledger, operation);
   if (changed) return changed;
   const isStarted = savingWork(observation, operation) !== undefined;
-  // `leaveBusy` has asked for another one.
+  // `leaveBusy` has requested a new save Job.
   if (!isStarted && operation.busy && !operation.clientsOut) return startSavingWork(observation, ledger, operation);
   const unsaved = noLongerSaved(observation, operation);
   if (unsaved) return stopNothing(observation, ledger, unsaved.observed);
@@ -35,7 +36,7 @@ export function suspendAll(observation: Observation, ledger: Ledger, operation: 
   return late ? withWayOut(observation, late) : closeToClients(observation, ledger, operation);
 }
 
-/** @returns undefined when every job rests, or is not waited for. */
+/** @returns undefined when every job is suspended or has been skipped as stuck */
 function suspendLate(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step | undefined {
   const { jobs = [], from } = operation;
   const isOurs = ({ id }: JobFacts) => jobs.some((job) => job.id === id);
@@ -67,7 +68,7 @@ function closeToClients(observation: Observation, ledger: Ledger, operation: Led
   );
 }
 
-/** Clients could still write what it has copied by now. */
+/** The copy is unreliable, because clients could still modify the data that was already copied. */
 const tooEarly = "a user changed the cluster's state, and the copy began before clients were blocked";
 
 function copiesAlready({ archiveProgress }: Observation): boolean {

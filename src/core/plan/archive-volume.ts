@@ -4,8 +4,8 @@ import { isForeignArchive } from "../evidence/own-claims.ts";
 import type { Gate } from "./gates.ts";
 
 /**
- * The claim that archives lie on, and an image that can use it. The claim need not be bound before a pod asks for it; made anew it
- * would be empty.
+ * Requires the PVC that holds the archives, and an image that can use it. The PVC need not be bound until a pod mounts
+ * it. A recreated PVC would be empty.
  */
 export const archiveVolumeThere: Gate = (observation) => {
   const { archive, cluster } = observation;
@@ -22,7 +22,7 @@ export const archiveVolumeThere: Gate = (observation) => {
   };
 };
 
-/** The pods that save and restore run the operator's own image, whose name only its installation knows. */
+/** The save and restore pods run the operator's own image, whose name must be configured at installation. */
 export const archiveImageKnown: Gate = ({ archive }) => {
   if (!archive?.withoutImage) return undefined;
   return {
@@ -33,11 +33,14 @@ export const archiveImageKnown: Gate = ({ archive }) => {
   };
 };
 
-/** The way on from a stopped cluster whose archive nobody can read any more. */
+/** The remedy for a stopped cluster whose archive can no longer be read. */
 export const whenLostForGood =
   "If the archive is lost for good, delete this JetCluster and its claim, and create it again: it starts empty";
 
-/** What nobody else remembers is neither written over nor pushed off the volume by newer archives. */
+/**
+ * Protects the archive of another JetCluster. Nothing else keeps a record of it, so it must not be overwritten or
+ * displaced by newer archives.
+ */
 export const ownArchive: Gate = (observation) => {
   const { name, stamp } = observation.archive?.claim ?? {};
   if (!stamp?.archive || !keepsStateWhenStopped(observation) || !isForeignArchive(observation)) return undefined;

@@ -1,3 +1,8 @@
+/**
+ * Creates, finds and deletes the Kubernetes Job that works on the archive volume. Only one such Job may use the volume
+ * at a time.
+ */
+
 import { mapStoresOf } from "../../api/map-stores.ts";
 import { childNames } from "../../api/names.ts";
 import type { ArchiveTask } from "../desired/archive-job.ts";
@@ -15,23 +20,26 @@ import type { Ledger } from "../ledger.ts";
 import { planEffect } from "./evidence.ts";
 import { type Step, type Unmet, waitFor } from "./step.ts";
 
-/** One attempt of saving or restoring, by the operation it belongs to. */
+/** One attempt to save or restore, as defined by the operation that it belongs to. */
 export type Work = Omit<ArchiveTask, "members" | "clusterName" | "mapStores">;
 
-/** Of this attempt alone: the ledger's epoch never comes again, also in a cluster that was deleted and made anew. */
+/**
+ * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
+ * cluster is deleted and recreated.
+ */
 export function nonceOf({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): string {
   return (uid.replaceAll("-", "") + epoch.toString(16).padStart(8, "0")).slice(-16).padStart(16, "0");
 }
 
-/** The Job of this very attempt, wherever it stands; undefined while it is not there. */
+/** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
 export function workOf({ archive }: Observation, { does, nonce }: Work): ArchiveWork | undefined {
   const { work } = archive ?? {};
   return work && !work.deleting && work.run === runOf(does, nonce) ? work : undefined;
 }
 
 /**
- * Brings the Job of this attempt into being. The one of an earlier attempt goes first, and its pod with it: the volume has
- * one user at a time.
+ * Creates the Job for this attempt. The Job of an earlier attempt and its pod are deleted first, because only one pod
+ * may use the volume at a time.
  */
 export function startWork(observation: Observation, work: Work, says: string): Step {
   const copying = endBackup(observation);
@@ -50,19 +58,23 @@ export function startWork(observation: Observation, work: Work, says: string): S
   return endWork(observation, "releasing the archive's volume") ?? waitFor(leaving(there));
 }
 
-/** Where the others reach it. The caller has seen one whole view. */
+/**
+ * Returns the address at which the other members reach this one. The caller has checked that all members form one view.
+ */
 function ownHost({ uuid, view }: KnownMember): string {
   return ipOf(view.find((seen) => seen.uuid === uuid)?.address ?? "");
 }
 
-/** Takes away whoever works on the volume; undefined when nobody does, or is already going. */
+/** Deletes the archive Job. Returns undefined if there is none, or if it is already being deleted. */
 export function endWork(observation: Observation, says: string): Step | undefined {
   const there = observation.archive?.work;
   if (!there || there.deleting) return undefined;
   return planEffect(observation, { kind: "DeleteArchiveJob", name: there.name, uid: there.uid }, says);
 }
 
-/** A backup of the running cluster has the volume: what it has copied is worth less than what is to be done now. */
+/**
+ * Deletes a backup Job that is using the volume. The pending task matters more than what the backup has copied so far.
+ */
 function endBackup(observation: Observation): Step | undefined {
   const [there] = (observation.archive?.backups ?? []).filter(({ phase }) => phase === "Starting" || phase === "Ready");
   if (!there) return undefined;
@@ -73,12 +85,13 @@ function endBackup(observation: Observation): Step | undefined {
 }
 
 /**
- * The request that makes a restore may be stuck on its way and come when clients have long been let in: what it writes would be
- * older than what they wrote. What was read to go back to an archive counts only as long as somebody wants to.
+ * Deletes archive Jobs that are no longer wanted. A request to create a restore Job can be delayed until long after
+ * clients were admitted, and the Job would then overwrite their data with older entries. An archive check is valid only
+ * as long as the user still wants to restore that archive.
  */
 export function endUnwantedWork(observation: Observation, { operation, stopped }: Ledger): Step | undefined {
   const { run, phase } = observation.archive?.work ?? {};
-  // A user may start a backup at any time, also after the volume was cleared for this work.
+  // The user can start a backup at any time, even after the volume was freed for this Job.
   const late = phase === "Starting" || phase === "Ready" ? endBackup(observation) : undefined;
   if (late?.kind === "effect") return late;
   const outdated = endOutdatedWork(observation);
@@ -109,12 +122,15 @@ export function endOutdatedWork(observation: Observation): Step | undefined {
   return endWork(observation, "recreating the archive Job, because the pod settings changed before its pod started");
 }
 
-/** Somebody has accepted to go back to the archive, and all of it is read first, or has been. */
+/**
+ * Whether the user has accepted restoring the archive, and the Job that first reads all of it is running or has
+ * finished.
+ */
 export function isBeingChecked({ archive }: Observation): boolean {
   return archive?.work?.run?.startsWith("check/") ?? false;
 }
 
-/** Nobody works on the volume, and no pod of an earlier Job may still write to it. */
+/** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */
 export function volumeFree({ archive }: Observation): Unmet | undefined {
   return archive?.work ? leaving(archive.work) : undefined;
 }
@@ -130,7 +146,10 @@ function leaving({ name }: ArchiveWork): Unmet {
 
 const lookAtPod = "look at the pod's events and log: kubectl describe job, kubectl logs";
 
-/** Not yet ready, with what keeps it. A restore reads all of its archive before it is. */
+/**
+ * Reports that the archive Job is not ready yet, and why. A restore Job reads the whole archive before it becomes
+ * ready.
+ */
 export function preparing(observation: Observation): Unmet {
   const { archive, archiveProgress } = observation;
   const { trouble, pod, name, uid } = archive?.work ?? {};
@@ -156,7 +175,7 @@ export function preparing(observation: Observation): Unmet {
   };
 }
 
-/** @param said by Kubernetes of what keeps the pod from starting */
+/** @param warning the reason that Kubernetes reports for the pod not starting */
 function lookCommand({ cluster, archive }: Observation, said: string | undefined): string | undefined {
   const { namespace, name } = cluster.metadata;
   const work = archive?.work;
@@ -166,7 +185,10 @@ function lookCommand({ cluster, archive }: Observation, said: string | undefined
   return said === undefined ? look : commandFor(said, pod, look);
 }
 
-/** Between two attempts that failed. One that ended far in the future did so by a clock that has been set since. */
+/**
+ * The delay before a failed attempt is retried. An end time far in the future means that the clock has been reset
+ * since.
+ */
 const retryMillis: Millis = 60_000;
 
 export function mayRetry({ now }: Observation, { endedAt }: ArchiveWork): boolean {

@@ -13,15 +13,16 @@ import { partLossOf } from "./part-lost.ts";
 import { type Step, waitOrBlocked } from "./step.ts";
 
 /**
- * A part of the state is lost, and somebody has accepted the newest archive instead of what is left. No restore goes into a
- * cluster that has jobs, or is the one that was archived: all members stop, with nothing saved, and from there it is a
- * start like any other. One write begins it; whatever ends the operator after that, the next one goes on.
+ * Restores the newest archive after a partial loss, if the user has accepted it in place of the remaining state. An
+ * archive cannot be restored into a cluster that has jobs, or into the cluster that it was saved from. All members
+ * therefore stop without saving, and a normal start follows. A single write begins the operation, so it survives a
+ * restart of the operator.
  */
 export function backToArchive(observation: Observation, ledger: Ledger): Step | undefined {
   const { archive } = ledger;
   if (!archive || !userAccepted(observation, "restore-archive")) return undefined;
   if (!partLossOf(observation, ledger)) return takenBack(observation, ledger);
-  // What could keep the start from its archive is found out while there still is something else.
+  // Check everything that could prevent the restore while the remaining state still exists.
   const unmet = firstUnmet(observation, [archiveVolumeThere, versionOf(archive)]);
   if (unmet) return waitOrBlocked(unmet);
   const unread = readAll(observation, archive);
@@ -35,7 +36,10 @@ export function backToArchive(observation: Observation, ledger: Ledger): Step | 
   return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, says);
 }
 
-/** What was lost is there again, or somebody has seen to it, while the archive was read: the word must not wait for the next loss. */
+/**
+ * Consumes the acceptance if the loss was resolved, automatically or by the user, while the archive was being checked.
+ * Otherwise the acceptance would apply to the next loss.
+ */
 function takenBack(observation: Observation, ledger: Ledger): Step | undefined {
   if (!isBeingChecked(observation) || !observation.jobs?.known || ledger.stateLost) return undefined;
   const next = useUp(ledger, requiredAcceptValue(observation, "restore-archive"));
@@ -47,8 +51,9 @@ function takenBack(observation: Observation, ledger: Ledger): Step | undefined {
 }
 
 /**
- * A claim says nothing of what is on its volume, nor whether any node can have it: every byte of the archive is read, by a pod as the
- * start would have it, before the members that live on go. @returns undefined once that has been done
+ * Reads every byte of the archive before the surviving members are stopped, using a pod like the one that will restore
+ * it. The existence of a PVC proves neither what its volume contains nor that any node can mount it.
+ * @returns undefined once the check has succeeded
  */
 function readAll(observation: Observation, archive: Archive): Step | undefined {
   const { generation, nonce, digest } = archive;

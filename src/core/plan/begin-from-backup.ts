@@ -20,9 +20,10 @@ import { planEffect } from "./evidence.ts";
 import { blocked, type Step, type Unmet, waitFor } from "./step.ts";
 
 /**
- * A new cluster begins with the backup of another one: that is brought to its volume first, and then it is one that was stopped with this
- * archive. Undefined if the spec asks for no backup, or allows an empty start and the bucket has none.
- * @param other what the volume has of a JetCluster that had this name before
+ * Creates a new cluster from the backup of another one. The backup is first downloaded to the volume, and the cluster
+ * is then treated as if it had been stopped with this archive.
+ * @param other the archive that an earlier JetCluster of the same name left on the volume
+ * @returns undefined if the spec requests no backup, or if it allows an empty start and the bucket has no backup
  */
 export function beginFromBackup(
   observation: Observation,
@@ -50,7 +51,8 @@ export function beginFromBackup(
   }
   if (work.phase !== "Succeeded") return endOutdatedWork(observation) ?? waitFor(preparing(observation));
   const { result } = work;
-  // The pod went with its node before anybody heard from it which one it is. What is there already is not brought again.
+  // The pod was lost with its node before it reported which backup it downloaded. The retry skips files that are
+  // already on the volume.
   if (!result) return endWork(observation, "the backup is asked for again") ?? waitFor(preparing(observation));
   const archive = {
     ...archiveOf(result, observation, { at: result.since ?? result.savedAt ?? start.at, jobs: [] }),
@@ -73,7 +75,10 @@ function downloadTask({ cluster: { metadata, spec } }: Observation): Work {
   return { does: "fetch", size: desiredReplicas(spec), nonce: nonceOf({ uid: metadata.uid, epoch: 0 }) };
 }
 
-/** Which of them is wanted only their user knows; what the volume has would go with the next saves. */
+/**
+ * Only the user knows whether the archive on the volume or the backup is wanted. Later saves would displace the archive
+ * on the volume.
+ */
 function bothThere({ cluster }: Observation, { generation, at }: Archive): Unmet {
   const { namespace, name } = cluster.metadata;
   const claim = childNames(name).archiveClaim;

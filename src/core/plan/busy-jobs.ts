@@ -9,20 +9,26 @@ import { planEffect, timeOf } from "./evidence.ts";
 import { type Step, waitFor } from "./step.ts";
 
 /**
- * A job that does not come to rest: one of its steps blocks, so that its last snapshot never ends, or it cannot start. The engine
- * neither suspends nor cancels it, and no cluster with such a job becomes PASSIVE. It must not cost the others: after some time they
- * are saved without waiting for it, and it goes on from the last snapshot that it had finished
- * (docs/decisions/0042-save-despite-stuck-jobs.md).
+ * Handles stuck jobs, which the ledger calls `busy`. A job is stuck if it cannot start, or if one of its stages blocks
+ * so that its last snapshot never finishes. The engine can neither suspend nor cancel such a job, and the cluster
+ * cannot become PASSIVE while it exists. To protect the other jobs, the cluster is saved without waiting for it after a
+ * timeout, and the job later resumes from its last complete snapshot (docs/decisions/0042-save-despite-stuck-jobs.md).
  */
 
-/** Where `losslessRestart.archive.jobTimeoutSeconds` is absent. Clients are let in meanwhile, so that nothing hurries. */
+/**
+ * The default for `losslessRestart.archive.jobTimeoutSeconds`. Clients can connect during the wait, so there is no
+ * hurry.
+ */
 const patienceSeconds = 300;
-/** What is under way in a job comes before its last snapshot, so that this one may take about as long as the one before. */
+/**
+ * The timeout is at least this multiple of the previous snapshot's duration. A job processes its in-flight items before
+ * its last snapshot, so that snapshot can take about as long as the previous one.
+ */
 const timesAsLong = 5;
-/** For any job, however late a deletion is. */
+/** The minimum wait for any job, however close a deletion is to its deadline. */
 const leastPatience: Millis = 10_000;
 
-/** Neither at work nor suspended, and nobody waits for it any longer. */
+/** Whether the job is neither running nor suspended, and its timeout has expired. */
 export function isBusy(observation: Observation, { moving, snapshot }: JobFacts): boolean {
   if (!moving) return false;
   const { cluster } = observation;
@@ -32,18 +38,21 @@ export function isBusy(observation: Observation, { moving, snapshot }: JobFacts)
   return moving.idleMillis > Math.max(jobTimeoutSeconds * 1_000, timesAsLong * usual);
 }
 
-/** The other half of a deletion's time is for the copy: after it nothing would be saved at all. */
+/** The second half of the deletion timeout is reserved for the copy, because nothing is saved after the deadline. */
 function isHalfOver({ now, cluster, deletionSeenAt }: Observation): boolean {
   const { timeoutSeconds } = cluster.spec.deletion;
   return deletionSeenAt !== undefined && now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
 }
 
-/** Jobs that a stop that begins now does not wait for. */
+/** Returns the jobs that a stop would not wait for if it began now. */
 export function busyJobs(observation: Observation): JobFacts[] {
   return unfinishedJobs(observation).filter((job) => isBusy(observation, job));
 }
 
-/** The operation has written down that it does not wait for this job, and it has come neither to work nor to rest since. */
+/**
+ * Whether the operation has recorded that it does not wait for this job, and the job is still neither running nor
+ * suspended.
+ */
 export function isLeft({ id, status }: JobFacts, { busy = [] }: LedgerOperation): boolean {
   return status !== "SUSPENDED" && status !== "RUNNING" && busy.some((job) => job.id === id);
 }
@@ -52,7 +61,7 @@ export function staysSuspended({ id }: JobFacts, { busy = [] }: LedgerOperation)
   return busy.some((job) => job.id === id && job.stays);
 }
 
-/** As the ledger has it. */
+/** Converts a stuck job to its ledger record. */
 export function busyJobOf({ id, name, snapshot }: JobFacts): BusyJob {
   return {
     id,
@@ -61,15 +70,19 @@ export function busyJobOf({ id, name, snapshot }: JobFacts): BusyJob {
   };
 }
 
-/** The state in which the cluster is saved. PASSIVE refuses what clients write, but waits for each job without a limit. */
+/**
+ * Returns the cluster state in which the archive is saved. PASSIVE rejects client writes, but it waits for every job
+ * without a timeout, so it cannot be used with stuck jobs.
+ */
 export function stillAs({ busy = [] }: Pick<LedgerOperation, "busy">): "PASSIVE" | "NO_MIGRATION" {
   return busy.length > 0 ? "NO_MIGRATION" : "PASSIVE";
 }
 
 /**
- * Whether the job is to run, although it does not rest. One that is COMPLETING and that this operator has not asked for it is on its way
- * to a restart, which the engine begins by itself when members come or go, or to what its user wants. The engine names that only when it
- * refuses a suspension. @returns undefined: it has not been asked yet
+ * Whether a job that is not suspended yet is meant to run. A COMPLETING job that the operator did not suspend is either
+ * restarting, which the engine does when members join or leave, or following a command of the user. The engine reveals
+ * which only in the error with which it rejects a suspension.
+ * @returns undefined if the engine has not been queried yet
  */
 export function isToRun(observation: Observation, ledger: Ledger, { id, status }: JobFacts): boolean | undefined {
   if (status !== "COMPLETING") return status !== "SUSPENDED";
@@ -80,8 +93,8 @@ export function isToRun(observation: Observation, ledger: Ledger, { id, status }
 }
 
 /**
- * A job has become busy since the Job that saves was started, or one that was busy has come to rest after all: another Job, which knows
- * of that, takes its place.
+ * Updates the ledger if a job has become stuck since the save Job started, or if a stuck job was suspended after all. A
+ * new save Job with the updated list then replaces the current one.
  */
 export function leaveBusy(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step | undefined {
   if (!observation.jobs?.known) return undefined;
@@ -107,13 +120,16 @@ export function leaveBusy(observation: Observation, ledger: Ledger, operation: L
   return planEffect(observation, write, `saving the cluster without waiting any longer: ${says}`, "JobLeftBehind");
 }
 
-/** The engine refuses, and says what the job is on its way to. One that runs by now is suspended, as all others are. */
+/**
+ * Requests a suspension, because the engine's rejection names the target state of the job. If the job is running by
+ * now, it is suspended like all others.
+ */
 function askWhatFor(observation: Observation, job: JobFacts): Step {
   const says = `asking the engine whether ${nameAndId(job)} is being restarted, or was suspended or cancelled`;
   return planEffect(observation, { kind: "SuspendJob", job: job.id }, says);
 }
 
-/** Which jobs do again what they have done since. */
+/** Describes the skipped jobs, which will repeat the work that they have done since their last snapshot. */
 export function leftBehind(busy: readonly BusyJob[] = []): string | undefined {
   if (busy.length === 0) return undefined;
   return busy.map((job) => `${nameAndId(job)} could not be suspended in time and ${afterwards(job)}`).join("; ");
@@ -127,22 +143,22 @@ function afterwards({ asOf, stays }: BusyJob): string {
     : `will resume from its snapshot of ${asOf}`;
 }
 
-/** Where nobody can see that a job gets on; before that it is waited for as any other. */
+/** A job that shows no progress for this long may be stuck. Until then it is waited for like any other job. */
 const doubtfulMillis: Millis = 60_000;
 
-/** What is waited for may never come. */
+/** Whether any job has been idle for so long that its transition may never finish. */
 export function isDoubtful(observation: Observation): boolean {
   return unfinishedJobs(observation).some(({ moving }) => moving && moving.idleMillis > doubtfulMillis);
 }
 
-/** What is waited for, with the way out where it may never come. */
+/** Adds a remedy to a wait step if the job that it waits for may be stuck. */
 export function withWayOut(observation: Observation, step: Step): Step {
   const { pods, cluster } = observation;
   if (step.kind !== "wait" || !isDoubtful(observation)) return step;
   const { jobTimeoutSeconds = patienceSeconds } = cluster.spec.losslessRestart.archive;
   const soon = `wait: clients can connect meanwhile; after ${jobTimeoutSeconds} s without progress the operator saves the cluster anyway, and the job will resume from its last complete snapshot`;
   const [first] = pods;
-  // The only member takes all that there is with it.
+  // Do not suggest deleting the only member, because all state would be lost with it.
   if (!first || pods.length === 1) return waitFor({ ...step.for, remedy: soon });
   const command = deletePodCommand({ namespace: cluster.metadata.namespace, name: first.name });
   const remedy = `${soon}. To end a job that hangs sooner, delete the pod of the member in which it hangs; if you do not know which, delete the pods one at a time, each when PartitionsSafe is True: ${command}`;
@@ -150,8 +166,8 @@ export function withWayOut(observation: Observation, step: Step): Step {
 }
 
 /**
- * The stop is given up while a job is still on its way to the suspension that it had asked for: the job goes on when it gets there,
- * whatever is under way by then.
+ * Records the jobs whose suspension is still in progress when the stop is aborted. They are resumed once they are
+ * suspended, whatever operation is in progress by then.
  */
 export function keepAsked(observation: Observation, ledger: Ledger, { jobs = [], from }: LedgerOperation): Ledger {
   const before = ledger.jobs ?? { waiting: [], vanished: [] };

@@ -13,14 +13,16 @@ import { type Step, waitOrBlocked } from "./step.ts";
 import { refreshNext, resumeNext } from "./suspend-jobs.ts";
 
 /**
- * Members join, leave or are replaced, one step a pass, by what there is and what is wanted by now. Where nothing is left to do, the jobs go
- * on that were suspended for it, and only then anything else begins.
+ * Adds, removes or replaces members, one step per reconcile, based on the current state and the current spec. When
+ * nothing is left to change, it resumes the jobs that were suspended for the change. No other operation begins before
+ * that.
  */
 export function continueChange(observation: Observation, ledger: Ledger, changing: Changing): Step {
   const step = letGo(observation, ledger, changing) ?? rollOut(observation, ledger);
   const size = observation.statefulSet?.replicas ?? 0;
   const wanted = sizeToKeep(observation, ledger);
-  // Members that are to come wait for a rollout, unless that is held up: by snapshots, say, that only fit more members.
+  // A scale-up waits for the rolling update, unless the update is blocked, for example by snapshots that need more
+  // members.
   if (step?.kind !== "blocked" || wanted <= size || !isSizeNoted(ledger, size)) {
     return step ?? settle(observation, ledger, changing);
   }
@@ -40,7 +42,8 @@ function settle(observation: Observation, ledger: Ledger, { suspended, rollout }
   const size = observation.statefulSet?.replicas ?? 0;
   const jobs = suspended && (refreshNext(observation, ledger, size) ?? resumeNext(observation, ledger));
   if (jobs) return jobs;
-  // Only here Q falls: one safe view of exactly these members has been seen.
+  // This is the only place where `quorumBase` decreases, because one safe view of exactly these members has been
+  // observed.
   const next = finishOperation(ledger, size, timeOf(observation));
   const goesOn = rollout && !isRolloutGivenUp(observation) && !nextWindow(observation);
   const others = goesOn ? rollRest(observation, { ...next, epoch: ledger.epoch }) : undefined;

@@ -12,13 +12,13 @@ import { continueStart } from "./start.ts";
 import type { Step } from "./step.ts";
 import { becauseOf, continueStop, hasNothingToLose, stop, undoLatePassive } from "./stop.ts";
 
-/** What was begun is ended first, whatever the spec says by now; each knows its own ways back. */
+/** Continues the operation in progress, whatever the spec says by now. Each operation handles its own rollback. */
 export function continueOperation(observation: Observation, ledger: Ledger): Step | undefined {
   if (isAtRest(ledger)) return undoLatePassive(observation, ledger);
   return leaveOperation(observation, ledger) ?? nextStep(observation, ledger);
 }
 
-/** What it need not be ended for. */
+/** Returns a step that need not wait for the current operation to finish. */
 function leaveOperation(observation: Observation, ledger: Ledger): Step | undefined {
   const { operation } = ledger;
   if (stopsAtOnce(observation, ledger)) return stop(observation, ledger, becauseOf(observation));
@@ -43,8 +43,8 @@ function nextStep(observation: Observation, ledger: Ledger): Step | undefined {
 }
 
 /**
- * A stop that keeps no state needs no whole cluster: it is not held up by what may never end (a pod that no node has room for, an image
- * that is not there).
+ * A stop that keeps no state does not need a complete cluster. It does not wait for an operation that may never finish,
+ * for example because of an unschedulable pod or a missing image.
  */
 function stopsAtOnce(observation: Observation, ledger: Ledger): boolean {
   const { kind } = ledger.operation ?? {};
@@ -56,7 +56,10 @@ function stopsAtOnce(observation: Observation, ledger: Ledger): boolean {
   );
 }
 
-/** What is under way may wait for ever for members that were lost: a person who gives it all up for the archive need not. */
+/**
+ * The current operation may wait forever for lost members. A user who gives up the remaining state for the archive need
+ * not wait for it.
+ */
 function mayGoBack(observation: Observation, { operation }: Ledger): boolean {
   return becauseOf(observation) !== "Remove" && (operation?.kind !== "Start" || operation.step === "Releasing");
 }

@@ -1,10 +1,12 @@
 /**
- * How a reason for not going on ends. `ByItself`: it is waited for. `ByPerson`: no waiting helps. `HandsOff`: as `ByPerson`, and until then
- * the operator writes nothing but status.
+ * How a block reason is resolved.
+ * - `ByItself`: it is transient, and the operator waits.
+ * - `ByPerson`: the user must act, and waiting does not help.
+ * - `HandsOff`: the user must act, and until then the operator writes nothing but the status.
  */
 type Ending = "ByItself" | "ByPerson" | "HandsOff";
 
-/** Every reason that status can give in `blockedBy`; docs/troubleshooting.md explains each. */
+/** Every reason that can appear in `status.blockedBy`. docs/troubleshooting.md explains each of them. */
 export const endings = {
   AddressPending: "ByItself",
   ArchiveBusy: "ByItself",

@@ -5,9 +5,9 @@ import type { Ledger } from "../ledger.ts";
 import type { Effect, Evidence, Step, Warning } from "./step.ts";
 
 /**
- * The step that makes one write or engine call. It carries the evidence for it from this observation: the driver compares that with a
- * fresh look right before it acts.
- * @param message what status, event and log say of it
+ * Returns a step that makes one write or engine call. The step carries preconditions from this observation, which the
+ * controller compares with a fresh observation right before it acts.
+ * @param message the text for the status, the event and the log
  */
 export function planEffect(observation: Observation, effect: Effect, message: string, warning?: Warning): Step {
   return {
@@ -32,18 +32,24 @@ export function evidenceOf(observation: Observation): Evidence {
   };
 }
 
-/** What the operator has recorded of this cluster in an annotation of the StatefulSet; undefined where it cannot be read. */
+/**
+ * Returns the ledger, which is the operator's record of this cluster in an annotation of the StatefulSet. Returns
+ * undefined if it cannot be read.
+ */
 export function ledgerOf({ statefulSet }: Pick<Observation, "statefulSet">): Ledger | undefined {
   const reading = statefulSet?.ledger;
   return reading?.kind === "ledger" ? reading.ledger : undefined;
 }
 
-/** The observation's time as the API writes times. */
+/** Returns the time of the observation in the timestamp format of the API. */
 export function timeOf(observation: Observation): string {
   return new Date(observation.now).toISOString();
 }
 
-/** What the members run. `observation.engine` is what the spec asks for, which may wait for days. */
+/**
+ * Returns the engine that the members run. `observation.engine` is the one that the spec requests, and its rollout may
+ * be pending for days.
+ */
 export function runningEngine(observation: Pick<Observation, "statefulSet" | "engine">): Engine {
   const { engine } = observation;
   const { version = engine.version } = ledgerOf(observation) ?? {};

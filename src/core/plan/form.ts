@@ -29,7 +29,7 @@ import { minorVersionChanged } from "./restart.ts";
 import { blocked, type Step, type Unmet, waitOrBlocked } from "./step.ts";
 import { volumesThere } from "./volumes.ts";
 
-/** Brings the first StatefulSet into being, or the one that somebody deleted, at the size that it had. */
+/** Creates the first StatefulSet, or recreates a deleted one at its former size. */
 export function form(observation: Observation): Step {
   const foreign = foreignVolumes(observation);
   if (foreign) return blocked(foreign);
@@ -55,23 +55,27 @@ export function form(observation: Observation): Step {
 }
 
 /**
- * Where the StatefulSet alone went, in the middle of a stop with an archive, its members may be PASSIVE, and the jobs
- * suspended by this operator: that is undone as at the end of a start. Whether the next members still have what was done
- * since the archive, the cluster's id will tell; where none is known it was lost before, or nobody can say.
+ * Rebuilds the ledger of a deleted StatefulSet. If it was deleted in the middle of a stop with an archive, the members
+ * may be PASSIVE and the jobs suspended by the operator. Both are undone as at the end of a start. The cluster ID will
+ * show whether the next members still have the state that is newer than the archive. If no ID is known, that state was
+ * lost earlier, or its fate cannot be determined.
  */
 function reopen(observation: Observation, remembered: Memory, start: Reopening): Ledger {
   const alive = observation.pods.some((pod) => !pod.terminating);
-  // Members that are all new run what is asked for by now, and an archive may be of another version.
+  // If all members are new, they run the version in the current spec. An archive may have another version.
   const known = alive ? remembered : { ...remembered, version: observation.engine.version };
   const lost = remembered.archive && remembered.clusterId === undefined && usesArchive(observation);
-  // Those that are leaving hand over what they hold to new members, suspended jobs too.
+  // Terminating members hand their data over to the new members, including suspended jobs.
   const handsOver = !lost && observation.pods.length + observation.earlierPods.length > 0;
   const goesOn = remembered.suspended.length > 0 && (alive || handsOver);
   if (goesOn) return restoreStopped(known, { ...start, alive: true });
   return lost ? reopenLost(known, start) : reopenLedger(known, start);
 }
 
-/** The members' own volumes have their state: exactly these come back, all with their volumes, and go on together. */
+/**
+ * Recreates a cluster whose state is on the members' volumes. Exactly the same members must come back, each with its
+ * volume, and they resume together.
+ */
 function comeBack(observation: Observation, remembered: Memory, start: Reopening): Step {
   const missing = firstUnmet(observation, [volumesThere(remembered.size)]);
   if (missing) return waitOrBlocked(missing);
@@ -86,7 +90,7 @@ function comeBack(observation: Observation, remembered: Memory, start: Reopening
   );
 }
 
-/** Which jobs the volumes hold nobody remembers: with another minor version they would be lost without a word. */
+/** There is no record of which jobs the volumes hold, and another minor version would lose them silently. */
 function lineOfVolumes(observation: Observation, { version }: Memory): Unmet | undefined {
   if (lineOf(observation.engine.version) === lineOf(version)) return undefined;
   return {
@@ -97,7 +101,10 @@ function lineOfVolumes(observation: Observation, { version }: Memory): Unmet | u
   };
 }
 
-/** It was stopped with an archive: it is a stopped cluster again, and started like one. */
+/**
+ * Recreates a cluster that was stopped with an archive. It becomes a stopped cluster again and is started like any
+ * other.
+ */
 function comeBackStopped(observation: Observation, remembered: Memory, start: Reopening): Step {
   const missing = firstUnmet(observation, [archiveVolumeThere]);
   if (missing) return waitOrBlocked(missing);
@@ -107,8 +114,9 @@ function comeBackStopped(observation: Observation, remembered: Memory, start: Re
 }
 
 /**
- * Waits for the first view of full size; until then clients are kept out, so the size may still change both ways. Once
- * that view is there it is recorded first, whatever the spec says by now: from then on members leave one by one.
+ * Waits for the first view that contains all members. Clients are blocked until then, so the size can still change in
+ * both directions. Once that view exists, it is recorded first, whatever the spec says by now. From then on, members
+ * leave one at a time.
  */
 export function continueForm(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const unmet = healthy(observation);
@@ -129,13 +137,17 @@ export function continueForm(observation: Observation, ledger: Ledger, operation
   return waitOrBlocked(unmet);
 }
 
-/** Of a cluster that has no past, who it is is written down with it: there is nothing to compare that with. */
+/**
+ * For a cluster without history, the identity is recorded in the same write, because there is nothing to compare it
+ * with.
+ */
 function finishForm(observation: Observation, ledger: Ledger, { to }: LedgerOperation): Step {
   const { jobs } = observation;
   const hasPast = [ledger.formedSize, ledger.clusterId, ledger.members, ledger.unsaved, ledger.stateLost].some(
     (fact) => fact !== undefined,
   );
-  // Its id comes with the second reading of the jobs, in a second. Where they cannot be read at all, nothing waits for them.
+  // The cluster ID arrives with the second read of the job list, about a second later. If the jobs cannot be read at
+  // all, do not wait for them.
   const unheard = !hasPast && jobs?.known === false && jobs.unconfirmed && firstUnmet(observation, [jobsKnown]);
   if (unheard) return waitOrBlocked(unheard);
   const formed = finishOperation(ledger, to, timeOf(observation));
@@ -144,8 +156,9 @@ function finishForm(observation: Observation, ledger: Ledger, { to }: LedgerOper
 }
 
 /**
- * The first template may be one that no member can start from (a wrong image, more memory than any node has). Nothing has
- * formed, so another one needs no order and no whole view; but every pod must have it before the forming can end.
+ * Applies a changed template during the bootstrap. The first template may be unusable, for example because of a wrong
+ * image or more memory than any node has. No cluster has formed yet, so pods can be replaced in any order and without a
+ * complete view. Every pod must have the new template before the bootstrap can finish.
  */
 function formOfOtherPods(observation: Observation, ledger: Ledger, unmet: Unmet | undefined): Step | undefined {
   const outdated = outdatedPods(observation)[0];
@@ -162,7 +175,10 @@ function formOfOtherPods(observation: Observation, ledger: Ledger, unmet: Unmet 
   return planEffect(observation, { kind: "DeletePod", name, uid }, `replacing ${name}: no cluster has formed yet`);
 }
 
-/** A claim with another cluster's stamp holds somebody's data: never mounted by guess, nor silently passed over. */
+/**
+ * A PVC that carries the record of another cluster holds that cluster's data. It must be neither mounted on a guess nor
+ * silently ignored.
+ */
 function foreignVolumes(observation: Observation): Unmet | undefined {
   const foreign = observation.claims.filter((c) => !isOfThisCluster(c, observation) && c.stamp !== undefined);
   if (foreign.length === 0) return undefined;

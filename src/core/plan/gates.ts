@@ -17,10 +17,16 @@ import { setActiveCommand, setActiveFromOutside } from "./set-active.ts";
 import { isSidecarExcused } from "./sidecars.ts";
 import type { Unmet } from "./step.ts";
 
-/** A named condition of a step: undefined when met, else what it saw, what it needs and what helps. */
+/**
+ * A named precondition of a step. It returns undefined if it passes. Otherwise it returns what it observed, what it
+ * needs and the remedy.
+ */
 export type Gate = (observation: Observation) => Unmet | undefined;
 
-/** The first gate that does not hold. Order matters: the most basic reason is the one a person should read. */
+/**
+ * Returns the blocker of the first gate that fails. The order matters, because the user should see the most basic
+ * reason.
+ */
 export function firstUnmet(observation: Observation, gates: readonly Gate[]): Unmet | undefined {
   for (const gate of gates) {
     const unmet = gate(observation);
@@ -31,7 +37,7 @@ export function firstUnmet(observation: Observation, gates: readonly Gate[]): Un
 
 const waitForIt = "no action needed: it ends by itself";
 
-/** Every expected pod is there, runs and is ready. */
+/** Every expected pod exists, is running and is ready. */
 export const podsReady: Gate = (observation) => {
   const unreachable = expectedUnreachable(observation);
   if (unreachable) return unreachable;
@@ -48,16 +54,19 @@ export const podsReady: Gate = (observation) => {
   };
 };
 
-/** Pods of one template mostly lack the same. */
+/** Groups pods by their problem, because pods of one template usually fail for the same reason. */
 function grouped(unready: readonly UnreadyPod[]): string {
   const byText = groupBy(unready, ({ observed }) => observed);
   return [...byText].map(([observed, those]) => `${those.map(({ pod }) => pod).join(", ")}: ${observed}`).join("; ");
 }
 
-/** Every expected member answered within the last few seconds. Unknown is not down: it means hold. */
+/**
+ * Every expected member has responded within the last few seconds. An unresponsive member is not assumed to be down, so
+ * the operator waits.
+ */
 const allKnown: Gate = (observation) => allKnownBut([])(observation);
 
-/** @param excused pods that need not answer. */
+/** @param excused pods that need not respond */
 function allKnownBut(excused: readonly PodFacts[]): Gate {
   return (observation) => {
     const silent = expectedPods(observation, excused).flatMap((pod) => {
@@ -76,10 +85,12 @@ function allKnownBut(excused: readonly PodFacts[]): Gate {
   };
 }
 
-/** One undivided view of exactly the expected pods, one master: nobody joining, nobody missing, nobody foreign. */
+/**
+ * The members form one view of exactly the expected pods, with one master. No member is joining, missing or foreign.
+ */
 const oneWholeView: Gate = (observation) => oneViewBut([])(observation);
 
-/** @param excused pods that must not be in the view. */
+/** @param excused pods that must not be in the view */
 function oneViewBut(excused: readonly PodFacts[]): Gate {
   return (observation) => {
     const views = membershipViews(observation);
@@ -120,14 +131,17 @@ function divided(views: Views): Unmet {
   };
 }
 
-/** All pods but those that are no members answer. */
+/** All pods respond, except those that are not members. */
 export const othersKnown: Gate = (observation) => allKnownBut(nonMembers(observation))(observation);
 
-/** All pods but those that are no members answer, are one view and are safe. */
+/** All pods except those that are not members respond, form one view and are safe. */
 export const othersWhole: Gate = (observation) =>
   firstUnmet(observation, [othersKnown, oneViewBut(nonMembers(observation)), safe]);
 
-/** The state that a cluster at work has. Any other was set by a user with the engine's tools, or by this operator for a stop. */
+/**
+ * The cluster state is ACTIVE. Any other state was set either by the user with the engine's tools or by the operator
+ * for a stop.
+ */
 export const clusterActive: Gate = (observation) => {
   const states = new Set(observation.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
   if (states.size === 1 && states.has("ACTIVE")) return undefined;
@@ -147,7 +161,10 @@ function changing(observed: string): Unmet {
   return { check: "ClusterStateChanging", observed, needed: "cluster state ACTIVE", remedy: waitForIt };
 }
 
-/** A member that shuts down says so before anything else shows it: a cache of pods may not know yet. */
+/**
+ * No member is shutting down. A member reports its shutdown before anything else shows it, and the pod cache may lag
+ * behind.
+ */
 export const noMemberLeaving: Gate = (observation) => {
   const leaving = observation.members.filter((m) => m.known && m.nodeState !== "ACTIVE").map((m) => m.pod);
   if (leaving.length === 0) return undefined;
@@ -159,7 +176,10 @@ export const noMemberLeaving: Gate = (observation) => {
   };
 };
 
-/** Every backup is in place, as every member says of itself (the engine's answer is local to the member asked). */
+/**
+ * All partition backups are in place. Every member must confirm this, because the engine's response covers only the
+ * queried member.
+ */
 export const safe: Gate = (observation) => {
   const unsafe = observation.members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length === 0) return undefined;
@@ -171,7 +191,7 @@ export const safe: Gate = (observation) => {
   };
 };
 
-/** Pods that a smaller StatefulSet has let go are really gone. */
+/** The pods that a scale-down removed no longer exist. */
 export const surplusGone: Gate = (observation) => {
   const replicas = observation.statefulSet?.replicas ?? 0;
   const surplus = observation.pods.filter((pod) => pod.ordinal >= replicas).map((pod) => pod.name);
@@ -186,7 +206,10 @@ export const surplusGone: Gate = (observation) => {
   };
 };
 
-/** Every expected pod exists and is not on its way out; whether it is ready is another question (a PASSIVE one may not be). */
+/**
+ * Every expected pod exists and is not terminating. Readiness is not required, because a PASSIVE member may not be
+ * ready.
+ */
 const podsPresent: Gate = (observation) => {
   const expected = observation.statefulSet?.replicas ?? 0;
   const unreachable = expectedUnreachable(observation);
@@ -201,10 +224,13 @@ const podsPresent: Gate = (observation) => {
   };
 };
 
-/** Every expected member is there and sees the same members. */
+/** Every expected member is present and sees the same members. */
 export const whole: readonly Gate[] = [podsPresent, surplusGone, allKnown, oneWholeView];
 
-/** Members that start wait for ACTIVE before they join, so that this comes first: it is what a person can change. */
+/**
+ * Fails if the whole cluster is in a state other than ACTIVE. This gate comes first, because starting members wait for
+ * ACTIVE before they join, and the state is what the user can change.
+ */
 const notPassive: Gate = (observation) => {
   const states = new Set(observation.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
   const changed = states.size === 1 && !states.has("ACTIVE") && !states.has("IN_TRANSITION");
@@ -221,7 +247,10 @@ export const settled: readonly Gate[] = [
   noMemberLeaving,
 ];
 
-/** Every member is there, agrees with the others, works, and can be lost: what most steps need, and what Ready says. */
+/**
+ * Every member is present, agrees with the others, is active, and can be lost without data loss. Most steps require
+ * this, and the Ready condition reports it.
+ */
 export const healthy: Gate = oncePerObservation((observation) => firstUnmet(observation, [...settled, safe]));
 
 export function isHealthy(observation: Observation): boolean {
@@ -229,8 +258,8 @@ export function isHealthy(observation: Observation): boolean {
 }
 
 /**
- * All members at work; or, where some were lost and may not come back soon, one undivided view of more than half of what the cluster
- * was: jobs that this operator has suspended need not wait for the others.
+ * Passes if the cluster is healthy, or if one undivided view holds more than half of the former members. Lost members
+ * may not come back soon, and jobs that the operator suspended need not wait for them.
  */
 export function whyNotAtWork(observation: Observation, { quorumBase }: Ledger): Unmet | undefined {
   const unmet = healthy(observation);
@@ -239,10 +268,12 @@ export function whyNotAtWork(observation: Observation, { quorumBase }: Ledger): 
   return there >= majorityOf(quorumBase) ? undefined : unmet;
 }
 
-/** No pod's node has stopped answering: what is not heard of there may run. */
+/** No pod is on an unresponsive node. A member on such a node may still be running. */
 export const everybodyReachable: Gate = (observation) => unreachableAmong(observation.pods, observation);
 
-/** As `everybodyReachable`, with pods of an earlier StatefulSet that keep expected ones from being made. */
+/**
+ * Like `allNodesReachable`, but also covers pods of a previous StatefulSet that block the creation of expected pods.
+ */
 function expectedUnreachable(observation: Observation): Unmet | undefined {
   const replicas = observation.statefulSet?.replicas ?? 0;
   const inTheWay = observation.earlierPods.filter((pod) => pod.ordinal < replicas);
@@ -254,7 +285,7 @@ export function unreachableAmong(pods: readonly EarlierPod[], observation: Obser
   return lost.length > 0 ? nodeUnreachable(lost, observation) : undefined;
 }
 
-/** A replacement pod may still join: it is waited for before another member is removed. */
+/** A replacement pod may still join, so wait for it before removing another member. */
 export const noMemberJoining: Gate = (observation) => {
   const coming = expectedSeats(observation).filter((seat) => seat.phase === "Starting" && seat.membership === "None");
   if (coming.length === 0) return undefined;
@@ -267,7 +298,10 @@ export const noMemberJoining: Gate = (observation) => {
   };
 };
 
-/** All that are members are at work, whole and safe; pods that are no members take nothing with them. */
+/**
+ * All actual members are active, form one view and are safe. Pods that are not members are ignored, because they hold
+ * no data.
+ */
 export const othersHealthy: Gate = oncePerObservation((observation) =>
   firstUnmet(observation, [everybodyReachable, surplusGone, othersWhole, clusterActive, noMemberLeaving]),
 );
@@ -278,7 +312,9 @@ function expectedPods(observation: Observation, excused: readonly PodFacts[] = [
   return observation.pods.filter((pod) => pod.ordinal < replicas && !excused.includes(pod));
 }
 
-/** Beyond its grace period and still there: the kubelet that should have ended it does not answer. */
+/**
+ * If a pod still exists this long after its grace period, the kubelet that should have terminated it is not responding.
+ */
 const unreachableAfter: Millis = 60_000;
 
 export function isOutOfReach(pod: EarlierPod, { now }: Observation): boolean {
@@ -297,7 +333,10 @@ function nodeUnreachable(lost: readonly EarlierPod[], { cluster }: Observation):
   };
 }
 
-/** No eviction can take a second member while the operator takes one: the budget is 0 and the API server judges by it. */
+/**
+ * The PodDisruptionBudget allows no disruption and the API server enforces it. An eviction then cannot take a second
+ * member while the operator removes one.
+ */
 export const evictionsBlocked: Gate = ({ budget }) => {
   if (budget?.maxUnavailable === 0 && budget.inForce) return undefined;
   return {
@@ -309,9 +348,10 @@ export const evictionsBlocked: Gate = ({ budget }) => {
 };
 
 /**
- * The jobs of the member that left last run again. A second one that leaves before asks a job that waits for its start to end, and the
- * engine forgets that only in part: the job takes a last snapshot as soon as it runs, and hangs for good (seen on 4.5.4;
- * `MasterJobContext` of 5.5.0 has the same lines).
+ * The jobs have restarted after the previous member left. If a second member leaves earlier, the engine requests the
+ * termination of a job that is still waiting to start, and later clears that request only in part. The job then takes a
+ * terminal snapshot as soon as it runs, and hangs forever (observed on 4.5.4; `MasterJobContext` has the same code in
+ * 5.5.0).
  */
 export const jobsStarted: Gate = (observation) => {
   const starting = startingJobs(observation);
@@ -324,7 +364,7 @@ export const jobsStarted: Gate = (observation) => {
   };
 };
 
-/** Two equal lists of the jobs from the same cluster. */
+/** Two reads of the job list from the same cluster agree. */
 export const jobsKnown: Gate = (observation) => {
   const { jobs } = observation;
   if (jobs?.known) return undefined;
@@ -338,10 +378,10 @@ export const jobsKnown: Gate = (observation) => {
   };
 };
 
-/** How many members each job needs to start again is known. */
+/** The number of members that each job needs to restart is known. */
 export const quorumsKnown: Gate = (observation) => quorumsKnownBut([])(observation);
 
-/** @param excused ids of jobs whose quorum is set anew. */
+/** @param excused IDs of the jobs whose quorum is being refreshed */
 export function quorumsKnownBut(excused: readonly string[]): Gate {
   return (observation) => {
     const unread = withoutKnownQuorum(observation).filter((job) => !excused.includes(job.id));

@@ -13,8 +13,8 @@ import { type Step, waitOrBlocked } from "./step.ts";
 import { jobsWouldStrand } from "./suspend-jobs.ts";
 
 /**
- * Adds all new members in one write: one batch is one restart of each job. Seed: "ensure there is no split-brain
- * condition at the moment you are introducing new members", else both halves may grow past half.
+ * Adds all new members in one write, so that each job restarts only once. The cluster must not be split when members
+ * are added, because both sides could otherwise grow to more than half of the former size.
  */
 export function grow(observation: Observation, ledger: Ledger, target: number): Step {
   const unmet = healthy(observation) ?? placesKnown(observation, target);
@@ -29,17 +29,18 @@ export function grow(observation: Observation, ledger: Ledger, target: number): 
 }
 
 /**
- * Takes back new pods that never joined when the user no longer wants them, or when the others have fallen apart meanwhile, one at a time:
- * a member that joins at the very moment of the write is then one graceful leave, not several at once.
- * @returns undefined where none is to go, or it may have joined
+ * Removes new pods that never joined, if the user no longer wants them or if the existing members have split in the
+ * meantime. Pods are removed one at a time, so that a member that joins at the moment of the write causes one graceful
+ * leave instead of several at once.
+ * @returns undefined if no pod is to be removed, or if the pod may have joined
  */
 export function withdraw(observation: Observation, ledger: Ledger): Step | undefined {
   const size = observation.statefulSet?.replicas ?? 0;
   const { formedSize: before = size } = ledger;
   const isWanted = desiredReplicas(observation.cluster.spec) >= size && !isStopRequested(observation);
   if ((isWanted && !isDivided(observation, before)) || !isNoMember(observation, before)) return undefined;
-  // It may have been a member for a while and gone again: a job that has seen so many would never start with fewer. Where the growth is
-  // only put off until the sides have merged, that is no matter.
+  // The pod may have been a member briefly, and a job that saw the larger cluster would never start with fewer members.
+  // This does not matter if the scale-up is only postponed until the sides have merged.
   const left = isStopRequested(observation) ? before : Math.max(desiredReplicas(observation.cluster.spec), before);
   const survives = (seen: Observation) => jobsWouldStrand(seen, left, suspendedJobs(ledger));
   const unmet = firstUnmet(observation, [everybodyReachable, ...(isWanted ? [] : [jobsKnown, survives])]);
@@ -53,7 +54,7 @@ export function withdraw(observation: Observation, ledger: Ledger): Step | undef
   );
 }
 
-/** Those who were there before have fallen apart: whoever joins now may make either side more than half. */
+/** Whether the original members have split. A member that joins now could give either side a majority. */
 function isDivided(observation: Observation, before: number): boolean {
   const old = observation.pods.filter((pod) => pod.ordinal < before).map((pod) => pod.name);
   return (
@@ -62,8 +63,8 @@ function isDivided(observation: Observation, before: number): boolean {
 }
 
 /**
- * The last pod's member is in nobody's view, as every old member says. Their views may hold none but pods of smaller ordinal:
- * an address that is not among the pods we see may be the last pod's, when the cache of pods lags.
+ * Whether every original member confirms that the last pod is not in its view. The views may contain only pods with a
+ * lower ordinal, because an unknown address could belong to the last pod if the pod cache lags.
  */
 function isNoMember(observation: Observation, before: number): boolean {
   const { pods, statefulSet } = observation;

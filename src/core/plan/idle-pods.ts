@@ -1,3 +1,5 @@
+/** Gates for saving or scaling down a cluster in which some pods are not members and therefore hold no data. */
+
 import { label } from "../../api/names.ts";
 import { countText } from "../evidence/amounts.ts";
 import type { Observation } from "../evidence/observation.ts";
@@ -22,16 +24,17 @@ import { identityNow } from "./members.ts";
 import { tooManyMissing } from "./missing-members.ts";
 
 /**
- * What taking the last member away needs: everybody settled and safe; where one of those that are to go is no member,
- * all others at work, and everybody who stays among them.
+ * Returns the gates for removing the last member. Normally the whole cluster must be healthy. If one of the pods to be
+ * removed is not a member, all actual members must be healthy, and they must include every pod that stays.
  */
 export function leavingGates(observation: Observation, target: number): readonly Gate[] {
   return anyCannotJoin(observation, target) ? [othersHealthy, noMemberJoining, staysReady(target)] : [healthy];
 }
 
 /**
- * A save would miss nothing without it: it is no member. Nor is one on a node that does not report, where others that were there before live on
- * and no more went than there are backups. Only a deletion does not wait for it: that has its time, after which nothing would be saved.
+ * Whether a save loses nothing without this pod, because the pod is not a member. That also applies to a pod on an
+ * unresponsive node, if earlier members survive and no more members were lost than there are partition backups. Only a
+ * deletion skips such a pod, because nothing would be saved after its deadline.
  */
 export function isExcludedFromBackup(seat: Seat, observation: Observation): boolean {
   if (cannotJoin(seat)) return true;
@@ -43,16 +46,22 @@ export function isExcludedFromBackup(seat: Seat, observation: Observation): bool
   return isOutOfReach(pod, observation) && membership === "None";
 }
 
-/** All members settled and safe, as a save needs them; or those that there are, where the absent would miss nothing. */
+/**
+ * All members are healthy, as a save requires. If the absent pods hold no data, it is enough that the present members
+ * are healthy.
+ */
 export const savable: Gate = (observation) => {
   const others = [surplusGone, othersWhole, clusterActive, noMemberLeaving];
   return withoutAbsent(observation, [healthy], others);
 };
 
-/** The same of members that stand still. */
+/** Like `readyToSave`, for a cluster that is quiesced. */
 export const savableStill: Gate = (observation) => withoutAbsent(observation, whole, [surplusGone, othersWhole]);
 
-/** Everybody else must be in the one view, and these more than half of what the cluster was: any other half may have the state, too. */
+/**
+ * Applies the relaxed gates if some pods are excluded from the save. All other pods must be in one view and make up
+ * more than half of the former cluster, because otherwise the other half could have the state too.
+ */
 function withoutAbsent(observation: Observation, all: readonly Gate[], others: readonly Gate[]) {
   const unmet = firstUnmet(observation, all);
   const replicas = observation.statefulSet?.replicas ?? 0;

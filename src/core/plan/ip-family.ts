@@ -2,7 +2,7 @@ import { editCommand } from "../evidence/commands.ts";
 import { runningFamily } from "../evidence/ip-families.ts";
 import type { Gate } from "./gates.ts";
 
-/** Members are not stopped for an IP family with which they could not start again. */
+/** Prevents stopping the members for an IP family with which they could not start again. */
 export const ipFamilyAvailable: Gate = (observation) => {
   const { cluster, pods, serviceFamilies } = observation;
   const wanted = cluster.spec.network.ipFamily ?? "IPv4";

@@ -14,8 +14,8 @@ import { isOfThisCluster, jobsToComeBack, vanishedNow } from "./vanished.ts";
 export const nothingRemembered: JobMemory = { waiting: [], vanished: [] };
 
 /**
- * Keeps the ledger's memory of jobs up to date: one write where what is seen differs from it. It holds up nothing that is
- * under way, and decides nothing but what may be forgotten.
+ * Keeps the job records in the ledger up to date, with one write whenever the observation differs from them. It never
+ * blocks an operation, and it decides only which records can be dropped.
  */
 export function keepJobMemory(observation: Observation, ledger: Ledger): Step | undefined {
   const before = ledger.jobs ?? nothingRemembered;
@@ -24,12 +24,12 @@ export function keepJobMemory(observation: Observation, ledger: Ledger): Step | 
   const jobs = isEmpty(now) ? undefined : sorted(now);
   const stops = isStopRequested(observation) || needsFullRestart(observation);
   const isNews = unnoted(now).some((id) => !unnoted(before).includes(id));
-  // An acceptance that a stop is asked for with is the stop's.
+  // An acceptance that was given together with a stop request belongs to the stop.
   const next = { ...rememberJobs(ledger, jobs), ...(isNews && !stops && acceptedBeforeNews(observation, ledger)) };
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, changeOf(before, now));
 }
 
-/** Jobs of which somebody is to take note: what `takeNoteOfJobs` takes away. */
+/** Returns the IDs of the jobs that the user must acknowledge. `takeNoteOfJobs` removes these records. */
 function unnoted({ waiting, vanished }: JobMemory): string[] {
   return [...waiting.filter(({ snapshots }) => snapshots.length === 0), ...vanished].map(({ id }) => id);
 }
@@ -37,7 +37,8 @@ function unnoted({ waiting, vanished }: JobMemory): string[] {
 function memoryNow(observation: Observation, ledger: Ledger, before: JobMemory): JobMemory {
   const views = membershipViews(observation);
   const view = undividedView(views);
-  // A divided cluster is not settled, whatever was seen before; what its sides say of jobs is no news of the whole.
+  // A split cluster is not settled, whatever was observed before. The job lists of its sides do not describe the whole
+  // cluster.
   if (!view) return views.views.length > 1 ? withSettled(before, undefined) : before;
   if (!isOfThisCluster(observation, ledger)) return before;
   const whole = isHealthy(observation);
@@ -57,8 +58,8 @@ function memoryNow(observation: Observation, ledger: Ledger, before: JobMemory):
 }
 
 /**
- * It went on, took a snapshot, and lost a member once more before all of them had been seen together: it still waits, for a
- * person where nothing tells whether somebody has suspended it.
+ * Handles a job that resumed, took a snapshot, and lost another member before all members were observed together. The
+ * job keeps waiting. If it is unclear whether the user suspended it, it waits for the user's decision.
  */
 function suspendedAgain(waiting: WaitingJob, observation: Observation, missing: boolean): WaitingJob {
   const job = jobById(observation, waiting.id);
@@ -68,20 +69,24 @@ function suspendedAgain(waiting: WaitingJob, observation: Observation, missing: 
 }
 
 /**
- * Judged only where all members are one view: a silent part of the cluster may have a copy. Forgotten are jobs that run,
- * have ended or are gone, are damaged, or have run since and were suspended by somebody.
+ * Whether the job is still waiting to be resumed. This is evaluated only when all members form one view, because an
+ * unresponsive part of the cluster may have a copy of the job. A record is dropped if the job is running, has ended, is
+ * gone or is damaged, or if it has run since and the user suspended it.
  */
 function waitsOn(waiting: WaitingJob, observation: Observation): boolean {
   const job = jobById(observation, waiting.id);
   if (!job || job.status === "RUNNING" || hasEnded(job)) return false;
   if (job.status !== "SUSPENDED") return true;
   if (job.suspension) return false;
-  // A side that was asked to suspend it and never heard again: this may be its copy.
+  // A side of a split was told to suspend the job and never responded again, so this may be that side's copy.
   const unheard = (waiting.asked?.length ?? 0) > waiting.snapshots.length;
   return waiting.snapshots.length === 0 || unheard || standsOn(job, waiting);
 }
 
-/** Runs without auto-scaling, is suspended, somebody on whom it ran is missing, and it is not us who suspended it. */
+/**
+ * Returns the jobs that the engine suspended because of a member loss. Such a job has no auto-scaling, a member that it
+ * ran on is missing, and the operator did not suspend it.
+ */
 function suspendedByLoss(observation: Observation, ledger: Ledger, before: JobMemory, view: View): WaitingJob[] {
   const others = [...before.waiting, ...suspendedJobs(ledger)].map((job) => job.id);
   const jobs = observation.jobs?.known ? observation.jobs.jobs : [];
@@ -98,9 +103,9 @@ function suspendedByLoss(observation: Observation, ledger: Ledger, before: JobMe
 }
 
 /**
- * What a stop of the whole cluster leaves in mind: all jobs that are to come back; and those without auto-scaling that ran,
- * because the engine has them suspended when it starts again (seen on real engines). By the snapshot that they have taken
- * for the stop it shows later that nobody else did it.
+ * Returns the job records to keep when the whole cluster stops. They list all jobs that are expected to come back. They
+ * also list the running jobs without auto-scaling, because the engine leaves those suspended after the restart
+ * (observed on real engines). The snapshot taken for the stop later proves that the user did not suspend them.
  */
 export function jobsAfterStop(observation: Observation, ledger: Ledger): JobMemory | undefined {
   const before = ledger.jobs ?? nothingRemembered;
@@ -118,21 +123,27 @@ export function jobsAfterStop(observation: Observation, ledger: Ledger): JobMemo
 }
 
 /**
- * What outlasts a stop of the whole cluster. Its old members would all count as lost afterwards, and a job that its
- * user had suspended just before as suspended by that.
+ * Drops the records that refer to members, which do not outlive a stop of the whole cluster. Otherwise all old members
+ * would count as lost, and a job that the user had just suspended would count as suspended by that loss.
  */
 export function withoutMembers({ unscaled: _, settled: __, ...memory }: JobMemory): JobMemory {
   return memory;
 }
 
-/** For a job that was never remembered: it began to run a moment before the loss, or the operator was away. */
+/**
+ * The maximum age of a suspension that is attributed to a member loss if the job has no record. That happens if the job
+ * started just before the loss, or if the operator was down.
+ */
 const freshMillis: Millis = 300_000;
 
 function isFreshLoss(job: JobFacts, { now }: Observation): boolean {
   return wasLossSuspended(job) && now - (job.recordedAt ?? 0) < freshMillis;
 }
 
-/** It began to run a moment before a member was lost, and is on its way to being suspended for that: nobody has kept it in mind yet. */
+/**
+ * Returns the jobs that started just before a member was lost and are now being suspended because of it. They have no
+ * record yet.
+ */
 function movedByLoss(observation: Observation, members: readonly string[], view: View): JobMemory["unscaled"] {
   const jobs = observation.jobs?.known ? observation.jobs.jobs : [];
   const moving = jobs.filter(
@@ -143,8 +154,9 @@ function movedByLoss(observation: Observation, members: readonly string[], view:
 }
 
 /**
- * A job that has neither run on nor been suspended after a loss (the engine takes some seconds over it) is kept with the
- * members on whom it ran. One that was suspended a while ago, and all of these are there, was suspended by its user.
+ * Updates the record of jobs without auto-scaling. After a member loss the engine takes some seconds to restart or
+ * suspend a job, and during that time the job stays recorded with the members that it ran on. A job that was suspended
+ * a while ago, with all of these members present, was suspended by the user.
  */
 function unscaledNow(
   observation: Observation,
@@ -166,7 +178,10 @@ function unscaledNow(
   return { members: view.members.map((member) => member.uuid).sort(), jobs: idsOf(running) };
 }
 
-/** The members were asked a moment before the jobs: a suspension may be news of a loss that they have not told of. */
+/**
+ * Members are polled before jobs, so a suspension can show before the member loss that caused it. Wait this long before
+ * attributing it to the user.
+ */
 const newsMillis: Millis = 60_000;
 
 function stands({ recordedAt, suspension }: JobFacts, { now }: Observation): boolean {
@@ -179,10 +194,11 @@ function settledNow(
   view: View,
   whole: boolean,
 ): JobMemory["settled"] {
-  // In the order in which they joined: one with a volume that went and came back has its old id, and is the last.
+  // Keep the join order. A member with a volume that left and came back has its old UUID, but it is now the last in the
+  // list.
   const members = view.members.map((member) => member.uuid);
   const same = before !== undefined && before.members.join() === members.join();
-  // In the future: by a clock that has been set back since.
+  // A timestamp in the future means that the clock has been set back since.
   if (same && Date.parse(before.since) <= observation.now) return before;
   return whole ? { since: timeOf(observation), members } : undefined;
 }
@@ -207,7 +223,7 @@ function isEmpty({ waiting, unscaled, vanished, stopped = [] }: JobMemory): bool
   return waiting.length === 0 && vanished.length === 0 && unscaled === undefined && stopped.length === 0;
 }
 
-/** The same memory as the same text. */
+/** Sorts the records, so that equal records serialize to the same text. */
 function sorted({ waiting, unscaled, vanished, stopped = [], settled: since }: JobMemory): JobMemory {
   return {
     waiting: [...waiting].sort(byId),
@@ -222,7 +238,7 @@ function byId(a: { readonly id: string }, b: { readonly id: string }): number {
   return a.id < b.id ? -1 : 1;
 }
 
-/** What a person should read of it. */
+/** Describes the change for the user. */
 function changeOf(before: JobMemory, now: JobMemory): string {
   const gone = now.vanished.filter((job) => !before.vanished.some((each) => each.id === job.id));
   if (gone.length > 0) return `the engine no longer knows these jobs: ${gone.map(nameAndId).join(", ")}`;

@@ -5,29 +5,37 @@ import { isOfOtherLine } from "./archive-restore.ts";
 import { ledgerOf } from "./evidence.ts";
 import type { Gate } from "./gates.ts";
 
-/** Kubernetes refuses an object with more than 256 KiB of annotations; the other ones are small. */
+/** Kubernetes rejects an object with more than 256 KiB of annotations. The other annotations are small. */
 const mostBytes = 250_000;
-/** Of a job's id, quorum and field names, in the list of those that were suspended and in that of the archive. */
+/**
+ * The size of a job's ID, quorum and field names, in both the list of suspended jobs and the job list of the archive.
+ */
 const bytesOfJob = 150;
-/** The same again of one that neither runs nor rests: it is listed once more, with its last snapshot, where it is not waited for. */
+/**
+ * A job that is neither running nor suspended counts twice. If the stop skips it, it is listed once more, with its last
+ * snapshot.
+ */
 const timesListed = ({ status }: JobFacts) => (status === "RUNNING" || status === "SUSPENDED" ? 1 : 2);
 
 const bytesOf = (list: readonly object[] = []) => Buffer.byteLength(JSON.stringify(list));
 
-/** A stop writes each job into the ledger: that must not be refused when the cluster stands still already. */
+/**
+ * A stop records every job in the ledger. This gate checks the size in advance, so that the write is not rejected when
+ * the cluster is already quiesced.
+ */
 export const ledgerHasRoom: Gate = (observation) => {
   const jobs = unfinishedJobs(observation);
   const { jobs: memory, operation, version = observation.engine.version } = ledgerOf(observation) ?? {};
-  // The next start lists by name what is to be submitted again.
+  // The next start lists the names of the jobs that must be resubmitted.
   const timesNamed = isOfOtherLine(observation, { version }) ? 2 : 1;
   const listed = jobs.reduce((sum, job) => {
     const name = Buffer.byteLength(JSON.stringify(job.name ?? ""));
     return sum + timesListed(job) * (bytesOfJob + timesNamed * name);
   }, 0);
-  // The archive's list repeats why some of them wait.
+  // The job list of the archive repeats why some jobs are waiting.
   const reasons = bytesOf(memory?.waiting);
   const others = Buffer.byteLength(observation.statefulSet?.ledgerText ?? "") - bytesOf(operation?.busy);
-  // The archive's list has the statements of SQL jobs, and so has the next start.
+  // The job list of the archive contains the statements of SQL jobs, and so does the record of the next start.
   const statements = timesNamed * Buffer.byteLength(JSON.stringify([...recordedStatements(jobs).values()]));
   const bytes = others + reasons + listed + statements;
   if (bytes <= mostBytes) return undefined;

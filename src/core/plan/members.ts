@@ -14,9 +14,11 @@ import { acceptedBeforeNews } from "./part-lost.ts";
 import { type Step, waitOrBlocked } from "./step.ts";
 
 /**
- * Keeps in mind who the cluster is; the caller has seen it settled and safe. None of the last whole view left, another
- * cluster id, and no stop of ours in between: a cluster of the same name that has none of the jobs' state. Members alone
- * prove nothing: each may have been replaced in its turn while nobody looked.
+ * Records the identity of the cluster and detects a total loss. The caller has checked that the cluster is settled and
+ * safe.
+ * The state is lost if no member of the last complete view is left, the cluster ID has changed, and the operator did
+ * not stop the cluster in between. The new cluster then has the same name but none of the jobs' state. New members
+ * alone prove nothing, because they may have been replaced one at a time while the operator was not watching.
  */
 export function watchIdentity(observation: Observation, ledger: Ledger): Step | undefined {
   const noted = takeNoteOfLoss(observation, ledger);
@@ -27,11 +29,12 @@ export function watchIdentity(observation: Observation, ledger: Ledger): Step | 
   const sameGroups = now.groups === undefined || now.groups.join() === ledger.groups?.join();
   if (sameMembers && sameGroups && (clusterId === undefined || clusterId === ledger.clusterId)) return undefined;
   const survivors = now.members.some((uuid) => ledger.members?.includes(uuid));
-  // Who is missing tells of the jobs that were suspended by it (`job-memory.ts`): they are looked at first. A deletion has its time.
+  // The missing members identify the jobs that their loss suspended (src/core/plan/job-memory.ts), so read the jobs
+  // first. A deletion has a deadline and does not wait.
   const isDeleted = observation.cluster.metadata.deletionTimestamp !== undefined;
   if (survivors && !observation.jobs?.known && !isDeleted) return undefined;
-  // A cluster whose id was never heard is one of whose jobs nobody ever heard: nothing is known to be lost. Where the
-  // ledger was lost the members are not known, but status has kept the id.
+  // If the cluster ID was never read, its jobs were never read either, so nothing is known to be lost. If the ledger
+  // was lost, the members are unknown, but the status has kept the ID.
   if (survivors || ledger.clusterId === undefined) return remember(observation, ledger, now);
   const unheard = firstUnmet(observation, [jobsKnown]);
   if (unheard) return waitOrBlocked(unheard);
@@ -46,8 +49,9 @@ export function watchIdentity(observation: Observation, ledger: Ledger): Step | 
 }
 
 /**
- * Needs no whole view: what would make the cluster whole, a corrected spec say, may be waiting for just this. A stop that gives all up
- * anyway needs lose-data for itself, and takes note of the loss by it.
+ * Records the user's acknowledgment of a total loss. This does not need a complete view, because whatever would
+ * complete the cluster, such as a corrected spec, may be waiting for the acknowledgment. A stop that discards all state
+ * needs lose-data for itself, and that acknowledges the loss too.
  */
 export function takeNoteOfLoss(observation: Observation, ledger: Ledger): Step | undefined {
   const isForStop = isStopRequested(observation) && !keepsStateWhenStopped(observation);
@@ -57,7 +61,9 @@ export function takeNoteOfLoss(observation: Observation, ledger: Ledger): Step |
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss of state is confirmed");
 }
 
-/** Who the cluster is by this look; nobody where the members are not one view. */
+/**
+ * Returns the identity of the cluster in this observation. The member list is empty unless the members form one view.
+ */
 export function identityNow(observation: Observation): Identity {
   const { cluster, jobs } = observation;
   const view = undividedView(membershipViews(observation))?.members ?? [];
@@ -70,7 +76,10 @@ export function identityNow(observation: Observation): Identity {
   return { members, groups, clusterId: jobs?.known ? jobs.clusterId : undefined };
 }
 
-/** Members that are still to restart for them know nothing of other groups. Who was there before tells whether these are others. */
+/**
+ * Whether the configured partition groups are in effect. Members that have not restarted for a change yet do not know
+ * the new groups. The recorded groups of the surviving members show whether the groups have changed.
+ */
 function areInForce(observation: Observation, members: readonly string[], groups: readonly number[]): boolean {
   if (!needsFullRestart(observation)) return true;
   const { members: known = [], groups: before = [] } = ledgerOf(observation) ?? {};
@@ -85,8 +94,8 @@ function remember(observation: Observation, ledger: Ledger, now: Identity): Step
 }
 
 /**
- * The jobs that status last told of: the engine itself knows them no more. Where the loss came while a restore let them go
- * on, it may have told of none.
+ * Returns the jobs that the status last reported, because the engine no longer knows them. If the loss happened while a
+ * restore was resuming them, the status may have reported none.
  */
 function jobsBefore({ cluster }: Observation, { archive, lastOperation }: Ledger): string[] {
   const told = cluster.status?.jobs ?? [];

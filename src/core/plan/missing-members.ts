@@ -1,3 +1,7 @@
+/**
+ * Detects that more members were lost at once than there are partition backups, so that part of the data may be gone.
+ */
+
 import { keepsStateOnMemberVolumes } from "../../api/lossless-restart.ts";
 import { fewestBackups } from "../../api/map-backups.ts";
 import { backupsKept, fewBackupsText } from "../evidence/backups.ts";
@@ -12,8 +16,9 @@ import { acceptedBeforeNews } from "./part-lost.ts";
 import type { Step } from "./step.ts";
 
 /**
- * `backupCount` is that of jobs' state. Maps of users have what their own configuration says; who wants none for one of them
- * does without its entries.
+ * Returns the lowest number of partition backups that protects any data. `backupCount` applies to the state of jobs,
+ * while user maps have their own configuration. A map without backups is counted as having one, because its user has
+ * chosen to risk its entries.
  */
 function backupsOf({ cluster: { spec }, stateSize }: Observation, { groups }: Ledger): number {
   const hasMaps = stateSize?.known === true && stateSize.users;
@@ -23,8 +28,9 @@ function backupsOf({ cluster: { spec }, stateSize }: Observation, { groups }: Le
 }
 
 /**
- * Copies of an entry that can have gone with these members of the last whole view: a group that is lost as a whole takes one. Which of
- * them was sent away is not known, and others of its group may have been lost.
+ * Returns how many copies of an entry may have been lost with these members of the last complete view. A partition
+ * group that is lost entirely takes one copy. It is not known which member the operator removed, and other members of
+ * its group may have been lost.
  */
 export function copiesWith(gone: readonly string[], { members = [], groups, ...ledger }: Ledger): number {
   const lost = gone.length - sentAway(ledger);
@@ -34,21 +40,23 @@ export function copiesWith(gone: readonly string[], { members = [], groups, ...l
 }
 
 /**
- * More members missing from the one view than there are backups, while some that were there before live on. Seen only while it
- * lasts: members that were replaced one after the other look the same afterwards, and that costs nothing.
+ * Detects that more members are missing from the view than there are partition backups, while some earlier members
+ * survive. This is visible only while it lasts. Afterward it looks the same as members that were replaced one at a
+ * time, which loses nothing.
  */
 export function tooManyMissing(observation: Observation, ledger: Ledger): string | undefined {
   const { members = [], formedSize = 0, operation, changing } = ledger;
   const view = undividedView(membershipViews(observation))?.members ?? [];
   const backupCount = backupsOf(observation, ledger);
   const allowed = backupCount + sentAway(ledger);
-  // Until a start has ended, `formedSize` is that of the stop before it.
+  // Until a start has finished, `formedSize` is the size at the preceding stop.
   const formed = operation?.kind === "Start" ? operation.to : formedSize;
   const size = Math.min(members.length, formed, (operation ?? changing)?.replicas ?? formed);
   const gone = missingFrom(view, members);
   if (size - view.length <= allowed || gone.length === members.length) return undefined;
   if (copiesWith(gone, ledger) <= backupCount) return undefined;
-  // A pod that Kubernetes finds ready, and that neither we hear nor the others see, may be on another side of a split.
+  // A pod that is ready, but neither responds to the operator nor is seen by the other members, may be on another side
+  // of a split.
   const seen = view.map(({ address }) => ipOf(address));
   const silent = observation.pods.some(
     (pod) => pod.ready && !memberOfPod(observation, pod)?.known && !seen.includes(pod.address ?? ""),
@@ -57,36 +65,41 @@ export function tooManyMissing(observation: Observation, ledger: Ledger): string
   return `${size - view.length} of ${size} members were missing at once (seen ${timeOf(observation)}), ${fewBackupsText(backupCount)}`;
 }
 
-/** One that was sent away has handed over first what it held. */
+/** Returns the number of members that the operator is removing. Such a member hands over its data before it leaves. */
 function sentAway({ changing, formedSize = 0 }: Pick<Ledger, "changing" | "formedSize">): number {
   if (!changing || changing.replicas > formedSize) return 0;
   return changing.replicas < formedSize || changing.rollout ? 1 : 0;
 }
 
 /**
- * A container that ends and starts again has its address, by which the engine lets it in also while PASSIVE or FROZEN, as the
- * owner of what its predecessor held, and that is nowhere any more: a third of three members' entries, whatever the backups (seen
- * on 5.7.0, test/integration/engine/passive-crash.test.ts). Our pods wait (src/core/desired/start-command.ts); where they got no
- * answer, this tells of it.
+ * Detects a member that restarted while the cluster was PASSIVE or FROZEN. A restarted container keeps its address, so
+ * the engine admits it as the owner of its predecessor's partitions, and their data is lost. With three members that is
+ * a third of all entries, whatever the backup count (observed on 5.7.0, test/integration/engine/passive-crash.test.ts).
+ * The pods wait before they start to prevent this (src/core/desired/start-command.ts). This check reports the case in
+ * which they got no response.
  */
 function cameWhilePassive({ members }: Observation, { members: before }: Ledger): string | undefined {
   const fresh = members.flatMap((member) => {
     const closed = member.known && (member.clusterState === "PASSIVE" || member.clusterState === "FROZEN");
     const joined = closed && member.view.length > 1;
     if (!joined || !before || before.includes(member.uuid)) return [];
-    // With all others still there it has taken nobody's place: a pod that had no room came at the last moment.
+    // If all earlier members are still present, the new one has replaced none of them. It is a pod that was
+    // unschedulable until the last moment.
     return before.every((uuid) => member.view.some((seen) => seen.uuid === uuid)) ? [] : [member.pod];
   });
   if (fresh.length === 0) return undefined;
   return `${fresh.join(", ")} restarted while the cluster was PASSIVE, and the engine then drops what such a member held`;
 }
 
-/** They run again so soon that nobody saw them missing. Pods that are evicted one after the other come further apart. */
+/**
+ * Pods that restart within this interval may come back before they are observed missing. Pods that are evicted one at a
+ * time start further apart.
+ */
 const atOnceMillis: Millis = 15_000;
 
 /**
- * More members than there are backups are new since the last whole view, and began together; one that finds no node has begun, too. The
- * one before each of them is gone: what was only theirs went with them.
+ * Detects that more members than there are partition backups are new since the last complete view and started together.
+ * An unschedulable pod counts as started. Their predecessors are gone, and so is any data that only they held.
  */
 function replacedAtOnce(observation: Observation, ledger: Ledger): string | undefined {
   const { members = [], changing, formedSize = 0 } = ledger;
@@ -96,7 +109,7 @@ function replacedAtOnce(observation: Observation, ledger: Ledger): string | unde
   const gone = missingFrom(view, members);
   if (copiesWith(gone, ledger) <= backupCount || gone.length === members.length) return undefined;
   const known = view.map(({ uuid, address }) => ({ address: ipOf(address), isFresh: !members.includes(uuid) }));
-  // One that is ready and in nobody's view may be on another side of a split. Those by which the cluster grows take nobody's place.
+  // A ready pod that is in no view may be on another side of a split. Pods that a scale-up adds replace no member.
   const starts = observation.pods
     .filter(({ ordinal }) => !changing || ordinal < formedSize)
     .filter(({ address, ready }) => known.find((member) => member.address === address)?.isFresh ?? !ready)
@@ -109,18 +122,24 @@ function replacedAtOnce(observation: Observation, ledger: Ledger): string | unde
   return `${Math.min(together, gone.length)} of ${members.length} members were replaced at once (seen ${timeOf(observation)}), ${fewBackupsText(backupCount)}`;
 }
 
-/** More than there are backups were missing together, now or since the last whole view. */
+/**
+ * Detects that more members than there are partition backups were missing together, now or since the last complete
+ * view.
+ */
 export function lostAtOnce(observation: Observation, ledger: Ledger): string | undefined {
   return tooManyMissing(observation, ledger) ?? replacedAtOnce(observation, ledger);
 }
 
-/** Written down at once: when all are back nothing else tells of it but what the engine itself misses. */
+/**
+ * Records a possible partial loss immediately. Once all members are back, the only remaining evidence is what the
+ * engine itself finds missing.
+ */
 export function watchMissing(observation: Observation, ledger: Ledger): Step | undefined {
   const { stateLost, stopped, partLost, operation, changing } = ledger;
   if (stateLost || stopped || partLost || keepsStateOnMemberVolumes(observation)) return undefined;
   const isFilled = operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
   if (isFilled || operation?.step === "Halting") return undefined;
-  // A change of size or template brings new members itself.
+  // Scaling or a rolling update brings new members of its own.
   const replaced = changing ? undefined : cameWhilePassive(observation, ledger);
   const says = replaced ?? lostAtOnce(observation, ledger);
   if (says === undefined) return undefined;

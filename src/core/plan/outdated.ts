@@ -2,7 +2,7 @@ import type { Observation, PodFacts } from "../evidence/observation.ts";
 import { inUse } from "../evidence/placement.ts";
 import { masterPodOf } from "../evidence/views.ts";
 
-/** Pods made from another template than the StatefulSet has by now, the highest ordinal first. */
+/** Returns the pods whose template differs from the current template of the StatefulSet, highest ordinal first. */
 export function outdatedPods({ pods, statefulSet }: Observation): PodFacts[] {
   return pods
     .filter((pod) => pod.templateHash !== statefulSet?.templateHash && !pod.terminating)
@@ -10,8 +10,9 @@ export function outdatedPods({ pods, statefulSet }: Observation): PodFacts[] {
 }
 
 /**
- * First one whose sidecar fails. Then zone by zone, so that a bad template shows while all other zones have the old one. The master and
- * its zone last: each change of the master costs the jobs a restart.
+ * Chooses the next pod to replace. A pod with a failing sidecar comes first. The others follow zone by zone, so that a
+ * bad template shows while all other zones still have the old one. The master and its zone come last, because every
+ * change of master restarts the jobs.
  */
 export function nextToReplace(observation: Observation, outdated: readonly PodFacts[]): PodFacts | undefined {
   const master = masterPodOf(observation);

@@ -10,18 +10,22 @@ import { contentOf } from "./state-kept.ts";
 import { missingJobs } from "./vanished.ts";
 
 /**
- * More members than there are backups went at once while others lived on: the cluster keeps its name and id, and a part of
- * what it held is gone. What is known of that since the newest archive was saved: the next one would be a worse one.
+ * A partial loss since the newest archive was saved. More members than there are partition backups were lost at once,
+ * while others survived. The cluster keeps its name and ID, but part of its data is gone, so the next archive would be
+ * worse than the current one.
  */
 export interface PartLoss {
-  /** The engine itself misses something. Else only members were missing: those that shut down first took nothing along. */
+  /**
+   * True if the engine itself is missing something. False if only members were missing, which loses nothing if they
+   * shut down gracefully.
+   */
   readonly certain: boolean;
   readonly says: string;
 }
 
 /**
- * What holds up a save. Where there is no archive that a worse one could replace, only what is certain does: what a copy lacked
- * twice, and a member that came back while PASSIVE.
+ * Returns the partial loss that blocks a save. If there is no archive that a worse one could replace, only a certain
+ * loss counts: data that a copy lacked twice, or a member that restarted while the cluster was PASSIVE.
  */
 export function partLossOf(observation: Observation, ledger: Ledger): PartLoss | undefined {
   const { archive, stateLost, stopped, operation, jobs, partLost } = ledger;
@@ -31,7 +35,7 @@ export function partLossOf(observation: Observation, ledger: Ledger): PartLoss |
   if (stateLost) return undefined;
   const gone = (jobs?.vanished ?? []).filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
   const damaged = unfinishedJobs(observation).filter(isDamaged).map(nameAndId);
-  // A backup that was begun after it lacks the same.
+  // A backup that began after the loss lacks the same data.
   const lost = archive.live && partLost && Date.parse(partLost.at) < Date.parse(archive.at) ? undefined : partLost;
   const told = [
     ...(gone.length > 0 ? [`jobs that are gone, although they were not cancelled: ${gone.join(", ")}`] : []),
@@ -43,15 +47,19 @@ export function partLossOf(observation: Observation, ledger: Ledger): PartLoss |
 }
 
 /**
- * As `acceptedBefore`, for news of a loss. Who has accepted to go back to the archive for what was missed until then goes back from
- * this, too: the archive is being read meanwhile, and the engine tells of a loss little by little.
+ * Like `acceptedBefore`, for the write that records a new loss. If the user has accepted restoring the archive for an
+ * earlier loss, that acceptance stays valid for this one. The engine reveals a loss gradually, and the archive is being
+ * checked in the meantime.
  */
 export function acceptedBeforeNews(observation: Observation, { partLost, jobs }: Ledger) {
   const wasTold = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0 || isBeingChecked(observation);
   return wasTold && userAccepted(observation, "restore-archive") ? {} : acceptedBefore(observation);
 }
 
-/** What would be saved now lacks what was lost, and in time pushes the archive out that still has it, where there is one. */
+/**
+ * Blocks a save after a partial loss. The new archive would lack the lost data, and it would eventually displace any
+ * older archive that still has it.
+ */
 export const nothingLostSince: Gate = (observation) => {
   const ledger = ledgerOf(observation);
   const loss = ledger && partLossOf(observation, ledger);
@@ -69,7 +77,10 @@ export const nothingLostSince: Gate = (observation) => {
   };
 };
 
-/** Holds up nothing: told in status until somebody has taken note, or all members are others. */
+/**
+ * Reports a partial loss in the status without blocking anything, until the user acknowledges it or all members have
+ * been replaced.
+ */
 export const toldLoss: Gate = (observation) => {
   const ledger = ledgerOf(observation);
   const vanished = (ledger?.jobs?.vanished ?? []).map(nameAndId).join(", ");
@@ -88,7 +99,10 @@ export const toldLoss: Gate = (observation) => {
   };
 };
 
-/** As `nothingLostSince`, in the middle of a stop: nobody has noted yet which jobs the engine lists no more. */
+/**
+ * Like `noLossSinceArchive`, for use during a stop, when jobs that the engine no longer lists have not been recorded
+ * yet.
+ */
 export const noJobLost: Gate = (observation) => {
   const ledger = ledgerOf(observation);
   const missing = ledger?.archive ? missingJobs(observation, ledger).map(nameAndId) : [];

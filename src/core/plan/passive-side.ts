@@ -6,10 +6,10 @@ import { setActiveCommand, setActiveFromOutside } from "./set-active.ts";
 import type { Unmet } from "./step.ts";
 
 /**
- * A split met the cluster while its state was changed: one side is ACTIVE, one still PASSIVE. Only ACTIVE sides merge, so
- * that no waiting ends it, and no pod is deleted by the operator while views differ. Or it met one that somebody had made PASSIVE:
- * then all sides are.
- * @returns undefined unless all members of both sides say so themselves.
+ * Detects a split with a PASSIVE side. If the split happened during a change of the cluster state, one side is ACTIVE
+ * and the other is still PASSIVE. If the user had made the cluster PASSIVE, all sides are. Waiting does not help,
+ * because only ACTIVE sides merge and the operator deletes no pod while views differ.
+ * @returns undefined unless every member of the sides reports that state itself
  */
 export function passiveSide(observation: Observation): Unmet | undefined {
   const sides = sidesOf(membershipViews(observation));
@@ -25,7 +25,7 @@ export function passiveSide(observation: Observation): Unmet | undefined {
   };
 }
 
-/** A stop has made it so, and a start may find it so: they make it ACTIVE themselves. */
+/** A stop makes the cluster PASSIVE, and a start may find it so. Both operations make it ACTIVE again themselves. */
 function isOurs(observation: Observation): boolean {
   const kind = ledgerOf(observation)?.operation?.kind;
   return kind === "Stop" || kind === "Start";
@@ -34,7 +34,7 @@ function isOurs(observation: Observation): boolean {
 const mergeNeeded =
   "one undivided view; the engine merges only ACTIVE sides, so a PASSIVE one stays apart and runs no job";
 
-/** The first that is ACTIVE keeps what it has. */
+/** The first side that becomes ACTIVE keeps its data. */
 function allPassive(observation: Observation, sides: readonly View[]): Unmet | undefined {
   if (!sides.every((side) => allSay(side, "PASSIVE", observation))) return undefined;
   const largest = sides.reduce((one, other) => (other.members.length > one.members.length ? other : one));
@@ -52,7 +52,7 @@ function allSay({ heldBy }: View, state: "ACTIVE" | "PASSIVE", { members }: Obse
   return own.every((member) => member.known && member.clusterState === state);
 }
 
-/** Whichever side goes on is the one that keeps what it has: that must be more than half of what the cluster was. */
+/** The side that continues is the one that keeps its data, so it must have more than half of the former members. */
 function remedyFor(observation: Observation, active: View, passive: View): Pick<Unmet, "remedy" | "command"> {
   const { namespace } = observation.cluster.metadata;
   const base = ledgerOf(observation)?.quorumBase ?? observation.statefulSet?.replicas ?? 1;

@@ -4,7 +4,10 @@ import { reachedAt, untold, whyUntold, withoutAddress } from "../evidence/placem
 import type { Gate } from "./gates.ts";
 import type { Unmet } from "./step.ts";
 
-/** No member is replaced, stopped or added for a pod that would then wait for its place, perhaps for ever. A forecast cannot know. */
+/**
+ * Prevents replacing, stopping or adding a member if the new pod would wait for its placement information, possibly
+ * forever. A forecast cannot know the placement and skips this check.
+ */
 export function placesKnown(
   observation: Observation,
   size = observation.statefulSet?.replicas ?? 0,
@@ -20,7 +23,10 @@ export function addressesGiven(observation: Observation, size: number): Unmet | 
   return { check: "AddressPending", needed: "an address for each member", ...withoutAddress(observation, lacking) };
 }
 
-/** Tried on the members that run, though they make no use of it. A pod that waits already may need this very change. */
+/**
+ * Checks that the placement can be determined for the running members, even though they do not use it. Pods that are
+ * already waiting are ignored, because they may need this very change.
+ */
 const podsCanBeTold: Gate = (observation) => {
   const wanted = placementWanted(observation.cluster.spec);
   const all = observation.pods

@@ -32,34 +32,34 @@ import { becauseOf, stop } from "./stop.ts";
 import { deleteSurplusClaim } from "./volumes.ts";
 import { watchJobs } from "./watch-jobs.ts";
 
-/** One concern. Undefined: it has nothing to do, and the next one is asked. */
+/** A rule handles one concern. It returns undefined if it has nothing to do, and the next rule is evaluated. */
 type Rule = (observation: Observation, ledger: Ledger) => Step | undefined;
 
-/** The first that answers wins. */
+/** The first rule that returns a step wins. */
 const rules: readonly Rule[] = [
-  // Whatever is under way.
+  // These rules apply even during an operation.
   keepReplicas,
   endUnwantedWork,
   watch,
-  // What was begun, or ended with all members gone.
+  // Continue the operation in progress, or handle a stopped cluster.
   continueOperation,
   selectBackup,
   startAgain,
-  // Nothing is under way: first what is wrong, and what a person has decided.
+  // No operation is in progress. First handle problems and the user's decisions.
   rememberMembers,
   noteBackup,
   restoreAccepted,
   stopAll,
   keepFromLoss,
   resumeNextWaiting,
-  // Then what the spec asks for, and what it no longer needs.
+  // Then apply the spec, and clean up what it no longer needs.
   change,
   settle,
 ];
 
 /**
- * What to do next: one effect, or what is waited for, or what only a person can change. Pure and total: the same
- * observation always gives the same step.
+ * Decides the next step: one effect, a reason to wait, or a blocker that only the user can resolve. The function is
+ * pure and total, so the same observation always gives the same step.
  */
 export function plan(observation: Observation): Step {
   const { cluster, statefulSet } = observation;
@@ -76,7 +76,10 @@ export function plan(observation: Observation): Step {
   return decide(observation, statefulSet.ledger.ledger);
 }
 
-/** Being deleted: what cannot be read is nothing to let a cluster with state go for; the deletion's time ends it. */
+/**
+ * Plans a deletion without a ledger. An unreadable ledger is no reason to remove the finalizer of a cluster that has
+ * state. Wait; the deletion timeout bounds the wait.
+ */
 function withoutLedger(observation: Observation): Step {
   const unreadable = firstUnmet(observation, [ledgerReadable]);
   return unreadable ? waitOrBlocked(unreadable) : recoverLedger(observation);
@@ -97,7 +100,7 @@ function keepReplicas(observation: Observation, ledger: Ledger): Step | undefine
   return restoreReplicas(observation, ledger, expected);
 }
 
-/** Members and jobs that went, whoever has to do with it. */
+/** Records lost members and jobs, whatever the cause, even during an operation. */
 function watch(observation: Observation, ledger: Ledger): Step | undefined {
   return watchMissing(observation, ledger) ?? watchJobs(observation, ledger);
 }
@@ -123,7 +126,7 @@ function keepFromLoss(observation: Observation, ledger: Ledger): Step | undefine
   return lost && (takeNoteOfLoss(observation, ledger) ?? waitOrBlocked(lost));
 }
 
-/** The size first: new members get the template that all others have. */
+/** Scales first and updates pods afterward, so that new members get the same template as all others. */
 function change(observation: Observation, ledger: Ledger): Step | undefined {
   const step = resize(observation, ledger) ?? changePods(observation, ledger);
   if (!step) return refreshQuorums(observation, ledger);

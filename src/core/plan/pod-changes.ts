@@ -11,15 +11,16 @@ import { anySidecarFails } from "./sidecars.ts";
 import { blocked, type Postponed, type Step } from "./step.ts";
 
 /**
- * The spec asks for other pods: all members restart together, or one after the other. With maintenance windows that begins only in one of
- * them. What is refused is refused at once, so that nobody finds out at night.
+ * Applies a changed pod spec, with either a full restart or a rolling update. If maintenance windows are configured,
+ * the change begins only inside one of them. An edit that will be refused is refused immediately, so that the user does
+ * not find out at night.
  */
 export function changePods(observation: Observation, ledger: Ledger): Step | undefined {
   const change = changeOf(observation, ledger);
   return change && !windowFor(observation, change) ? change.step : undefined;
 }
 
-/** Nothing else is to be done before the window opens. */
+/** Reports that nothing is left to do until the maintenance window opens. */
 export function postponeChange(observation: Observation, ledger: Ledger): Step | undefined {
   const change = changeOf(observation, ledger);
   const window = change && windowFor(observation, change);
@@ -47,12 +48,17 @@ function changeOf(observation: Observation, ledger: Ledger): Change | undefined 
   return step && { kind: "Rollout", step, restartsMembers: replacesOnlyMembers(observation) };
 }
 
-/** Outside of all windows only those pods got the template that could not run without it. */
+/**
+ * Outside a maintenance window, only the pods that could not run received the new template. This updates the others.
+ */
 function finishRollout(observation: Observation, ledger: Ledger): Step | undefined {
   return observation.cluster.spec.maintenanceWindows?.length ? rollRest(observation, ledger) : undefined;
 }
 
-/** Else no pod changes, or one that does not run gets what it may need: that is a repair. */
+/**
+ * Whether the change replaces only working members. Otherwise either no pod changes, or a failing pod gets a template
+ * that it may need, which counts as a repair.
+ */
 export function replacesOnlyMembers(observation: Observation): boolean {
   const replaces = observation.pods.some((pod) => pod.templateHash !== observation.templateHash);
   return replaces && !anyStuck(observation) && !anySidecarFails(observation);

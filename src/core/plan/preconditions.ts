@@ -3,9 +3,12 @@ import type { Observation } from "../evidence/observation.ts";
 import type { Gate } from "./gates.ts";
 import type { Unmet } from "./step.ts";
 
-/** What must hold before anything at all is decided about a cluster. */
+/** Gates that must pass before the planner decides anything about a cluster. */
 
-/** Whoever writes `yes` means it, and is about to work on the cluster by hand: only `false` is as no annotation. */
+/**
+ * Any value except `false` pauses the cluster. A user who writes `yes` means it, and is about to work on the cluster
+ * manually.
+ */
 export const notPaused: Gate = ({ cluster }) => {
   const given = cluster.metadata.annotations?.[annotation.paused];
   if (given === undefined || given === "false") return undefined;
@@ -19,7 +22,7 @@ export const notPaused: Gate = ({ cluster }) => {
   };
 };
 
-/** Without backups a cluster works all the same. */
+/** A name conflict of the backup CronJob is checked separately, because the cluster works without backups. */
 const isOfBackups = (name: string) => name.startsWith("CronJob/");
 
 export const namesFree: Gate = (observation) => areFree(observation, (name) => !isOfBackups(name));
@@ -35,7 +38,7 @@ function areFree({ namesTaken, cluster }: Observation, isAsked: (name: string) =
     observed: `the operator needs names that other objects have already: ${taken.join(", ")}`,
     needed: "no other objects of these names",
     remedy: "rename this JetCluster, or remove the other object",
-    // Whose it is, before anything of it is removed.
+    // Let the user see who owns the object before removing it.
     command: `kubectl describe ${kind.toLowerCase()} -n ${cluster.metadata.namespace} ${name}`,
   };
 }

@@ -10,8 +10,9 @@ import { planEffect, timeOf } from "./evidence.ts";
 import { done, type Step } from "./step.ts";
 
 /**
- * The annotation was taken away or damaged by hand: nothing is lost that the StatefulSet, pods, status and claims do not
- * still say. Replicas 0 and no memory at all: nothing ever ran, so it is formed from the beginning.
+ * Rebuilds a ledger annotation that was removed or damaged manually, from the StatefulSet, the pods, the status and the
+ * PVCs. If there are no replicas and nothing can be recovered, the cluster has never run and is bootstrapped from the
+ * beginning.
  */
 export function recoverLedger(observation: Observation): Step {
   const start = { uid: observation.cluster.metadata.uid, at: timeOf(observation), ...acceptedBefore(observation) };
@@ -28,12 +29,13 @@ export function recoverLedger(observation: Observation): Step {
 }
 
 /**
- * Nobody there: it had stopped, with its state where the members' volumes or the archive have it. Members may be on their
- * way back from a stop, and still PASSIVE; those that were being filled from the archive go, and it begins anew.
+ * Builds the ledger from the recovered state. A cluster without members had stopped, with its state on the members'
+ * volumes or in the archive. Existing members may be coming back from a stop and still be PASSIVE. Members that were
+ * being restored from the archive are stopped, and the restore begins again.
  */
 function remembering(observation: Observation, remembered: Memory, start: Reopening): Ledger {
   const lossless = keepsStateWhenStopped(observation);
-  // As any stopped cluster it comes back from its archive, whatever its mode is by now.
+  // Like any stopped cluster, it starts from its archive, whatever its mode is now.
   if (remembered.stopped) return reopenStopped(remembered, true, start);
   if (observation.statefulSet?.replicas === 0 && (lossless || isStopRequested(observation))) {
     return reopenStopped(remembered, keepsStateOnMemberVolumes(observation), start);

@@ -1,7 +1,7 @@
 import type { Check } from "./endings.ts";
 import type { Step } from "./step.ts";
 
-/** These checks object to what the spec asks for. They say nothing against the cluster as it runs. */
+/** These reasons reject a change of the spec. They do not indicate a problem with the running cluster. */
 const objectionsToEdits: readonly Check[] = [
   "BelowProtectionMinimum",
   "ConfigurationLosesState",

@@ -4,21 +4,22 @@ import { commandFor, remedyFor } from "../evidence/remedies.ts";
 import { changeStateCommand, toggleStateFromOutside } from "./set-active.ts";
 import { done, type Effect, type Step, type Unmet, waitOrBlocked } from "./step.ts";
 
-/** A step in the light of what the API server, or the engine, would not take. */
+/** A step adjusted for the requests that the API server or the engine rejected. */
 interface UnderRefusals {
-  /** What becomes of the step: what is refused, or waits for a refused child, is blocked. */
+  /** The resulting step. It is blocked if its effect was rejected, or if it depends on a rejected child object. */
   readonly step: Step;
-  /** All that holds the cluster up, the most telling first. */
+  /** Everything that blocks the cluster, with the most informative blocker first. */
   readonly unmet: readonly Unmet[];
 }
 
 /**
- * Refusals are no concern of the planner: it goes on asking for the same effect, and the driver tries it again. But people
- * must read what holds it up. A volume that cannot grow or go, or backups, hold nothing else up: the cluster is as it should be.
+ * Combines a step with the rejected writes. The planner ignores rejections: it keeps returning the same effect, and the
+ * controller retries it. The user, however, must see what blocks the cluster. A PVC that cannot be expanded or deleted,
+ * or a rejected backup CronJob, blocks nothing else, because the cluster itself is as desired.
  */
 export function underRefusals(observation: Observation, step: Step): UnderRefusals {
   const wanted = step.kind === "effect" ? step.effect.kind : undefined;
-  // Why a pod is not told its place says whatever waits for that.
+  // A failure to give a pod its placement is reported by the gate that waits for the placement.
   const all = observation.refused.filter(
     ({ effect, object }) => (effect === undefined || effect === wanted) && !object.startsWith("Placement/"),
   );
@@ -29,7 +30,8 @@ export function underRefusals(observation: Observation, step: Step): UnderRefusa
   if (all.every(holdsNothingUp)) return { step: wanted === "DeleteClaim" ? done : step, unmet };
   const held = step.kind === "effect" && (all.some((r) => r.effect === wanted) || waitsForChildren(step.effect, all));
   if (!held && step.kind !== "done") return { step, unmet };
-  // A job's state may be another in a moment, or its master a new one: only where that lasts somebody has to look.
+  // A rejected job command is only a wait, because the job's state or the master may change in a moment. The user needs
+  // to act only if it persists.
   return { step: waitOrBlocked(refused), unmet: [refused] };
 }
 
@@ -39,8 +41,8 @@ function unmetBy(step: Step): readonly Unmet[] {
 }
 
 /**
- * Effects that make pods, or other pods, want every child in its place: without the NetworkPolicy a member would be open to
- * strangers, without the configuration it would not start. Everything else goes on.
+ * Effects that create or replace pods require every child object to exist. Without the NetworkPolicy a member would be
+ * exposed, and without the configuration it would not start. All other effects proceed.
  */
 export function waitsForChildren(effect: Effect, refused: readonly Refusal[]): boolean {
   if (refused.every((refusal) => refusal.effect !== undefined || holdsNothingUp(refusal))) return false;
@@ -48,7 +50,10 @@ export function waitsForChildren(effect: Effect, refused: readonly Refusal[]): b
   return effect.kind === "CreateStatefulSet" || effect.kind === "WriteTemplate";
 }
 
-/** The object that an effect writes, as `Kind/name`. @param name of the JetCluster. */
+/**
+ * Returns the object that an effect writes, as `Kind/name`.
+ * @param name the name of the JetCluster
+ */
 export function objectOf(effect: Effect, name: string): string {
   switch (effect.kind) {
     case "DeletePod":

@@ -7,8 +7,8 @@ import { identityNow, watchIdentity } from "./members.ts";
 import type { Step } from "./step.ts";
 
 /**
- * Who the members are is written down whenever all are there. Pods that hold no data are left out: they neither count as lost later nor
- * delay a backup.
+ * Records the members in the ledger whenever all of them are present. Pods that hold no data are left out, so that they
+ * neither count as lost later nor delay a backup.
  */
 export function rememberMembers(observation: Observation, ledger: Ledger): Step | undefined {
   const isWhole = usesArchive(observation)
@@ -17,12 +17,18 @@ export function rememberMembers(observation: Observation, ledger: Ledger): Step 
   return isWhole ? watchIdentity(observation, ledger) : undefined;
 }
 
-/** While members change they are looked at as at rest: a roll replaces every one of them, and that is no loss. */
+/**
+ * Records the members during a membership change, as in steady state. A rolling update replaces every member, which
+ * must not look like a loss.
+ */
 export function rememberMeanwhile(observation: Observation, ledger: Ledger): Step | undefined {
   return fewAreKnown(observation, ledger) && isHealthy(observation) ? watchIdentity(observation, ledger) : undefined;
 }
 
-/** A roll replaces every member, so each is written down as it comes; else half of them known tells cluster from cluster. */
+/**
+ * Whether the recorded members need an update. A rolling update replaces every member, so each new one is recorded as
+ * it joins. Otherwise knowing half of the members is enough to distinguish one cluster from another.
+ */
 function fewAreKnown({ members }: Observation, { members: before, changing, formedSize }: Ledger): boolean {
   if (!before || !changing) return false;
   const known = members.filter((member) => member.known && before.includes(member.uuid)).length;
@@ -30,7 +36,10 @@ function fewAreKnown({ members }: Observation, { members: before, changing, form
   return areReplaced ? known < members.length : known * 2 <= members.length;
 }
 
-/** All that were noted are in the one view: whoever has joined them counts at once, also while backups are still made. */
+/**
+ * Whether all recorded members are in the single view. New members are then recorded immediately, even while partition
+ * backups are still being created.
+ */
 function nobodyWent(observation: Observation, { members = [] }: Ledger): boolean {
   const now = identityNow(observation).members;
   return members.length > 0 && members.every((uuid) => now.includes(uuid)) && !firstUnmet(observation, settled);

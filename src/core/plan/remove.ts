@@ -9,7 +9,10 @@ import { stampOf } from "../stamp.ts";
 import { planEffect, timeOf } from "./evidence.ts";
 import { done, type Step, type Unmet, waitFor } from "./step.ts";
 
-/** A cluster whose state a deletion can keep carries the finalizer; any other goes at once. */
+/**
+ * Adds or removes the finalizer. A cluster has it only if a deletion can preserve its state. Any other cluster is
+ * deleted immediately.
+ */
 export function keepFinalizer(observation: Observation): Step | undefined {
   const { cluster } = observation;
   const wanted = keepsStateWhenStopped(observation) && cluster.spec.deletion.graceful;
@@ -21,22 +24,23 @@ export function keepFinalizer(observation: Observation): Step | undefined {
 }
 
 /**
- * The JetCluster is being deleted: it stops gracefully first, but whatever the engine does it is gone within
- * `deletion.timeoutSeconds`, and at once where its namespace goes too.
- * @param stopFirst plans the graceful stop.
+ * Plans the deletion of a JetCluster. The cluster first stops gracefully, but it is deleted within
+ * `deletion.timeoutSeconds` whatever the engine does. If its namespace is being deleted too, it is deleted immediately.
+ * @param stopFirst plans the graceful stop
  */
 export function remove(observation: Observation, ledger: Ledger | undefined, stopFirst: () => Step): Step {
   const { statefulSet, pods } = observation;
   const { metadata, spec } = observation.cluster;
   const nobody = !statefulSet || (statefulSet.replicas === 0 && pods.length === 0);
   if (!metadata.finalizers?.includes(finalizer)) return done;
-  // An operator that was away until now has not tried yet to save anything.
+  // The timeout starts when the operator first sees the deletion, because an operator that was down has not tried to
+  // save anything yet.
   const since = observation.deletionSeenAt ?? Date.parse(metadata.deletionTimestamp ?? "");
   const late = observation.now - since > spec.deletion.timeoutSeconds * 1_000;
   const saved = ledger?.operation?.step === "Halting" ? ledger.archive : undefined;
   if (!late && saved) return stopFirst();
   const why = whyLetGo(observation, nobody || ledger?.stopped !== undefined, late);
-  // The member of a job that did not come to rest ends with its pod's grace period alone.
+  // A member that runs a stuck job terminates only when the grace period of its pod expires.
   const isKept = late && saved && ledger?.operation?.lossless;
   const says = why && isKept ? `archive ${saved.generation} is verified, and its members are still ending` : why;
   if (says === undefined) return stopFirst();
@@ -57,7 +61,10 @@ export function remove(observation: Observation, ledger: Ledger | undefined, sto
 
 const jobsIn = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs that ran: ${jobs.join(", ")}` : "");
 
-/** Nobody is left afterwards who could say it: the claim does, and the next JetCluster of the name by that. */
+/**
+ * Records that the state could not be saved. No JetCluster is left afterward to report that, so the PVC carries the
+ * record, and the next JetCluster of the same name reports it.
+ */
 function noteUnsavedState(observation: Observation, ledger: Ledger): Step | undefined {
   const { cluster, namespaceTerminating, refused, stateSize } = observation;
   const isSaved = ledger.formedSize === undefined || ledger.stopped !== undefined || stampOf(ledger, "").stopped;
@@ -84,9 +91,9 @@ function whyLetGo({ cluster, namespaceTerminating }: Observation, stopped: boole
 }
 
 /**
- * What becomes of the volumes stands on their claims, and nobody puts it right once the JetCluster is gone. Where the
- * operator was away the deletion's time may be over before its first look, so that this alone ends no waiting: a claim is
- * given up when the API server has refused the write as well.
+ * Waits until the PVCs reflect what should happen to their volumes, because nothing corrects them once the JetCluster
+ * is gone. If the operator was down, the deletion timeout may have expired before its first reconcile, so the timeout
+ * alone does not end this wait. A PVC is skipped only if the API server has also rejected the write.
  */
 function claimsReady(observation: Observation, ledger: Ledger | undefined, late: boolean): Unmet | undefined {
   const refused = observation.refused.map(({ object }) => object);
@@ -96,7 +103,7 @@ function claimsReady(observation: Observation, ledger: Ledger | undefined, late:
   return policyKept(observation, claims) ?? (ledger && archiveStamped(observation, ledger, claims));
 }
 
-/** A claim that is tied to the JetCluster goes with it, whatever its policy says by now. */
+/** A PVC that is owned by the JetCluster is garbage collected with it, whatever the retention policy says by now. */
 function policyKept({ cluster }: Observation, claims: readonly AnyClaim[]): Unmet | undefined {
   const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
   const others = claims.filter(({ tied }) => tied !== (whenDeleted === "Delete")).map(({ name }) => name);
@@ -109,7 +116,10 @@ function policyKept({ cluster }: Observation, claims: readonly AnyClaim[]): Unme
   };
 }
 
-/** The claim outlives the JetCluster, and nothing else tells a new one of this name what was saved. */
+/**
+ * Waits for the record on the archive PVC. The PVC outlives the JetCluster, and nothing else shows a new JetCluster of
+ * this name what was saved.
+ */
 function archiveStamped({ archive }: Observation, ledger: Ledger, claims: readonly AnyClaim[]): Unmet | undefined {
   const claim = claims.find(({ uid }) => uid === archive?.claim?.uid);
   const wanted = stampOf(ledger, "");

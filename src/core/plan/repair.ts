@@ -17,15 +17,16 @@ import { type Step, waitOrBlocked } from "./step.ts";
 import { noPassivePending } from "./stop.ts";
 
 /**
- * Whatever waits for all members waits for a pod that cannot run, too, and perhaps for ever. So that is dealt with here alone: a corrected
- * template comes to it, it is replaced where it has an older one, and it goes where it is not wanted any more.
- * @param step what would be done without it.
+ * Handles pods that cannot run. Any step that waits for all members would wait for such a pod, possibly forever, so
+ * they are all handled here. The pod gets a corrected template, is replaced if its template is outdated, or is removed
+ * if it is no longer wanted.
+ * @param step the step that would be taken without a repair
  */
 export function repair(observation: Observation, ledger: Ledger, step: Step): Step | undefined {
   if (!isHeldUp(observation, step) || !someoneCannotRun(observation)) return undefined;
   switch (ledger.operation?.kind) {
     case "Form":
-      // Until the first whole view forming itself takes any template and any size.
+      // Until the first complete view, the bootstrap itself accepts any template and any size.
       return ledger.formedSize === undefined ? undefined : mendOrLetGo(observation, ledger);
     case "Start":
       return mayLeaveStart(observation, ledger.operation) ? mendOrLetGo(observation, ledger) : undefined;
@@ -36,13 +37,18 @@ export function repair(observation: Observation, ledger: Ledger, step: Step): St
   }
 }
 
-/** Where no pod runs nothing else can be done, so that this comes before what a person has to decide. */
+/**
+ * If no pod runs, nothing else is possible, so a repair also takes precedence over a step that is blocked on the user.
+ */
 function isHeldUp(observation: Observation, step: Step): boolean {
   const needsNobody = isStopRequested(observation) && !keepsStateWhenStopped(observation);
   return step.kind === "wait" || (step.kind === "blocked" && !needsNobody && noPodRuns(observation));
 }
 
-/** Kubernetes says why, or it has long been no member. One that only starts again is waited for: a roll takes all members. */
+/**
+ * Whether Kubernetes reports why a pod does not run, or a pod has not been a member for a long time. A pod that is
+ * merely restarting is waited for, because a rolling update would replace all members.
+ */
 function someoneCannotRun(observation: Observation): boolean {
   return anyStuck(observation) || replaceablePods(observation).some((pod) => pod.trouble !== undefined);
 }
@@ -61,17 +67,20 @@ function mendBeforeStop(observation: Observation, ledger: Ledger): Step | undefi
   return mended && (endWork(observation, "the stop starts over when all pods run") ?? mended);
 }
 
-/** The spec has changed, which may be what lets it run. Members that do get the template in their turn. */
+/**
+ * Writes a changed template, which may be what the pod needs to run. The running members get it later, one at a time.
+ */
 function correctTemplate(observation: Observation, ledger: Ledger): Step | undefined {
   if (!podSpecChanged(observation) || needsFullRestart(observation)) return undefined;
-  // A pod that waits a moment for room is no reason to begin outside of all maintenance windows.
+  // A pod that is briefly unschedulable is no reason to start an update outside the maintenance windows.
   if (nextWindow(observation) && replacesOnlyMembers(observation)) return undefined;
   return ifDone(roll(observation, ledger));
 }
 
 /**
- * In a rollout: any other pod with an older template is left as it is until somebody asks for a change. Where the rest of one waits for its
- * window, an engine that restarts reads the new configuration, which may name classes that its pod has not.
+ * Replaces a failing pod that has an outdated template. Outside a rolling update, outdated pods are left alone until
+ * the user requests a change. The exception is an update whose remainder waits for a maintenance window: an engine that
+ * restarts reads the new configuration, which may name classes that its pod does not have.
  */
 function replaceOutdated(observation: Observation, { changing }: Ledger): Step | undefined {
   if (!changing?.rollout && !observation.cluster.spec.maintenanceWindows?.length) return undefined;
@@ -87,8 +96,8 @@ function postponeRestart(observation: Observation, { changing }: Ledger): Step |
 }
 
 /**
- * The cluster need not be able to lose a member for it. But all others must be seen: behind a partition it may be a member of the larger
- * side, with the jobs on it.
+ * Replaces a pod that is not a member, so the cluster need not be able to lose a member. All other members must be
+ * visible, though. Behind a network partition, the pod could be a member of the larger side and run jobs.
  */
 function replaceStuck(observation: Observation, { name, uid }: PodFacts): Step {
   const others = membershipViews(observation).views.length === 0 ? [] : [othersWhole, evictionsBlocked];
@@ -97,9 +106,9 @@ function replaceStuck(observation: Observation, { name, uid }: PodFacts): Step {
   return planEffect(observation, { kind: "DeletePod", name, uid }, `replacing ${name}, whose member never joined`);
 }
 
-/** Fewer members are wanted, and one that is to go would be waited for. */
+/** Scales down if fewer members are desired and one of the surplus pods cannot join, so that it is not waited for. */
 function letUnwantedGo(observation: Observation, ledger: Ledger): Step | undefined {
-  // Those with volumes have their state there: they all come back.
+  // Members with volumes keep their state there, so all of them must come back.
   if (ledger.operation?.kind === "Start" && keepsStateOnMemberVolumes(observation)) return undefined;
   const wanted = sizeToKeep(observation, ledger);
   const isUnwanted = wanted > 0 && wanted < (observation.statefulSet?.replicas ?? 0);
@@ -108,14 +117,15 @@ function letUnwantedGo(observation: Observation, ledger: Ledger): Step | undefin
   return step && isStopRequested(observation) ? ifDone(step) : step;
 }
 
-/** What cannot be done yet says less than what is waited for anyway. */
+/** Uses the repair step only if it is an action. Otherwise the original wait reason is the more useful status. */
 function ifDone(step: Step): Step | undefined {
   return step.kind === "effect" ? step : undefined;
 }
 
 /**
- * Once members may be at work there is no way back down, and one that cannot run is waited for. Not while a PASSIVE may still come, which
- * a roll would take for somebody else's, nor while members are filled from an archive.
+ * Whether a repair may interrupt a start. Once members may be active, the start cannot be rolled back and would wait
+ * for a pod that cannot run. A repair is not allowed while an archive is being restored, or while a PASSIVE transition
+ * is pending, because a rolling update would attribute that state to the user.
  */
 function mayLeaveStart(observation: Observation, { lossless, archive, step }: LedgerOperation): boolean {
   const filling = archive !== undefined && step !== "Releasing";
@@ -123,14 +133,15 @@ function mayLeaveStart(observation: Observation, { lossless, archive, step }: Le
 }
 
 /**
- * A stop that is only prepared, or undone, waits for a member that cannot run: a corrected spec comes to it first, and the stop is begun
- * anew. Not where it goes on without that one, nor while a PASSIVE may still come, nor where volumes may bring members back PASSIVE: only
- * the stop itself undoes that.
+ * Whether a repair may interrupt a stop. A stop that is being prepared or undone waits for a member that cannot run, so
+ * the corrected spec is applied first and the stop then begins again. A repair is not allowed if the stop can proceed
+ * without that member, or while a PASSIVE transition is pending. It is also not allowed if volumes may bring members
+ * back as PASSIVE, because only the stop itself undoes that.
  */
 function mayLeaveStop(observation: Observation, ledger: Ledger, { step }: LedgerOperation): boolean {
   if (step === "Quiescing" || step === "Saving" || step === "Halting") return false;
   if (usesArchive(observation) && !savable(observation)) return false;
-  // Its master may start no job before the state has changed, and a roll waits for each of them.
+  // The master may start no job until the cluster state has changed, and a rolling update waits for every job.
   if (step === "Reactivating" && !whyNotAtWork(observation, ledger)) return false;
   return noPodRuns(observation)
     ? !keepsStateOnMemberVolumes(observation)

@@ -16,7 +16,10 @@ import { catalogKnown, lostSqlObjects } from "./sql-catalog.ts";
 import { type Step, type Unmet, waitOrBlocked } from "./step.ts";
 import { stop } from "./stop.ts";
 
-/** All members must share what has changed: all of them stop, and start with it. What cannot come back is not stopped. */
+/**
+ * Restarts the whole cluster for a setting that all members must share. The members are not stopped if they or their
+ * state could not come back.
+ */
 export function restart(observation: Observation, ledger: Ledger): Step {
   const ofState = keepsStateWhenStopped(observation)
     ? [sameLine(ledger), stateStaysReadable, noRestartBehindStuckPods]
@@ -26,7 +29,10 @@ export function restart(observation: Observation, ledger: Ledger): Step {
   return noteSubmitAgain(observation, ledger) ?? stop(observation, ledger, "Restart");
 }
 
-/** Before the stop, which may need another word of the same annotation. */
+/**
+ * Records the submit-again acceptance before the stop, because the stop may need another acceptance in the same
+ * annotation.
+ */
 function noteSubmitAgain(observation: Observation, ledger: Ledger): Step | undefined {
   const { version } = observation.engine;
   const isAsked = usesArchive(observation) && isOfOtherLine(observation, ledger);
@@ -36,7 +42,10 @@ function noteSubmitAgain(observation: Observation, ledger: Ledger): Step | undef
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
 }
 
-/** Jobs that one minor version has saved cannot go on in another: their records are bound to it (seen on real engines). */
+/**
+ * Jobs that one minor version saved cannot resume in another, because their records are bound to the version (observed
+ * on real engines).
+ */
 function sameLine(ledger: Ledger): Gate {
   const { version: before } = ledger;
   return (observation) => {
@@ -47,7 +56,10 @@ function sameLine(ledger: Ledger): Gate {
   };
 }
 
-/** An archive brings maps back with any minor version, and of jobs their state: their users submit them again with it. */
+/**
+ * With another minor version, an archive restores the maps and the state of jobs. The user must then resubmit the jobs
+ * from that state.
+ */
 function jobsToSubmitAgain(observation: Observation, ledger: Ledger): Unmet | undefined {
   const { version: before } = ledger;
   if (!canRead(observation.engine, before)) {
@@ -77,15 +89,16 @@ function jobsToSubmitAgain(observation: Observation, ledger: Ledger): Unmet | un
   };
 }
 
-/** What is saved must be read by members with the new configuration. */
+/** Members with the new configuration must be able to read the saved state. */
 export const stateStaysReadable: Gate = ({ sharedChanges }) => {
   const lost = sharedChanges.filter(({ keepsState }) => !keepsState).map(({ key }) => `config.${key}`);
   return lost.length === 0 ? undefined : unreadable(lost, `set ${lost.length === 1 ? "this key" : "these keys"} back`);
 };
 
 /**
- * The same of an archive: what it was saved with counts, not what members had since. A JetCluster that was made again with other keys
- * cannot read it, and the edit that sets them back must not be refused.
+ * Like `stateStaysReadable`, for an archive. It compares against the settings that the archive was saved with, not
+ * those that members have had since. A JetCluster that was recreated with other settings cannot read the archive, and
+ * the edit that reverts them must not be refused.
  */
 export function archiveStaysReadable({ savedWith }: Archive): Gate {
   if (!savedWith) return stateStaysReadable;
@@ -106,7 +119,7 @@ export function archiveStaysReadable({ savedWith }: Archive): Gate {
   };
 }
 
-/** @param back what makes the state readable again. */
+/** @param revertHint the edit that makes the state readable again */
 function unreadable(keys: readonly string[], back: string): Unmet {
   return {
     check: "ConfigurationLosesState",
@@ -116,7 +129,7 @@ function unreadable(keys: readonly string[], back: string): Unmet {
   };
 }
 
-/** The volumes of members go from one minor version to the next, but jobs do not. */
+/** The members' volumes can be used by the next minor version, but jobs cannot. */
 function noJobLeft(observation: Observation, before: string): Unmet | undefined {
   const unknown = firstUnmet(observation, [jobsKnown]);
   const jobs = unfinishedJobs(observation);
@@ -128,8 +141,8 @@ function noJobLeft(observation: Observation, before: string): Unmet | undefined 
 }
 
 /**
- * As `sameLine`, for a cluster that has stopped with its state on volumes. No job can be cancelled while nobody runs, so that
- * the way to another version is back to the old one first.
+ * Like `minorVersionCompatible`, for a stopped cluster whose state is on volumes. No job can be canceled while no
+ * member runs, so the cluster must start with the old version before it can change to another.
  */
 export function lineOfStoppedJobs({ version: before, jobs }: Ledger): Gate {
   return (observation) => {
@@ -143,7 +156,7 @@ export function lineOfStoppedJobs({ version: before, jobs }: Ledger): Gate {
   };
 }
 
-/** What helps depends on what would be lost. */
+/** Returns the blocker without a remedy, because the remedy depends on what would be lost. */
 export function minorVersionChanged({ engine }: Observation, before: string): Omit<Unmet, "remedy"> {
   return {
     check: "MinorVersionChanged",

@@ -14,12 +14,13 @@ import { firstUnmet, healthy, jobsKnown } from "./gates.ts";
 import { type Step, waitOrBlocked } from "./step.ts";
 
 /**
- * All members lost their memory, and somebody has accepted that the newest archive brings it back: what jobs did since it was saved is
- * done again. Undefined where nobody has accepted it. Where too few are wanted for its jobs, that these need fewer is accepted instead,
- * and this with it.
- *
- * No living member is filled: clients may be connected to it, and some network plug-ins leave open connections alone when access is shut.
- * All members go, and every connection with them; from there it is a start like any other.
+ * Restores the newest archive after all members have lost their state. Jobs then repeat the work that they have done
+ * since it was saved, so the user must accept the restore. If the desired size is too small for the archived jobs, the
+ * user accepts a lower quorum instead, which implies the restore.
+ * The archive is never restored into running members. Clients may be connected to them, and some network plugins keep
+ * open connections when access is blocked. All members are stopped, which closes every connection, and a normal start
+ * follows.
+ * @returns undefined if the user has not accepted the restore
  */
 export function restoreLost(observation: Observation, ledger: Ledger): Step | undefined {
   const { archive, stateLost } = ledger;
@@ -34,7 +35,7 @@ export function restoreLost(observation: Observation, ledger: Ledger): Step | un
   const fits = [versionOf(archive), enoughMembers(archive, wanted), noJobs];
   const unmet = firstUnmet(observation, [...there, ...fits]);
   if (unmet) return waitOrBlocked(unmet);
-  // That jobs need fewer is for the start to use up.
+  // The acceptance of a lower quorum is consumed by the start.
   const accepted = lowered ? undefined : requiredAcceptValue(observation, "restore-archive");
   const next = returnToArchive(ledger, { size, accepted }, timeOf(observation));
   const says = `stopping ${allMembersText(size)}, to restore archive ${archive.generation}, as accepted`;

@@ -9,7 +9,10 @@ import { type Step, waitOrBlocked } from "./step.ts";
 import { allPodsGone } from "./stop.ts";
 import { volumesThere } from "./volumes.ts";
 
-/** Somebody scaled the StatefulSet by hand. Size is the operator's: it is put right by the gates of the size change itself. */
+/**
+ * Handles a StatefulSet that was scaled manually. The operator owns the size and reverts it, subject to the same gates
+ * as any other size change.
+ */
 export function restoreReplicas(observation: Observation, ledger: Ledger, expected: number): Step {
   const replicas = observation.statefulSet?.replicas ?? 0;
   if (isExact(ledger)) return putBack(observation, ledger, expected);
@@ -19,7 +22,7 @@ export function restoreReplicas(observation: Observation, ledger: Ledger, expect
     const says = `the StatefulSet was scaled by hand to ${replicas}: scaling up ends there`;
     return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
   }
-  // With nobody left there is no view that could be divided; else the rest must agree first.
+  // With no members left, no view can be split. Otherwise the remaining members must agree first.
   const unmet =
     replicas > 0
       ? firstUnmet(observation, restAgree(ledger))
@@ -34,17 +37,23 @@ export function restoreReplicas(observation: Observation, ledger: Ledger, expect
   );
 }
 
-/** None of those who were there before: to put them back would wait for members that may never come. */
+/**
+ * Whether only pods of an unfinished scale-up were removed. Adding them back could mean waiting for members that never
+ * join.
+ */
 function isGrowthTakenBack({ changing, formedSize }: Ledger, replicas: number): boolean {
   return changing !== undefined && formedSize !== undefined && replicas >= formedSize;
 }
 
-/** A cluster that is being stopped, or is on its way back from there, may be PASSIVE: that is no state of somebody else's. */
+/** A cluster that is stopping, or returning from an aborted stop, may be PASSIVE because the operator made it so. */
 function restAgree({ operation }: Ledger): readonly Gate[] {
   return operation?.kind === "Stop" ? [...whole, safe] : [healthy];
 }
 
-/** Stopped, or on the way there or back: exactly these members or none, and no job runs meanwhile. */
+/**
+ * Whether the cluster is stopped, halting or starting. It must then have exactly the recorded members or none, and no
+ * job runs meanwhile.
+ */
 function isExact({ operation, stopped }: Ledger): boolean {
   return stopped !== undefined || operation?.step === "Halting" || operation?.kind === "Start";
 }
@@ -60,7 +69,10 @@ function putBack(observation: Observation, ledger: Ledger, expected: number): St
   );
 }
 
-/** The new members may join at any moment, so Q rises at once; taking them away again is a shrink of its own. */
+/**
+ * The new members may join at any moment, so `quorumBase` is raised immediately. Removing them again is a separate
+ * scale-down.
+ */
 function adoptLarger(observation: Observation, ledger: Ledger, replicas: number): Step {
   return planEffect(
     observation,

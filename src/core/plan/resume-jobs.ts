@@ -10,9 +10,9 @@ import { firstUnmet, healthy, jobsKnown } from "./gates.ts";
 import type { Step, Unmet } from "./step.ts";
 
 /**
- * Lets the next job go on that a lost member, or this operator on the smaller side of a split, had suspended. Seed: only
- * where the cluster is "more than half of what it was before". Never one that a person has suspended.
- * @returns undefined while none may: nothing else is held up by that, status tells what is missing.
+ * Resumes the next job that was suspended by a member loss, or by the operator on the minority side of a split. A job
+ * is resumed only if the cluster has more than half of its former members, and never if the user suspended it.
+ * @returns undefined while no job may be resumed. That blocks nothing else, and the status reports what is missing.
  */
 export function resumeNextWaiting(observation: Observation, ledger: Ledger): Step | undefined {
   const next = ledger.jobs?.waiting.find(
@@ -22,7 +22,7 @@ export function resumeNextWaiting(observation: Observation, ledger: Ledger): Ste
   return planEffect(observation, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
 }
 
-/** What is missing before the job may go on; undefined: nothing. */
+/** Returns what prevents the job from being resumed, or undefined if nothing does. */
 export function waitsFor(observation: Observation, ledger: Ledger, job: WaitingJob): Unmet | undefined {
   return (
     knownSuspender(observation, job) ??
@@ -57,7 +57,10 @@ function wanted({ cluster }: Observation): Unmet | undefined {
   };
 }
 
-/** Q may have fallen since by a shrink; what the job was suspended in counts as well. */
+/**
+ * A scale-down may have lowered `quorumBase` since, so the size of the cluster in which the job was suspended counts
+ * too.
+ */
 function enoughMembers(observation: Observation, ledger: Ledger, job: WaitingJob): Unmet | undefined {
   const base = Math.max(ledger.quorumBase, job.size);
   const live = undividedView(membershipViews(observation))?.members.length ?? 0;

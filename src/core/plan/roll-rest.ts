@@ -7,8 +7,9 @@ import { outdatedPods } from "./outdated.ts";
 import { type Step, waitOrBlocked } from "./step.ts";
 
 /**
- * Some pods have got another template because they could not run: the others get it in their turn, in a maintenance window if there
- * are any. A single one would take everything with it: its template waits (`status.pendingTemplate`) for a change of the spec, which is a restart then.
+ * Updates the remaining pods after some pods got a new template because they could not run. The others are replaced one
+ * at a time, in a maintenance window if any is configured. A single member is not replaced, because all state would be
+ * lost with it. Its template waits (`status.pendingTemplate`) for a change of the spec, which then causes a restart.
  */
 export function rollRest(observation: Observation, ledger: Ledger): Step | undefined {
   if (outdatedPods(observation).length === 0 || observation.statefulSet?.replicas === 1) return undefined;

@@ -25,19 +25,21 @@ import { type Step, waitOrBlocked } from "./step.ts";
 import { jobsToSuspend, suspendFirst } from "./suspend-jobs.ts";
 
 /**
- * Writes the new template: already the first step, because any pod that is made again for another reason takes it. So it
- * needs what taking a member away needs.
+ * Begins a rolling update by writing the new template. Any pod that is recreated for another reason gets that template,
+ * so the write needs the same gates as removing a member.
  */
 export function roll(observation: Observation, ledger: Ledger): Step {
   const size = observation.statefulSet?.replicas ?? 0;
-  // A pod that is no member (no node has room for it) may need just this template, and takes nothing with it.
+  // A pod that is not a member, such as an unschedulable one, may need exactly this template, and it holds no data.
   const idle = hasNonMember(observation);
   const mends = mendsReading(observation);
   const relies = disruption(observation, size);
   const whole = idle ? [othersHealthy] : [healthy, ...(mends ? [] : [unacceptedLoss(relies)])];
-  // Half of the members or fewer are not asked for jobs: only the new template may bring the others back, or make jobs readable.
+  // Jobs are not listed while half of the members or fewer are present. Only the new template may bring the others
+  // back, or make the jobs readable.
   const asked = mends || (idle && observation.jobs === undefined) ? [] : [jobsKnown];
-  // One that the operation before has just let go on could not be suspended yet, and the engine would do that when the first member goes.
+  // A job that the previous operation has just resumed cannot be suspended yet, and the engine would suspend it when
+  // the first member leaves.
   const started = idle ? [] : [jobsStarted];
   const gates = noPodRuns(observation) ? [] : [placesKnown, ...whole, ...asked, ...started, evictionsBlocked];
   const unmet = protectionNotRaisedAbove(observation, size) ?? firstUnmet(observation, gates);
@@ -47,9 +49,9 @@ export function roll(observation: Observation, ledger: Ledger): Step {
 }
 
 /**
- * The spec has changed again. Neither members that do not get ready (a bad image, a configuration that the engine refuses) nor what jobs
- * would lose may keep the way back from being taken: what counts is that all others are one safe view. Before each pod that is replaced
- * more is asked.
+ * Writes a template that changed again during the rolling update. Neither members that never become ready (a bad image,
+ * or a configuration that the engine rejects) nor a possible loss of job state may block a rollback. It is enough that
+ * all other members form one safe view. Stricter gates apply before each pod is replaced.
  */
 function correct(observation: Observation, ledger: Ledger): Step {
   const others = noPodRuns(observation) ? [] : [placesKnown, everybodyReachable, othersWhole, evictionsBlocked];
@@ -61,9 +63,9 @@ function correct(observation: Observation, ledger: Ledger): Step {
 function writeTemplate(observation: Observation, ledger: Ledger, accepted?: string): Step {
   const size = observation.statefulSet?.replicas ?? 0;
   const at = timeOf(observation);
-  // Nothing of its jobs can be looked at before the roll is through.
+  // The jobs cannot be inspected until the rolling update has finished.
   const lossAccepted = mendsReading(observation) && { lossAccepted: size };
-  // It begins anew: the maintenance window that another template was written in may be over.
+  // Reset the start time, because the maintenance window in which the previous template was written may have closed.
   const next = changeMembers(ledger, { since: at, rollout: true, ...lossAccepted }, at, accepted);
   const { version } = observation.engine;
   return planEffect(
@@ -78,8 +80,8 @@ function hasNonMember(observation: Observation): boolean {
 }
 
 /**
- * One member after the other gets the template, once new members have come and others left.
- * @returns undefined where nobody is to be replaced
+ * Replaces the members one at a time, after any scaling has finished.
+ * @returns undefined if no member is to be replaced
  */
 export function rollOut(observation: Observation, ledger: Ledger): Step | undefined {
   const { changing } = ledger;
@@ -87,19 +89,25 @@ export function rollOut(observation: Observation, ledger: Ledger): Step | undefi
   if (!changing?.rollout || isRolloutGivenUp(observation) || !isSizeNoted(ledger, size)) return undefined;
   if (podSpecChanged(observation) && !needsFullRestart(observation)) return correct(observation, ledger);
   const outdated = outdatedPods(observation);
-  // Never the only member, which may have come up by itself after the roll had begun for one that could not run.
+  // Never replace the only member. It may have recovered by itself after the update began for a pod that could not run.
   if (outdated.length === 0 || size === 1 || isRepair(observation, changing)) return undefined;
   return replaceNext(observation, ledger, outdated);
 }
 
-/** A template that may be refused for ever is not waited for where the cluster is to go, nor one that fails where all members stop anyway. */
+/**
+ * Whether to abandon the rolling update. A deletion does not wait for a template that may be rejected forever. A stop
+ * or a full restart does not wait for a failing template, because all members stop anyway.
+ */
 export function isRolloutGivenUp(observation: Observation): boolean {
   if (observation.cluster.metadata.deletionTimestamp !== undefined) return true;
   if (!isStopRequested(observation) && !needsFullRestart(observation)) return false;
   return observation.pods.some((pod) => pod.readyButForSidecar) || placesKnown(observation) !== undefined;
 }
 
-/** Begun outside of all maintenance windows, for pods that could not run. They do by now, and the other members have time. */
+/**
+ * Whether the update began outside the maintenance windows for pods that could not run. Those pods run by now, so the
+ * other members can wait for a window.
+ */
 function isRepair(observation: Observation, { since }: Changing): boolean {
   if (observation.pods.some((pod) => pod.readyButForSidecar)) return false;
   const began = { ...observation, now: Date.parse(since) };
@@ -107,8 +115,9 @@ function isRepair(observation: Observation, { since }: Changing): boolean {
 }
 
 /**
- * What all must share cannot come with a roll: it waits until this one has ended. A restart that keeps state needs all members,
- * too. Pods that never come up by themselves have to be mended without it first.
+ * A setting that all members must share cannot be applied by a rolling update, so it waits until the current update has
+ * finished. A restart that keeps state needs all members too. Pods that cannot start must therefore be repaired first,
+ * without that setting.
  */
 export const noRestartBehindStuckPods: Gate = (observation) => {
   const stuck = replaceablePods(observation).filter((pod) => pod.trouble !== undefined);
@@ -122,7 +131,7 @@ export const noRestartBehindStuckPods: Gate = (observation) => {
   };
 };
 
-/** One outdated pod at a time. */
+/** Replaces one outdated pod at a time. */
 function replaceNext(observation: Observation, ledger: Ledger, outdated: readonly PodFacts[]): Step {
   const size = observation.statefulSet?.replicas ?? 0;
   const unmet = firstUnmet(observation, [healthy, placesKnown, evictionsBlocked]);

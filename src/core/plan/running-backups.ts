@@ -13,17 +13,20 @@ import { partLossOf } from "./part-lost.ts";
 import type { Step, Unmet } from "./step.ts";
 import { missingJobs } from "./vanished.ts";
 
-/** As for a stop: what lies there of another JetCluster would in time be pushed off the volume. */
+/**
+ * Returns why no backup can be made. As with a stop, backups would eventually displace the archive of another
+ * JetCluster from the volume.
+ */
 export function neverMade(observation: Observation): Unmet | undefined {
   return firstUnmet(observation, [archiveImageKnown, ownArchive]);
 }
 
-/** What Kubernetes is to back up by schedule; undefined where nobody asks for it. */
+/** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
 export function backupSource(observation: Observation, ledger: Ledger | undefined): BackupSource | undefined {
   const { cluster, statefulSet } = observation;
   if (!cluster.spec.backup || !statefulSet || !ledger || neverMade(observation)) return undefined;
   const isLost = ledger.stateLost !== undefined || partLossOf(observation, ledger) !== undefined;
-  // Jobs that the operator has suspended for a change of members would be copied as if their users had.
+  // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
   const isAtWork = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   return {
     clusterName: runningName(observation),
@@ -34,7 +37,7 @@ export function backupSource(observation: Observation, ledger: Ledger | undefine
   };
 }
 
-/** The newest good backup is what the cluster can go back to, where it is newer than the archive of the last stop. */
+/** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */
 export function noteBackup(observation: Observation, ledger: Ledger): Step | undefined {
   if (neverMade(observation)) return undefined;
   const [newest] = (observation.archive?.backups ?? [])
@@ -52,22 +55,24 @@ export function noteBackup(observation: Observation, ledger: Ledger): Step | und
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
 }
 
-/** Failed: it could not be brought to the bucket, and is good on the volume. */
+/** A Failed Job with a result could not upload the backup to the bucket, but the copy on the volume is good. */
 const hasEnded: readonly ArchiveWork["phase"][] = ["Succeeded", "Failed"];
 
 const beganAt = ({ since = "" }: ArchiveResult) => Date.parse(since) || 0;
 
 /**
- * Somebody started it while members changed, or while an archive was being restored: jobs that the operator had suspended look as if their
- * users had, and maps may not have been filled yet.
+ * Whether the backup started during a membership change or a restore. Jobs that the operator had suspended would then
+ * look suspended by the user, and maps may have been incomplete.
  */
 function wasDisturbed({ lastOperation }: Ledger, backup: ArchiveResult): boolean {
   return lastOperation !== undefined && beganAt(backup) < Date.parse(lastOperation.finishedAt);
 }
 
 /**
- * One of the cluster that was lost may be told of only now, and is what somebody wants back; those that took its place have nothing to go
- * back to. Of a part that was lost nobody knows whether the copy still has it, nor of a job that is missing before it is noted as lost.
+ * Whether the backup holds the state that is worth restoring. After a total loss, a backup of the lost cluster may be
+ * reported late and is the one that the user wants, while a backup of the replacement cluster is useless. After a
+ * partial loss, it is unknown whether the backup still has the lost data. The same applies while a job is missing but
+ * not yet recorded as lost.
  */
 function isOfStateKept(observation: Observation, ledger: Ledger, clusterId: string): boolean {
   if (ledger.stateLost) return clusterId === ledger.stateLost.clusterId;

@@ -3,14 +3,19 @@ import type { Observation } from "../evidence/observation.ts";
 import { runningName } from "../evidence/wishes.ts";
 import { runningEngine } from "./evidence.ts";
 
-/** `setActiveCommand` from outside the pod. @param pod any member of the side that is meant; else one that answers */
+/**
+ * Returns `setActiveCommand` wrapped in kubectl exec.
+ * @param pod any member of the intended side. The default is a member that responds.
+ */
 export function setActiveFromOutside(observation: Observation, pod?: string): string | undefined {
   const name = pod ?? observation.members.find((member) => member.known)?.pod;
   const { namespace } = observation.cluster.metadata;
   return name === undefined ? undefined : execCommand({ namespace, name }, setActiveCommand(observation));
 }
 
-/** After which the engine starts its jobs again. */
+/**
+ * Returns a command that changes the cluster state and changes it back, which makes the engine start its jobs again.
+ */
 export function toggleStateFromOutside(observation: Observation): string | undefined {
   const member = observation.members.find(({ known }) => known);
   if (!member) return undefined;
@@ -19,14 +24,14 @@ export function toggleStateFromOutside(observation: Observation): string | undef
   return `${change("no_migration")} && ${change("active")}`;
 }
 
-/** Out of any other state. */
+/** Returns the command that makes the cluster ACTIVE from any other state. */
 export function setActiveCommand(observation: Observation): string {
   return changeStateCommand(observation, "active");
 }
 
 /**
- * What a person types in one of the pods. Without a name the tool speaks to a cluster called `dev` (4.x: `jet`), is refused, and ends as
- * if all were well.
+ * Returns the command that the user runs inside a pod. It must name the cluster. Otherwise the tool addresses a cluster
+ * called `dev` (`jet` in 4.x), is rejected, and still exits as if it had succeeded.
  */
 export function changeStateCommand(observation: Observation, to: "active" | "no_migration"): string {
   const tool = runningEngine(observation).line === "jet" ? "jet-cluster-admin" : "hz-cluster-admin";

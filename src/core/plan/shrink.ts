@@ -15,16 +15,17 @@ import { type Step, waitOrBlocked } from "./step.ts";
 import { jobsToSuspend, jobsWouldStrand, suspendFirst } from "./suspend-jobs.ts";
 
 /**
- * Takes the highest ordinal away, one member at a time, and waits until every backup is there again. Seed: members shut
- * down "one by one in a rapid succession … may result in out-of-memory errors or data loss".
- * @returns undefined where members have left already, and a job needs all of the others: only a person can help, and that may take long, so
- * that the jobs that were suspended for it go on meanwhile.
+ * Removes the member with the highest ordinal, then waits until all partition backups are restored. Removing members in
+ * quick succession can exhaust memory or lose data.
+ * @returns undefined if some members have already left and a job needs all remaining ones. Only the user can resolve
+ * that, which may take long, so the jobs that were suspended for the scale-down are resumed in the meantime.
  */
 export function shrink(observation: Observation, ledger: Ledger, wanted: number): Step | undefined {
   const size = observation.statefulSet?.replicas ?? 0;
   const idle = countLastThatCannotJoin(observation);
   if (idle > 0) return letIdleGo(observation, ledger, Math.max(wanted, size - idle));
-  // Asked again before each member: one that crashes and comes back while the dead one still counts raises quorums.
+  // Check again before each member leaves. A member that crashes and rejoins while its predecessor is still listed
+  // raises the job quorums.
   const jobs = jobsToSuspend(observation, wanted);
   const survives = (seen: Observation) => jobsWouldStrand(seen, wanted, jobs);
   const relies = disruption(observation, wanted);
@@ -43,13 +44,16 @@ export function shrink(observation: Observation, ledger: Ledger, wanted: number)
   return planEffect(observation, { kind: "Scale", from: size, to: size - 1, ledger: next }, says);
 }
 
-/** Pods that are no members (no node has room for them) take nothing with them: nothing is waited for that only they could end. */
+/**
+ * Removes pods that are not members, such as unschedulable ones. They hold no data, so this skips the gates that only
+ * they could satisfy.
+ */
 function letIdleGo(observation: Observation, ledger: Ledger, to: number): Step {
   const survives = (seen: Observation) => jobsWouldStrand(seen, to, suspendedJobs(ledger));
   const unmet = firstUnmet(observation, [othersHealthy, jobsKnown, survives, evictionsBlocked]);
   if (unmet) return waitOrBlocked(unmet);
   const size = observation.statefulSet?.replicas ?? 0;
-  // Of a shrink under way the others go after it, with the same jobs suspended.
+  // If a scale-down is in progress, the other members leave afterward, with the same jobs suspended.
   const left = Math.min(to, ledger.changing?.to ?? to);
   const next = changeMembers(ledger, { replicas: size - 1, to: left }, timeOf(observation));
   const says = `scaling down from ${size} to ${countText(to, "pod")}: pod ${size - 1} never joined`;
@@ -57,14 +61,16 @@ function letIdleGo(observation: Observation, ledger: Ledger, to: number): Step {
 }
 
 /**
- * How many members are to stay by now. Before a stop all are asked for what they hold, and a pod that cannot run never answers: a stop
- * would wait for room that nobody makes any more, and a deletion would end with nothing saved. But nobody leaves for any other reason.
+ * Returns how many members should remain. A stop queries every member for its data, and a pod that cannot run never
+ * responds. The stop would wait for capacity that never comes, and a deletion would end with nothing saved, so such
+ * pods are removed first. No member is removed before a stop for any other reason.
  */
 export function sizeToKeep(observation: Observation, { changing, formedSize }: Ledger): number {
   const wanted = desiredReplicas(observation.cluster.spec);
   if (!isStopRequested(observation)) return wanted;
   const size = observation.statefulSet?.replicas ?? 0;
-  // Those who were to go, or have only just come, may also go where one below them cannot run.
+  // Members that were about to leave, or that have only just joined, may also be removed if a pod with a lower ordinal
+  // cannot run.
   const staying = changing ? Math.min(wanted || size, formedSize ?? size) : size;
   const withoutIdle = usesArchive(observation) ? size - countLastThatCannotJoin(observation) : size;
   return firstThatCannotJoin(observation, staying) ?? withoutIdle;

@@ -6,8 +6,8 @@ import { ledgerOf } from "./evidence.ts";
 import { outdatedPods } from "./outdated.ts";
 
 /**
- * Its member works, and the pod is about to go. A sidecar that is not ready holds up a rollout of itself, and neither the edit that mends
- * it nor a stop.
+ * Whether an unready sidecar can be ignored, because the member works and the pod is about to be removed or replaced.
+ * An unready sidecar blocks the rolling update that introduced it, but neither the edit that fixes it nor a stop.
  */
 export function isSidecarExcused(observation: Observation, pod: PodFacts): boolean {
   if (!pod.readyButForSidecar || pod.terminating) return false;
@@ -20,7 +20,10 @@ export function isSidecarExcused(observation: Observation, pod: PodFacts): boole
   return isToChange && (changing?.rollout || isRepair || !nextWindow(observation));
 }
 
-/** It has ended, or cannot start: one that is not ready for a moment is no reason to begin outside of all maintenance windows. */
+/**
+ * Whether a sidecar has terminated or cannot start. A sidecar that is only briefly unready is no reason to start an
+ * update outside the maintenance windows.
+ */
 export function anySidecarFails({ pods }: Observation): boolean {
   return pods.some((pod) => pod.readyButForSidecar && pod.otherContainer?.failure !== undefined);
 }

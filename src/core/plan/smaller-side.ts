@@ -8,10 +8,10 @@ import { nothingRemembered } from "./job-memory.ts";
 import type { Step } from "./step.ts";
 
 /**
- * On the smaller side of a split jobs without split-brain protection run on, beside their copies on the larger one. Where
- * the user wants that (`splitBrain.minority: SuspendJobs`), they are suspended there, through a member of that side: what
- * they would still write is discarded when the sides merge. The ledger has them first, so that a copy that outlives the
- * split goes on afterwards.
+ * Suspends jobs on the minority side of a split if `splitBrain.minority` is SuspendJobs. Jobs without split-brain
+ * protection otherwise keep running there, next to their copies on the majority side, and their writes are discarded
+ * when the sides merge. The request goes through a member of the minority side. The jobs are recorded in the ledger
+ * first, so that a copy that outlives the split is resumed afterward.
  */
 export function suspendSmallerSides(observation: Observation, ledger: Ledger): Step | undefined {
   for (const side of observation.sides) {
@@ -55,7 +55,10 @@ function note(observation: Observation, ledger: Ledger, change: Change, names: s
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
 }
 
-/** Written before the engine is asked. Another reason to wait gives way: the job was seen to run. */
+/**
+ * Records the suspension before it is requested from the engine. The record replaces any other reason to wait, because
+ * the job was observed running.
+ */
 function asking(waiting: readonly WaitingJob[], job: JobFacts, master: string, ledger: Ledger): WaitingJob[] {
   const { id, name } = job;
   const before = waiting.find((each) => each.id === id && each.by === "Minority");
@@ -70,7 +73,10 @@ function asking(waiting: readonly WaitingJob[], job: JobFacts, master: string, l
   return [...waiting.filter((each) => each.id !== id), next];
 }
 
-/** Suspended by us, and not by somebody on another side: this is what the copy stands on. */
+/**
+ * Records the snapshot on which this copy was suspended. It proves later that the operator suspended the job, and not
+ * the user on another side.
+ */
 function standing(waiting: readonly WaitingJob[], job: JobFacts): WaitingJob[] {
   const stamp = snapshotStamp(job);
   return waiting.map((each) =>

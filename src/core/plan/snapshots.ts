@@ -1,3 +1,5 @@
+/** Gates that block a step if jobs would restart from snapshots that lack entries, unless the user accepts the loss. */
+
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../evidence/accept.ts";
 import { countText } from "../evidence/amounts.ts";
 import { isAtWork, nameAndId, unfinishedJobs } from "../evidence/jobs.ts";
@@ -13,23 +15,26 @@ import { type Step, type Unmet, waitOrBlocked } from "./step.ts";
 
 /** How a step relies on snapshots. */
 interface Reliance {
-  /** Members after it. */
+  /** The number of members after the step. */
   readonly size: number;
-  /** Whether jobs take their last snapshots in the same moment (a member that leaves, PASSIVE), or are suspended first. */
+  /**
+   * Whether jobs take their last snapshots at the same moment (when a member leaves or the cluster becomes PASSIVE), or
+   * are first suspended one at a time.
+   */
   readonly snapshots: "Together" | "OneByOne";
-  /** An archive is made of them, and whoever could tell more is let go. */
+  /** The snapshots go into an archive, and the members that could provide more are stopped. */
   readonly archived?: true;
 }
 
-/** Of a change of members, by what the user wants to be done with jobs meanwhile. */
+/** Returns how a membership change relies on snapshots, according to `jobs.duringDisruption`. */
 export function disruption({ cluster }: Observation, size: number): Reliance {
   return { size, snapshots: cluster.spec.jobs.duringDisruption === "Suspend" ? "OneByOne" : "Together" };
 }
 
 /**
- * What stands in the way of a step after which jobs go on from snapshots: one of them would come back without a part of
- * its state. A growth is never asked for this: jobs restart at it too, but more members are the one thing that ends the
- * loss, and each day without them loses at the next failure.
+ * Blocks a step after which a job would restart from a snapshot that lacks part of its state. A scale-up is never
+ * checked. Jobs restart during it too, but adding members is the only thing that ends the loss, and until then any
+ * failure loses state.
  */
 function snapshotLoss(observation: Observation, { size, snapshots, archived }: Reliance): Unmet | undefined {
   const apart = snapshots === "Together" ? [snapshotsApart] : [];
@@ -37,7 +42,10 @@ function snapshotLoss(observation: Observation, { size, snapshots, archived }: R
   return firstUnmet(observation, [jobsKnown, ...again, snapshotsComplete, snapshotsFit(size), ...apart]);
 }
 
-/** Every job at work has whole snapshots. One that is suspended has taken its last, and nothing is lost of it any more. */
+/**
+ * Every active job has complete snapshots. A suspended job has already taken its last snapshot and cannot lose anything
+ * more.
+ */
 export const snapshotsComplete: Gate = (observation) => {
   const jobs = unfinishedJobs(observation).filter(isAtWork);
   const incomplete = jobs.filter((job) => job.completeness.kind === "Incomplete");
@@ -65,7 +73,9 @@ export const snapshotsComplete: Gate = (observation) => {
   };
 };
 
-/** Fewer members have more of a snapshot each: beyond the engine's limit it would lose entries. */
+/**
+ * With fewer members, each member holds more of a snapshot. Beyond the engine's limit, the snapshot would lose entries.
+ */
 function snapshotsFit(size: number): Gate {
   return (observation) => {
     if (size >= (observation.statefulSet?.replicas ?? 0)) return undefined;
@@ -88,10 +98,13 @@ function snapshotsFit(size: number): Gate {
   };
 }
 
-/** What the others add to the largest snapshot may be overlooked up to this part of the limit. */
+/** The other jobs' snapshots are ignored if they add no more than this fraction of the limit to the largest one. */
 const overlooked = 0.1;
 
-/** Each job's snapshots were compared by its own clock; taken in the same moment they share what the engine has in flight. */
+/**
+ * Checks the combined size of all snapshots. Each job's snapshots were verified on the job's own schedule, but
+ * snapshots that are taken at the same moment share the engine's limit on in-flight chunks.
+ */
 const snapshotsApart: Gate = (observation) => {
   const jobs = unfinishedJobs(observation).filter((job) => isAtWork(job) && job.completeness.chunks > 0);
   const limit = engineLimit * sharesOf(observation, observation.statefulSet?.replicas ?? 0);
@@ -108,9 +121,9 @@ const snapshotsApart: Gate = (observation) => {
 };
 
 /**
- * Which jobs the operation has suspended with a last snapshot that lacks entries. What is missing is nowhere any more: a job's memory
- * goes with its execution, and the engine has removed the snapshot before. One that was never compared holds nothing up: nobody
- * can do that any more.
+ * Describes the jobs that the operation suspended with a last snapshot that lacks entries. The missing entries are
+ * gone, because a job's memory is released with its execution and the engine has removed the previous snapshot. A
+ * snapshot that was never verified blocks nothing, because it can no longer be verified.
  */
 export function lostBySuspension(observation: Observation, { operation }: Ledger): string | undefined {
   const ours = operation?.jobs?.map(({ id }) => id) ?? [];
@@ -123,8 +136,9 @@ export function lostBySuspension(observation: Observation, { operation }: Ledger
 }
 
 /**
- * The job's snapshots had been whole until then, and may be whole again, but another attempt can cost it more: that is for somebody
- * to accept. Not where no job is so large any more, nor after a growth or any other operation.
+ * Requires the user's acceptance before retrying a stop in which a job lost entries. The job's snapshots had been
+ * complete until then and may be complete again, but another attempt can lose more. The gate passes if no job is that
+ * large anymore, or after a scale-up or any other operation.
  */
 const nothingLostByLastStop: Gate = (observation) => {
   const last = ledgerOf(observation)?.lastOperation;
@@ -141,23 +155,23 @@ const nothingLostByLastStop: Gate = (observation) => {
   };
 };
 
-/** For status and refusals alike. */
+/** Used in both status conditions and blockers. */
 export const whatHelps = "add members (scaling up is still possible), or reduce the jobs' state";
 
-/** `only 17,016 of 20,003 entries were stored`. */
+/** Describes the loss, for example `only 17,016 of 20,003 entries were stored`. */
 export function snapshotLossOf({ completeness }: JobFacts): string {
   if (completeness.kind !== "Incomplete") return "nothing is known to be lost";
   const [emitted, stored] = [completeness.emitted, completeness.stored].map((n) => n.toLocaleString("en-US"));
   return `only ${stored} of ${emitted} entries were stored`;
 }
 
-/** The acceptance that a step which loses state uses up; undefined where nothing stands in its way. */
+/** Returns the acceptance that a step consumes if it loses state, or undefined if the step needs none. */
 export function acceptedLoss(observation: Observation, reliance: Reliance): string | undefined {
   const accepted = userAccepted(observation, "lose-data") && snapshotLoss(observation, reliance) !== undefined;
   return accepted ? requiredAcceptValue(observation, "lose-data") : undefined;
 }
 
-/** Before an operation that may lose state begins: what holds it up, unless somebody has accepted that. */
+/** Blocks the start of an operation that may lose state, unless the user has accepted the loss. */
 export function unacceptedLoss(reliance: Reliance): Gate {
   return (observation) => {
     const unknown = firstUnmet(observation, [jobsKnown]);
@@ -168,14 +182,15 @@ export function unacceptedLoss(reliance: Reliance): Gate {
   };
 }
 
-/** Since members began to change, and for so many that are left. */
+/** Whether the loss was accepted during the current membership change, for this number of remaining members. */
 function isAcceptedFor({ changing }: Ledger, { size }: Reliance): boolean {
   return changing?.lossAccepted !== undefined && size >= changing.lossAccepted;
 }
 
 /**
- * Before each further step of an operation under way: jobs have restarted since the last, with fewer members or others.
- * An acceptance is written down first, so that it counts for the rest of the operation and for no other.
+ * Rechecks the snapshots before each further step of an operation, because jobs have restarted on fewer or different
+ * members since the last step. An acceptance is recorded first, so that it applies to the rest of this operation and to
+ * no other.
  */
 export function holdForSnapshots(observation: Observation, ledger: Ledger, reliance: Reliance): Step | undefined {
   if (ledger.operation?.lossAccepted || isAcceptedFor(ledger, reliance)) return undefined;
@@ -184,7 +199,7 @@ export function holdForSnapshots(observation: Observation, ledger: Ledger, relia
   return (unmet.check === "JobsUnknown" ? undefined : acceptNow(observation, ledger)) ?? waitOrBlocked(unmet);
 }
 
-/** Undefined where nobody accepts it. */
+/** Records the user's acceptance of a snapshot loss. Returns undefined if there is none. */
 export function acceptNow(observation: Observation, ledger: Ledger): Step | undefined {
   if (!userAccepted(observation, "lose-data")) return undefined;
   const next = acceptSnapshotLoss(ledger, requiredAcceptValue(observation, "lose-data"), timeOf(observation));

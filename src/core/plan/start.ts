@@ -19,8 +19,8 @@ import { letJobsGoOn } from "./suspend-jobs.ts";
 import { volumesThere } from "./volumes.ts";
 
 /**
- * Starts a stopped cluster: losslessly with exactly the members that were stopped, whatever size the spec asks for by
- * now, which then waits until they are back. A new template is written while nobody runs.
+ * Starts a stopped cluster. A lossless start from volumes uses exactly the members that were stopped, and a different
+ * size in the spec waits until they are back. A new template is written while no member runs.
  */
 export function start(observation: Observation, ledger: Ledger): Step {
   const saved = ledger.stopped?.lossless && !keepsStateOnMemberVolumes(observation) ? ledger.archive : undefined;
@@ -49,7 +49,7 @@ export function start(observation: Observation, ledger: Ledger): Step {
   );
 }
 
-/** One view of all of them first, then ACTIVE: jobs go on by themselves only then. */
+/** Waits until all members form one view, then makes the cluster ACTIVE. Jobs resume automatically only after that. */
 export function continueStart(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const { to: size } = operation;
   const apart = firstUnmet(observation, [podsReady, ...whole]);
@@ -59,7 +59,7 @@ export function continueStart(observation: Observation, ledger: Ledger, operatio
     const next = halt(ledger, stop, timeOf(observation));
     return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, back);
   }
-  // A member that starts while the others are PASSIVE waits for ACTIVE: to wait for it would never end.
+  // A member that starts while the others are PASSIVE waits for ACTIVE, so waiting for that member would never end.
   const holdsBack = apart && operation.step === "Activating" && !keepsStateOnMemberVolumes(observation);
   const active = holdsBack ? backToActive(observation) : undefined;
   if (active?.kind === "effect") return active;
@@ -79,7 +79,8 @@ export function continueStart(observation: Observation, ledger: Ledger, operatio
       `all ${size} members are connected: jobs are resumed`,
     );
   }
-  // Members of a ledger that was lost may be in the middle of a stop: its PASSIVE comes when the jobs' snapshots end.
+  // If the ledger was lost, the members may be in the middle of a stop. The cluster then becomes PASSIVE when the jobs'
+  // snapshots finish.
   const quiet = operation.lossless ? [jobsKnown, noPassivePending] : [];
   const unmet = firstUnmet(observation, [healthy, ...quiet]);
   if (unmet) return waitOrBlocked(unmet);
@@ -90,12 +91,13 @@ export function continueStart(observation: Observation, ledger: Ledger, operatio
 }
 
 /**
- * A start that the user does not want any more, or that cannot succeed as it is, goes back down while no job can have
- * gone on: then that costs nothing that is not on the volumes. The only way to another template or size is from there.
+ * Returns why the start should be rolled back, because the user no longer wants it or because it cannot succeed. A
+ * rollback is allowed only while no job can have resumed, because all state is then still on the volumes. Stopping
+ * again is the only way to apply another template or size.
  */
 function whyBackDown(observation: Observation, operation: LedgerOperation, apart: boolean): string | undefined {
   if (operation.archive !== undefined) return whyNotRestored(observation, operation, apart);
-  // Whatever was written down: who has no member has nobody at work, and what the volumes have stays on them.
+  // Whatever step is recorded, no job runs if no member does, and the data stays on the volumes.
   const nobody = keepsStateOnMemberVolumes(observation) && noPodRuns(observation);
   const began = operation.step !== "Joining" || !apart || someoneWorks(observation);
   if (operation.lossless && began && !nobody) return undefined;
@@ -107,22 +109,29 @@ function whyBackDown(observation: Observation, operation: LedgerOperation, apart
   return resized ? "stopping again, to start with the new number of members" : undefined;
 }
 
-/** Kubernetes says of a pod why it does not run; or it says nothing, as of an init container that hangs. */
+/**
+ * Whether a pod cannot run. Kubernetes may report a reason, or it may report nothing, as for an init container that
+ * hangs.
+ */
 function inTrouble(observation: Observation): boolean {
   const { pods, troubles } = observation;
   return pods.some((pod) => pod.trouble !== undefined) || troubles.length > 0 || anyCannotStart(observation);
 }
 
-/** Until the jobs are let go on, all that is lost by stopping again is what the archive has. */
+/**
+ * Returns why a restore should be rolled back. Until the jobs are resumed, stopping again loses only what the archive
+ * still has.
+ */
 function whyNotRestored(observation: Observation, operation: LedgerOperation, apart: boolean): string | undefined {
   const { step, to, asSnapshots } = operation;
   if (step === "Releasing") return undefined;
   if (isStopRequested(observation)) return "stopping again, as asked";
   const { archive, version = "" } = ledgerOf(observation) ?? {};
-  // An earlier release, after a rollback to it, has written the ledger without what it does not know: no restore would succeed.
+  // After a rollback, an earlier operator release has written the ledger without the fields that it does not know, so
+  // no restore would succeed.
   if (archive && !asSnapshots && lineOf(version) !== lineOf(archive.version))
     return "stopping again: the archive is of another minor version than the members";
-  // Once this start has ended only the state of jobs would be left to go back with.
+  // Once this start has finished, only the state of the jobs would be left for a downgrade.
   const isTakenBack = asSnapshots && archive && !isOfOtherLine(observation, archive);
   if (isTakenBack) return "stopping again, to start with the version that the archive is of, and its jobs";
   const stuck = (apart && inTrouble(observation)) || (step === "Loading" && hasRestoreFailed(observation));
@@ -137,7 +146,10 @@ function hasRestoreFailed({ archive, cluster }: Observation): boolean {
   return archive?.work?.phase === "Failed" || stalled?.reason === "RestoreFailed";
 }
 
-/** Members that come back from a stop are PASSIVE until the operator, which has not asked yet, makes them ACTIVE. */
+/**
+ * Whether any member may already be active. Members that come back from a stop are PASSIVE until the operator makes
+ * them ACTIVE, which it has not requested yet.
+ */
 function someoneWorks(observation: Observation): boolean {
   return observation.pods.some((pod) => {
     const member = memberOfPod(observation, pod);
@@ -145,12 +157,13 @@ function someoneWorks(observation: Observation): boolean {
   });
 }
 
-/** Time in which members that come up agree on one view, in milliseconds. */
+/** The time that starting members have to agree on one view, in milliseconds. */
 const agreeMillis = 300_000;
 
 /**
- * Members that are all PASSIVE run no job, and with volumes have everything on them, so that stopping them again costs
- * nothing. Without, all is in their memory: each side becomes ACTIVE.
+ * Resolves a split in which all members are PASSIVE and therefore run no job. Members with volumes have all their state
+ * there, so stopping them again loses nothing. Without volumes the state is only in memory, so each side is made
+ * ACTIVE.
  */
 function bringTogether(observation: Observation, ledger: Ledger, size: number): Step {
   if (!keepsStateOnMemberVolumes(observation)) {
@@ -165,7 +178,7 @@ function bringTogether(observation: Observation, ledger: Ledger, size: number): 
   );
 }
 
-/** Only ACTIVE clusters merge. */
+/** Whether a split is permanent because all sides are PASSIVE. Only ACTIVE clusters merge. */
 function dividedForGood(observation: Observation, { lossless, startedAt }: LedgerOperation): boolean {
   const long = observation.now - Date.parse(startedAt) > agreeMillis;
   const passive = observation.members.every((member) => member.known && member.clusterState === "PASSIVE");

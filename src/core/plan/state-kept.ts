@@ -6,7 +6,9 @@ import type { Archive } from "../ledger.ts";
 import { ledgerOf } from "./evidence.ts";
 import type { Gate } from "./gates.ts";
 
-/** Every member of a cluster whose state was lost is new: nothing is done to it until somebody has taken note. */
+/**
+ * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.
+ */
 export const stateKept: Gate = (observation) => {
   const ledger = ledgerOf(observation);
   const lost = ledger?.stateLost;
@@ -30,10 +32,10 @@ export const stateKept: Gate = (observation) => {
   };
 };
 
-/** The commands beside them must have their place in status. */
+/** Limits the job names in a remedy, so that the commands next to them still fit into the status. */
 const namedAtMost = 10;
 
-/** For a remedy. */
+/** Describes the contents of an archive for use in a remedy. */
 export function contentOf({ generation, at, jobs, live }: Archive): string {
   if (live) {
     const some = (live.names ?? []).slice(0, namedAtMost).join(", ");

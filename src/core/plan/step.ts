@@ -1,3 +1,5 @@
+/** The result types of the planner. A step is an effect (one write or engine call), a wait, a block, or done. */
+
 import type { ArchiveTask } from "../desired/archive-job.ts";
 import type { AcceptedAction } from "../evidence/accept.ts";
 import type { NextWindow } from "../evidence/maintenance-windows.ts";
@@ -5,27 +7,30 @@ import type { ClusterState } from "../evidence/observation.ts";
 import type { Ledger } from "../ledger.ts";
 import { type Check, endings } from "./endings.ts";
 
-/** What justified an effect; the driver compares it with a fresh look right before it acts. */
+/**
+ * The observed facts that justified an effect. The controller compares them with a fresh observation right before it
+ * acts.
+ */
 export interface Evidence {
   readonly clusterUid: string;
-  /** Of the spec: an edit in between is planned for anew. */
+  /** The generation of the spec. If the spec is edited in between, the step is planned again. */
   readonly generation: number | undefined;
   readonly statefulSetUid: string | undefined;
   readonly ledgerEpoch: number | undefined;
-  /** The view that was whole, or undefined where none is needed. */
+  /** The key of the undivided view, or undefined if the effect needs none. */
   readonly view: string | undefined;
-  /** UIDs of pods that were ready and stayed. */
+  /** The UIDs of the pods that were ready and not terminating. */
   readonly pods: readonly string[];
 }
 
-/** Cluster states that this operator asks for. */
+/** The cluster states that the operator requests. */
 export type AskedState = Extract<ClusterState, "ACTIVE" | "NO_MIGRATION" | "PASSIVE">;
 
 export type Effect =
   | { readonly kind: "CreateStatefulSet"; readonly replicas: number; readonly ledger: Ledger }
   /**
-   * Replicas and ledger in one patch, tested on uid, old ledger and old replicas. `provided`: the cluster state that every
-   * member must still tell of when it is asked directly before.
+   * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas. `provided` is
+   * the cluster state that every member must still report when it is queried right before the write.
    */
   | {
       readonly kind: "Scale";
@@ -35,37 +40,45 @@ export type Effect =
       readonly provided?: ClusterState;
     }
   | { readonly kind: "WriteLedger"; readonly ledger: Ledger }
-  /** The configuration files, then pod template, hashes and ledger in one patch. */
+  /** Writes the configuration files, then the pod template, the hashes and the ledger in one patch. */
   | { readonly kind: "WriteTemplate"; readonly ledger: Ledger }
-  /** Gracefully, with the pod's uid as precondition. */
+  /** Deletes a pod gracefully, with its UID as a precondition. */
   | { readonly kind: "DeletePod"; readonly name: string; readonly uid: string }
   | { readonly kind: "DeleteClaim"; readonly name: string; readonly uid: string }
   | { readonly kind: "ChangeClusterState"; readonly to: AskedState }
-  /** `through`: uuid of a member of the side of a split that is meant; any member where there is one view. */
+  /** During a split, `through` is the UUID of a member of the intended side. With a single view, any member is used. */
   | { readonly kind: "SuspendJob"; readonly job: string; readonly through?: string }
   | { readonly kind: "ResumeJob"; readonly job: string }
   | { readonly kind: "SetJobProtection"; readonly job: string; readonly protection: "On" | "Off" }
-  /** The Kubernetes Job that saves to the archive's volume, or restores from it. */
+  /** Creates the Kubernetes Job that saves to the archive volume or restores from it. */
   | { readonly kind: "CreateArchiveJob"; readonly task: ArchiveTask }
-  /** With its pod, whatever it does: what it wrote is no archive without its last word. */
+  /**
+   * Deletes the Job and its pod, whatever it is doing. Its output does not count as an archive without its termination
+   * message.
+   */
   | { readonly kind: "DeleteArchiveJob"; readonly name: string; readonly uid: string }
   | { readonly kind: "AddFinalizer" }
-  /** `unseen`: because no StatefulSet is seen, which one without our label would not be either: the API server is asked first. */
+  /**
+   * `unseen` means that the finalizer is removed because no StatefulSet is in the cache. A StatefulSet without the
+   * operator's label would not be cached either, so the API server is queried first.
+   */
   | { readonly kind: "RemoveFinalizer"; readonly unseen?: boolean };
 
-/** Why a step may not be taken now, and what helps. */
+/** Why a step cannot be taken now, and the remedy. */
 export interface Unmet {
   readonly check: Check;
   readonly observed: string;
   readonly needed: string;
   readonly remedy: string;
-  /** The command that the remedy names, complete, for whoever runs it in a shell. */
+  /** The complete shell command that the remedy refers to. */
   readonly command?: string | undefined;
-  /** What a person may accept once instead; the first gives the command where there is no other. */
+  /**
+   * The actions that the user can accept once instead. If `command` is absent, the first of them provides the command.
+   */
   readonly accepts?: readonly AcceptedAction[];
 }
 
-/** Reasons of events by which somebody is warned of what an effect gives up. */
+/** The reasons of warning events that report what an effect gives up. */
 export type Warning = "DataDropped" | "JobLeftBehind" | "StateNotSaved";
 
 export type Step =
@@ -76,11 +89,11 @@ export type Step =
       readonly says: string;
       readonly warning?: Warning;
     }
-  /** Something is under way and needs time. */
+  /** Something is in progress and needs time. */
   | { readonly kind: "wait"; readonly for: Unmet }
-  /** Goes no further without a person. */
+  /** No progress is possible until the user acts. */
   | { readonly kind: "blocked"; readonly by: readonly Unmet[] }
-  /** Nothing to do: the cluster is as the spec wants it, or what it lacks has its time. */
+  /** Nothing to do. The cluster matches the spec, or the remaining change is postponed. */
   | { readonly kind: "done"; readonly postponed?: Postponed };
 
 /** A change of the pods that begins when a maintenance window opens. */
@@ -99,7 +112,7 @@ export function waitFor(unmet: Unmet): Step {
   return { kind: "wait", for: unmet };
 }
 
-/** Blocked or waited for, by what it is. */
+/** Returns a wait step for a transient reason, and a blocked step otherwise. */
 export function waitOrBlocked(unmet: Unmet): Step {
   return endings[unmet.check] === "ByItself" ? waitFor(unmet) : blocked(unmet);
 }

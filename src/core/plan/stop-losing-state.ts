@@ -12,7 +12,10 @@ import { blocked, type Step, type Unmet, waitOrBlocked } from "./step.ts";
 
 type Because = NonNullable<LedgerOperation["because"]>;
 
-/** Without losslessness a stop is refused, unless somebody has accepted once that the jobs' state is lost. */
+/**
+ * Stops a cluster without saving its state. The stop is refused unless the user has accepted the loss of the jobs'
+ * state for this one stop.
+ */
 export function stopLosingState(observation: Observation, ledger: Ledger, because: Because, size: number): Step {
   const neverFormed = ledger.formedSize === undefined;
   const needsWord = !neverFormed && because !== "Remove";
@@ -20,7 +23,7 @@ export function stopLosingState(observation: Observation, ledger: Ledger, becaus
   const unmet = firstUnmet(observation, [evictionsBlocked]);
   if (unmet) return waitOrBlocked(unmet);
   const accepted = needsWord ? requiredAcceptValue(observation, "lose-data") : undefined;
-  // Who accepts this loss has nothing more to say to an earlier one.
+  // Accepting this loss also settles any earlier one.
   const { stateLost: _, ...known } = ledger;
   const stop = { size, lossless: false, because, accepted } as const;
   const next = halt(needsWord ? known : ledger, stop, timeOf(observation));
@@ -31,7 +34,7 @@ export function stopLosingState(observation: Observation, ledger: Ledger, becaus
   );
 }
 
-/** Jobs whose snapshots are incomplete are named beside: a lossless mode alone would not save them. */
+/** Also reports jobs with incomplete snapshots, because a lossless mode alone would not save them. */
 function refused(observation: Observation, ledger: Ledger, because: Because): Step {
   const snapshots = snapshotsComplete(observation);
   const incomplete = snapshots?.check === "SnapshotIncomplete" ? [snapshots] : [];
@@ -52,7 +55,7 @@ function notLossless(observation: Observation, { version }: Ledger, because: Bec
     needed: "a mode that keeps them, or your consent to lose them",
     remedy: `${free}${restart ? "set the changed fields back" : "set suspend: false and replicas to the present size"}; or, to go on this one time and lose them: ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
-    // Of two ways out the one that loses nothing.
+    // Of the two remedies, offer the command for the one that loses nothing.
     ...(savable && {
       command: patchCommand(observation.cluster.metadata, { losslessRestart: { mode: "Archive" } }),
     }),

@@ -45,15 +45,15 @@ import { volumesThere } from "./volumes.ts";
 
 type Because = NonNullable<LedgerOperation["because"]>;
 
-/** Why all members are to go, where that is wanted. */
+/** Returns the reason for a requested stop. */
 export function becauseOf({ cluster }: Observation): "Remove" | "Suspend" {
   return cluster.metadata.deletionTimestamp === undefined ? "Suspend" : "Remove";
 }
 
 /**
- * Stops the whole cluster, never member by member. Losslessly: PASSIVE first, so that every job takes its last snapshot
- * and the members save it, then all pods at once. Seed: "for lossless restart to work the cluster must be shut down
- * gracefully".
+ * Stops the whole cluster at once, never member by member. A lossless stop first makes the cluster PASSIVE, so that
+ * every job takes its last snapshot and the members persist it, and then deletes all pods together. Lossless restart
+ * works only after such a graceful shutdown of the cluster.
  */
 export function stop(observation: Observation, ledger: Ledger, because: Because): Step {
   const size = observation.statefulSet?.replicas ?? 0;
@@ -61,7 +61,8 @@ export function stop(observation: Observation, ledger: Ledger, because: Because)
     return stopLosingState(observation, ledger, because, size);
   }
   if (usesArchive(observation)) return stopToArchive(observation, ledger, because);
-  // A deletion has its time: beyond it members would go without any last snapshot, which is worse than one that lacks some.
+  // A deletion has a deadline. After it, members would stop without any last snapshot, which is worse than a snapshot
+  // that lacks some entries.
   const relies = { size, snapshots: "Together" } as const;
   const kept = because === "Remove" ? [] : [unacceptedLoss(relies)];
   const unmet = firstUnmet(observation, [healthy, volumesThere(size), ...kept, evictionsBlocked]);
@@ -81,8 +82,8 @@ const reason: Record<Because, string> = {
 };
 
 /**
- * Before its first whole view a cluster lets no client in. Its members may have written to volumes of their own who they are: these
- * must come back together all the same.
+ * A cluster admits no clients before its first complete view, so it has no state yet. However, members may have written
+ * their identity to their own volumes, and those must still come back together.
  */
 export function hasNothingToLose(observation: Observation, { formedSize, operation }: Ledger): boolean {
   if (formedSize !== undefined || operation?.kind !== "Form") return false;
@@ -110,15 +111,17 @@ export function continueStop(observation: Observation, ledger: Ledger, operation
 }
 
 function prepare(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  // Nothing was suspended yet, so that there is nothing to wait for. Nor is there where the mode was changed to get out of here.
+  // No job has been suspended yet, so the stop can be aborted without waiting. The same applies if the user changed the
+  // mode to cancel it.
   return isUnwanted(observation) || !usesArchive(observation)
     ? abandon(observation, ledger, operation)
     : prepareArchive(observation, ledger, operation);
 }
 
 /**
- * The engine's answer to the change of state proves nothing: it waits for the jobs' snapshots without a timeout, and a
- * call that was given up still takes effect later (seen on real engines). What counts is what every member says.
+ * Quiesces the cluster, relying only on the state that each member reports. The engine's response to a state change
+ * proves nothing: the call waits for the jobs' snapshots without a timeout, and an abandoned call still takes effect
+ * later (observed on real engines).
  */
 function quiesce(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const size = operation.from;
@@ -129,7 +132,7 @@ function quiesce(observation: Observation, ledger: Ledger, operation: LedgerOper
   if (unwanted || broken) return giveUp(observation, ledger, broken);
   const unsaved = saves ? noLongerSaved(observation, operation) : undefined;
   if (unsaved) return giveUp(observation, ledger, unsaved);
-  // Whoever is waited for below: nobody can write to a cluster that stands still.
+  // Check the deadline before any of the waits below, because clients cannot write to a quiesced cluster.
   const late = operation.step === "Saving" ? savesTooLong(observation, operation) : undefined;
   if (late) return giveUp(observation, ledger, late);
   const unmet = firstUnmet(observation, [...(saves ? [savableStill] : whole), evictionsBlocked]);
@@ -151,7 +154,7 @@ function quiesce(observation: Observation, ledger: Ledger, operation: LedgerOper
   );
 }
 
-/** What was copied until then may be from before and after a change. */
+/** The copy may mix data from before and after a change. */
 const notPassive: Unmet = {
   check: "SaveFailed",
   observed: "the cluster did not stay PASSIVE while it was saved",
@@ -163,7 +166,10 @@ function isUnwanted(observation: Observation): boolean {
   return !isStopRequested(observation) && !needsFullRestart(observation);
 }
 
-/** Every member says PASSIVE. The Job sees that itself and begins to copy. */
+/**
+ * Saves the archive once every member reports the quiesced state. The save Job detects that state itself and begins to
+ * copy.
+ */
 function save(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const moving = whyNotStandingStill(observation, operation);
   if (moving?.check === "JobsUnknown") return waitFor(moving);
@@ -175,7 +181,10 @@ function save(observation: Observation, ledger: Ledger, operation: LedgerOperati
   return step === "failed" ? giveUp(observation, ledger, saveFailed(observation)) : step;
 }
 
-/** Nobody can write to a cluster that stands still: it does so only for the time that its user has set. */
+/**
+ * Limits how long the cluster stays quiesced to the deadline that the user has set, because clients cannot write during
+ * that time.
+ */
 function savesTooLong({ now, cluster }: Observation, { startedAt }: LedgerOperation): Unmet | undefined {
   const { deadlineSeconds } = cluster.spec.losslessRestart.archive;
   if (now - Date.parse(startedAt) <= deadlineSeconds * 1_000) return undefined;
@@ -188,7 +197,10 @@ function savesTooLong({ now, cluster }: Observation, { startedAt }: LedgerOperat
   };
 }
 
-/** A member that was replaced meanwhile has not what the others have: the cluster must be whole again before a stop. */
+/**
+ * A member that was replaced during the stop lacks the data that the others have, so the cluster must become complete
+ * again first.
+ */
 function membersStay(ledger: Ledger): Gate {
   return (observation) => {
     const before = ledger.members;
@@ -205,8 +217,9 @@ function membersStay(ledger: Ledger): Gate {
 }
 
 /**
- * A PASSIVE cluster may not let it in again, so that nothing but going back to ACTIVE helps.
- * @param saves to an archive, which needs no pod that was absent before: all that were written down are there still.
+ * A PASSIVE cluster may not readmit a member that has left, so the only remedy is to return to ACTIVE.
+ * @param saves whether the stop saves an archive. It then does not need pods that were already absent, as long as all
+ * recorded members are present.
  */
 function noMemberLost({ members = [] }: Ledger, saves: boolean): Gate {
   return (observation) => {
@@ -224,7 +237,7 @@ function noMemberLost({ members = [] }: Ledger, saves: boolean): Gate {
   };
 }
 
-/** Only ACTIVE clusters merge: PASSIVE sides of a split would stay apart for ever. */
+/** Only ACTIVE clusters merge, so the PASSIVE sides of a split would stay apart forever. */
 const undivided: Gate = (observation) => {
   const { views } = membershipViews(observation);
   const passive = observation.members.some((member) => member.known && member.clusterState === "PASSIVE");
@@ -245,14 +258,21 @@ function giveUp(observation: Observation, ledger: Ledger, why: Unmet | undefined
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
 }
 
-/** Where PASSIVE was never asked for, none can come late, nor keep the master from starting jobs. */
+/**
+ * Returns the step that undoes the stop. If PASSIVE was never requested, it can neither take effect late nor keep the
+ * master from starting jobs.
+ */
 function wayBack(operation: Pick<LedgerOperation, "busy">): "Reactivating" | "ResumingJobs" {
   return stillAs(operation) === "PASSIVE" ? "Reactivating" : "ResumingJobs";
 }
 
-/** Undefined when every member says ACTIVE. A PASSIVE may also come after one look said so: it was asked for more than once. */
+/**
+ * Makes the cluster ACTIVE, or returns undefined if every member reports ACTIVE. The cluster can still become PASSIVE
+ * after such an observation, because PASSIVE was requested more than once.
+ */
 export function backToActive(observation: Observation): Step | undefined {
-  // The engine asks all members itself, also those who are silent to us alone; and who never came back may need ACTIVE to join.
+  // Do not wait for all members. The engine contacts them itself, including those that only the operator cannot reach,
+  // and a member that never came back may need ACTIVE to join.
   if (observation.members.some((m) => m.known && m.clusterState !== "ACTIVE")) {
     return planEffect(observation, { kind: "ChangeClusterState", to: "ACTIVE" }, "making the cluster ACTIVE again");
   }
@@ -261,9 +281,10 @@ export function backToActive(observation: Observation): Step | undefined {
 }
 
 /**
- * Also a PASSIVE that was asked for and comes late is undone here. One that the engine has refused leaves a master that starts no job
- * until the state has changed, whatever it says (seen on real engines, docs/decisions/0040-refused-passive.md): it changes once here, and
- * back in the next step.
+ * Returns the cluster to ACTIVE after an aborted stop, including a requested PASSIVE that takes effect late. After the
+ * engine has rejected a PASSIVE request, the master starts no job until the state changes, whatever state it reports
+ * (observed on real engines, docs/decisions/0040-refused-passive.md). The state is therefore changed once here, and
+ * changed back in the next step.
  */
 function reactivate(observation: Observation, ledger: Ledger): Step {
   const members = observation.members.filter((member) => member.known);
@@ -284,7 +305,10 @@ function reactivate(observation: Observation, ledger: Ledger): Step {
   );
 }
 
-/** While a job takes its last snapshot the PASSIVE that waits for it may still come, and nothing calls it back. */
+/**
+ * While a job takes its last snapshot, a PASSIVE transition that waits for it may still take effect, and it cannot be
+ * canceled.
+ */
 export const noPassivePending: Gate = (observation) => {
   const moving = unfinishedJobs(observation).filter((job) => job.status === "COMPLETING");
   if (moving.length === 0) return undefined;
@@ -307,7 +331,7 @@ function awaitEnd(observation: Observation, ledger: Ledger, operation: LedgerOpe
   return planEffect(observation, effect, "every member has stopped");
 }
 
-/** The engine waits for the step that blocks, and Kubernetes ends it in the end. */
+/** The engine waits for the blocked stage of a stuck job, so the member runs until Kubernetes kills it. */
 function slowEnd({ cluster }: Observation, { busy = [] }: LedgerOperation): Pick<Unmet, "remedy"> | undefined {
   if (busy.length === 0) return undefined;
   const minutes = Math.ceil(terminationGraceOf(cluster.spec) / 60);
@@ -315,8 +339,9 @@ function slowEnd({ cluster }: Observation, { busy = [] }: LedgerOperation): Pick
 }
 
 /**
- * A PASSIVE that was asked for and given up still takes effect after the jobs' last snapshots (seen on real engines): it may
- * come when the stop has just been written off, and the next one prepares. Any other is a person's and left alone.
+ * Undoes a PASSIVE request that was abandoned but took effect after the jobs' last snapshots (observed on real
+ * engines). That can happen just after the stop was aborted, while the next one is being prepared. Any other PASSIVE
+ * state was set by the user and is left alone.
  */
 export function undoLatePassive(observation: Observation, { lastOperation }: Ledger): Step | undefined {
   if (!lastOperation?.askedPassive) return undefined;
@@ -330,7 +355,7 @@ export function undoLatePassive(observation: Observation, { lastOperation }: Led
 }
 
 export const allPodsGone: Gate = (observation) => {
-  // One of an earlier StatefulSet may still be a member, and its jobs run.
+  // A pod of a previous StatefulSet may still be a member and run jobs.
   const pods = [...observation.pods, ...observation.earlierPods];
   if (pods.length === 0) return undefined;
   const unreachable = unreachableAmong(pods, observation);

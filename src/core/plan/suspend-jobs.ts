@@ -10,11 +10,12 @@ import { holdForSnapshots } from "./snapshots.ts";
 import { type Step, type Unmet, waitFor, waitOrBlocked } from "./step.ts";
 
 /**
- * Jobs that a change of members suspends first and lets go on afterwards: all that keep state, where the user wants that
- * (`jobs.duringDisruption: Suspend`), those whose quorum is refreshed, which the engine does only while suspended, and
- * those without auto-scaling: when the master leaves, the engine would suspend them and not let them go on by itself.
- * A job that somebody else has suspended is never among them; those that are suspended for it already are.
- * @param target members after the change; undefined where the size stays, so that no quorum needs to be refreshed.
+ * Returns the jobs that a membership change suspends first and resumes afterward:
+ * - all jobs that keep state, if `jobs.duringDisruption` is Suspend;
+ * - jobs whose quorum is refreshed, which the engine allows only while they are suspended;
+ * - jobs without auto-scaling, which the engine would suspend when the master leaves and never resume.
+ * The result includes jobs that are already suspended for this change, but never a job that the user suspended.
+ * @param target the number of members after the change, or undefined if the size stays and no quorum needs a refresh
  */
 export function jobsToSuspend(observation: Observation, target: number | undefined): SuspendedJob[] {
   const { jobs } = observation.cluster.spec;
@@ -36,8 +37,8 @@ export function jobsToSuspend(observation: Observation, target: number | undefin
 }
 
 /**
- * Jobs that could never start again with `target` members, unless their quorum is refreshed on the way.
- * @param listed the jobs that the operation suspends, where it has begun.
+ * Reports jobs that could never restart with `target` members, unless their quorum is refreshed during the change.
+ * @param listed the jobs that the operation suspends, if it has begun
  */
 export function jobsWouldStrand(
   observation: Observation,
@@ -63,8 +64,9 @@ export function jobsWouldStrand(
 }
 
 /**
- * Before a member goes, one job after the other: jobs that take their snapshots together can make the engine lose entries of them.
- * @returns undefined when every job that is to be suspended for it rests, or starts again, which the caller waits for
+ * Suspends jobs one at a time before a member leaves. If jobs take their snapshots at the same moment, the engine can
+ * lose entries.
+ * @returns undefined when every listed job is suspended or restarting. The caller waits for the restarting ones.
  */
 export function suspendFirst(
   observation: Observation,
@@ -84,7 +86,7 @@ export function suspendFirst(
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, "jobs are suspended before members leave");
 }
 
-/** @returns undefined when every job on the ledger's list is suspended, or ended, or is not waited for. */
+/** @returns undefined when every job in the ledger's list is suspended, has ended or is skipped */
 export function suspendListed(
   observation: Observation,
   ledger: Ledger,
@@ -94,7 +96,7 @@ export function suspendListed(
   const unmet = firstUnmet(observation, [...gates, jobsKnown]);
   if (unmet) return waitOrBlocked(unmet);
   const jobs = listed(observation, ledger).flatMap(({ facts }) => (facts && !isLeft(facts) ? [facts] : []));
-  // A job that somebody has let go on may stand before the one that is being suspended.
+  // Check jobs that are being suspended first, because a job that the user resumed may precede them in the list.
   for (const job of [...jobs.filter(isBeingSuspended), ...jobs]) {
     const step = suspend(observation, ledger, job, size);
     if (step) return step;
@@ -102,7 +104,7 @@ export function suspendListed(
   return undefined;
 }
 
-/** @returns undefined for a job that is suspended, or that nothing is done to. */
+/** @returns undefined if the job is suspended or needs no action */
 function suspend(observation: Observation, ledger: Ledger, job: JobFacts, size: number): Step | undefined {
   if (isOnItsWay(job)) return waitFor(jobMoving(job, "SUSPENDED"));
   if (job.status !== "RUNNING") return undefined;
@@ -111,9 +113,10 @@ function suspend(observation: Observation, ledger: Ledger, job: JobFacts, size: 
 }
 
 /**
- * Protection off and on again: the engine then sets the job's quorum from the members that there are. One that somebody has
- * let go on in between runs unprotected because of us: it is suspended once more.
- * @returns undefined when quorums are as the size needs them
+ * Refreshes the quorum of the next job by turning its split-brain protection off and on again, which makes the engine
+ * derive the quorum from the current members. If the user resumes the job in between, it runs unprotected because of
+ * the operator, so it is suspended again.
+ * @returns undefined when all quorums match the size
  */
 export function refreshNext(observation: Observation, ledger: Ledger, size: number): Step | undefined {
   const unmet = firstUnmet(observation, [healthy, jobsKnown]);
@@ -140,11 +143,12 @@ export function refreshNext(observation: Observation, ledger: Ledger, size: numb
 }
 
 /**
- * Lets the jobs go on that the operator has suspended; the caller has seen one whole, safe view. A job that the engine has
- * suspended meanwhile, because its snapshot is damaged, is left as it is: it would be suspended again at once, for ever.
- * One that was let go on and does not get to RUNNING (a source that is away, a quorum) is not waited for: the operation
- * would stand in the way of whatever helps it. JobsHealthy names it.
- * @param isLeft a job that is being suspended and is not waited for: the caller keeps it in mind.
+ * Resumes the next job that the operator suspended. The caller has checked that the members form one complete, safe
+ * view.
+ * A job that the engine has suspended because of a damaged snapshot is left alone, because it would be suspended again
+ * immediately, every time. A resumed job that does not reach RUNNING, for example because of an unavailable source or
+ * its quorum, is not waited for, because the operation would block any fix. The JobsHealthy condition reports it.
+ * @param isLeft selects jobs that are being suspended but are not waited for. The caller records them.
  */
 export function resumeNext(
   observation: Observation,
@@ -160,7 +164,10 @@ export function resumeNext(
   return moving && waitFor(jobMoving(moving, "SUSPENDED"));
 }
 
-/** The last step of an operation that suspended jobs, where all members are one safe view; `end` is what comes after it. */
+/**
+ * The last step of an operation that suspended jobs. It resumes them once all members form one safe view, and then
+ * calls `end`.
+ */
 export function letJobsGoOn(observation: Observation, ledger: Ledger, end: () => Step): Step {
   const unmet = healthy(observation);
   if (unmet) return waitOrBlocked(unmet);
@@ -171,12 +178,12 @@ function listed(observation: Observation, ledger: Ledger) {
   return suspendedJobs(ledger).map((job) => ({ job, facts: jobById(observation, job.id) }));
 }
 
-/** A resume sent now would be answered ok and lost (seen on real engines). */
+/** In these states, the engine acknowledges a resume request but ignores it (observed on real engines). */
 function isBeingSuspended({ status }: JobFacts): boolean {
   return status === "COMPLETING" || status === "SUSPENDED_EXPORTING_SNAPSHOT";
 }
 
-/** A command sent to a job in one of these is answered ok and lost (seen on real engines). */
+/** In these states, the engine acknowledges a job command but ignores it (observed on real engines). */
 function isOnItsWay({ status }: JobFacts): boolean {
   return ["NOT_RUNNING", "STARTING", "COMPLETING", "SUSPENDED_EXPORTING_SNAPSHOT"].includes(status);
 }

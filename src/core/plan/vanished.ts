@@ -3,16 +3,25 @@ import type { Millis, Observation } from "../evidence/observation.ts";
 import type { JobMemory, Ledger } from "../ledger.ts";
 import { timeOf } from "./evidence.ts";
 
-/** The engine keeps the results of a thousand ended jobs for a week: with nearly so many a job may have ended unseen. */
+/**
+ * The engine keeps the results of 1,000 ended jobs for a week. Close to that limit, a job may have ended without a
+ * trace.
+ */
 const keptResults = 900;
 
-/** And status tells of jobs as they were when the operator last looked, or up to a day before. */
+/**
+ * The maximum age of the job list in the status. The engine keeps results for a week, and the status shows the jobs as
+ * of the operator's last poll or up to a day earlier.
+ */
 const toldMillis: Millis = 6 * 86_400_000;
 
-/** Status of a job in `status.jobs` once the ledger has it as vanished: it is told of by that, and counts as no news. */
+/**
+ * The status of a job in `status.jobs` once the ledger records it as vanished. The job is then reported from the ledger
+ * and does not count as a new loss.
+ */
 export const vanished = "VANISHED";
 
-/** `cause`: the engine's words for a job that ended because its snapshot is damaged. */
+/** `cause` is the engine's error message for a job that ended because its snapshot is damaged. */
 export interface MissingJob {
   readonly id: string;
   readonly name?: string | undefined;
@@ -20,16 +29,18 @@ export interface MissingJob {
 }
 
 /**
- * Jobs that status last told of as active, or that had not ended when the whole cluster stopped, and that the same cluster
- * does not list any more, not even as ended: their record is lost, with a partition, with the smaller side of a split (seen
- * on real engines) or with what was on a volume. The engine says nothing of it. Two equal lists are behind what it says
- * here. So are jobs that ended because their snapshot is damaged.
+ * Returns the jobs that the same cluster no longer lists, not even as ended, although the status last reported them as
+ * active or they had not ended when the cluster stopped. Their records were lost with a partition, with the minority
+ * side of a split (observed on real engines) or with the contents of a volume. The engine does not report such a loss.
+ * The job list used here is confirmed by two equal reads. Jobs that ended because of a damaged snapshot are included
+ * too.
  */
 export function missingJobs(observation: Observation, ledger: Ledger): MissingJob[] {
   const { jobs } = observation;
   const other = jobs?.known && ledger.clusterId !== undefined && jobs.clusterId !== ledger.clusterId;
   if (!jobs?.known || other || !keepsResults(observation)) return [];
-  // A total loss names its jobs itself; one that was submitted since, and is missing too, is not among them.
+  // The record of a total loss names its own jobs. It does not include a job that was submitted later and is also
+  // missing.
   const lost = ledger.stateLost?.jobs ?? [];
   return expectedJobs(observation, ledger)
     .filter(({ id, name }) => !lost.includes(nameAndId({ id, name })) && isGone(observation, id))
@@ -39,7 +50,7 @@ export function missingJobs(observation: Observation, ledger: Ledger): MissingJo
     });
 }
 
-/** All that had not ended when they were last heard of, but those that are noted as vanished already. */
+/** Returns the jobs that had not ended when they were last observed, except those already recorded as vanished. */
 function expectedJobs({ cluster: { status }, now }: Observation, { jobs }: Ledger): MissingJob[] {
   const isOld = status?.jobsListedAt !== undefined && now - Date.parse(status.jobsListedAt) > toldMillis;
   const told = isOld ? [] : (status?.jobs ?? []).filter((job) => job.status !== vanished);
@@ -47,10 +58,10 @@ function expectedJobs({ cluster: { status }, now }: Observation, { jobs }: Ledge
   return [...told, ...stopped].filter(({ id }) => !jobs?.vanished.some((noted) => noted.id === id));
 }
 
-/** As many as status has room for. */
+/** The number of jobs that fit into the status. */
 const stoppedAtMost = 100;
 
-/** The jobs that a stopped cluster is to have when it is back. */
+/** Returns the jobs that a stopped cluster should have after it starts again. */
 export function jobsToComeBack(observation: Observation, ledger: Ledger): NonNullable<JobMemory["stopped"]> {
   const jobs = observation.jobs?.known
     ? [...unfinishedJobs(observation), ...missingJobs(observation, ledger)]
@@ -63,7 +74,10 @@ function isGone(observation: Observation, id: string): boolean {
   return job === undefined || (job.status === "FAILED" && isDamaged(job));
 }
 
-/** The caller has seen the cluster whole and safe: what is missing now does not come back by itself. */
+/**
+ * Returns the updated list of vanished jobs. The caller has checked that the cluster is complete and safe, so a job
+ * that is missing now will not come back.
+ */
 export function vanishedNow(
   observation: Observation,
   ledger: Ledger,
@@ -77,12 +91,18 @@ export function vanishedNow(
   return [...kept, ...fresh];
 }
 
-/** Another cluster id is a loss about to be recorded, or a cluster whose id is about to be remembered. */
+/**
+ * Whether the job list comes from the recorded cluster. Another cluster ID means that a loss, or the ID itself, is
+ * about to be recorded.
+ */
 export function isOfThisCluster({ jobs }: Observation, ledger: Ledger): boolean {
   return jobs?.known === true && ledger.clusterId !== undefined && jobs.clusterId === ledger.clusterId;
 }
 
-/** The engine has not been told to forget ended jobs sooner than it does by itself. */
+/**
+ * Whether the engine still has the results of all ended jobs. It must be below its limit, and not configured to discard
+ * results earlier than by default.
+ */
 function keepsResults({ jobs, cluster }: Observation): boolean {
   const listed = jobs?.known ? jobs.jobs : [];
   const ended = listed.filter(({ status }) => status === "COMPLETED" || status === "FAILED").length;

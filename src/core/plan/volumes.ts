@@ -8,9 +8,9 @@ import type { Gate } from "./gates.ts";
 import type { Step } from "./step.ts";
 
 /**
- * Seed: "all the members must be present after the restart". The StatefulSet's controller makes a missing claim anew,
- * empty, so this is asked before any pod exists. One that is restored from a snapshot may be bound only when its pod is
- * there (`WaitForFirstConsumer`), so it is not waited for.
+ * Requires the PVCs of all members, because a lossless restart needs every member to come back. This is checked before
+ * any pod exists, because the StatefulSet controller would recreate a missing PVC empty. A PVC that is restored from a
+ * snapshot may bind only once its pod exists (`WaitForFirstConsumer`), so it is not waited for.
  */
 export function volumesThere(size: number): Gate {
   return (observation) => {
@@ -36,8 +36,9 @@ export function volumesThere(size: number): Gate {
 }
 
 /**
- * `whenScaled: Delete`: claims of members that a finished shrink has taken away. Never after a stop, whatever the
- * replicas are: there the size to come back to is remembered. In another mode they are of a cluster before this one.
+ * With `whenScaled: Delete`, deletes the PVCs of members that a finished scale-down removed. This never happens after a
+ * stop, whatever the replica count, because the cluster returns to its recorded size. In a mode without member volumes,
+ * the PVCs belong to an earlier cluster.
  */
 export function deleteSurplusClaim(observation: Observation): Step | undefined {
   const size = observation.statefulSet?.replicas ?? 0;

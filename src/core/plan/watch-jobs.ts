@@ -11,13 +11,16 @@ import { partLossOf } from "./part-lost.ts";
 import { suspendSmallerSides } from "./smaller-side.ts";
 import type { Step } from "./step.ts";
 
-/** What is done about jobs whatever else is under way: a split does not wait for the end of an operation that it holds up. */
+/**
+ * Handles jobs regardless of other work in progress. A split must be handled without waiting for an operation that the
+ * split itself blocks.
+ */
 export function watchJobs(observation: Observation, ledger: Ledger): Step | undefined {
   const { operation, formedSize, stopped, stateLost } = ledger;
   if (stopped && !operation && !stateLost) return acknowledgeWhileSuspended(observation, ledger);
   if (formedSize === undefined || stopped || stateLost) return undefined;
   const smaller = operation && nobodyWorks(operation) ? undefined : suspendSmallerSides(observation, ledger);
-  // In an operation the whole cluster stops, or has not worked yet.
+  // During an operation, the whole cluster is stopping or has not run jobs yet.
   if (smaller || operation) return smaller;
   const taken = takeNote(observation, ledger) ?? forgetSubmitAgain(observation, ledger);
   return (
@@ -28,7 +31,7 @@ export function watchJobs(observation: Observation, ledger: Ledger): Step | unde
   );
 }
 
-/** A start that is pending may need the acceptance for itself, so only a suspended cluster uses it here. */
+/** A pending start may need the acceptance itself, so only a suspended cluster consumes it here. */
 function acknowledgeWhileSuspended(observation: Observation, ledger: Ledger): Step | undefined {
   const acknowledged = ledger.earlierLoss && observation.cluster.spec.suspend && lossAcknowledged(observation, true);
   if (!acknowledged) return undefined;
@@ -36,7 +39,10 @@ function acknowledgeWhileSuspended(observation: Observation, ledger: Ledger): St
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss before the stop is acknowledged");
 }
 
-/** Only by a word that nothing else has asked for: one that confirms another loss says nothing of these jobs. */
+/**
+ * Clears the list of jobs to resubmit, but only with an acceptance that nothing else needs. An acknowledgment of
+ * another loss does not apply to these jobs.
+ */
 function dropToSubmit(observation: Observation, ledger: Ledger): Step | undefined {
   const { toSubmit } = ledger;
   if (!toSubmit || !userAccepted(observation, "acknowledge-loss") || lostAtOnce(observation, ledger)) return undefined;
@@ -48,7 +54,9 @@ function dropToSubmit(observation: Observation, ledger: Ledger): Step | undefine
   );
 }
 
-/** The edit that it was accepted for was taken back: it must not count for a later one. */
+/**
+ * Drops the submit-again acceptance if the version change was reverted, so that it does not apply to a later change.
+ */
 function forgetSubmitAgain(observation: Observation, ledger: Ledger): Step | undefined {
   const { submitAgain: version } = ledger;
   if (version === undefined || !isOfOtherLine(observation, { version })) return undefined;
@@ -56,10 +64,16 @@ function forgetSubmitAgain(observation: Observation, ledger: Ledger): Step | und
   return planEffect(observation, { kind: "WriteLedger", ledger: acceptSubmitAgain(ledger, undefined) }, says);
 }
 
-/** It may still fail at once, with a jar that was built for the old version say. */
+/**
+ * A job in one of these states does not count as resubmitted. It may still fail immediately, for example with a JAR
+ * that was built for the old version.
+ */
 const notYet: readonly string[] = ["NOT_RUNNING", "STARTING", "COMPLETING", "FAILED"];
 
-/** Jobs that another line of the engine could not take over are known by their names when their users submit them again. */
+/**
+ * Tracks the jobs that another minor version could not take over. They are recognized by name when the user resubmits
+ * them.
+ */
 function watchSubmitted(observation: Observation, ledger: Ledger): Step | undefined {
   const { toSubmit = [] } = ledger;
   const { jobs } = observation;
@@ -71,14 +85,15 @@ function watchSubmitted(observation: Observation, ledger: Ledger): Step | undefi
   return planEffect(observation, { kind: "WriteLedger", ledger: noteSubmitted(ledger, left) }, says);
 }
 
-/** All members go, or are filled and no job of theirs was let go on yet. */
+/** Whether no job can be running, because all members are stopping or a restore has not resumed any job yet. */
 function nobodyWorks({ kind, step, archive }: LedgerOperation): boolean {
   return step === "Halting" || (kind === "Start" && archive !== undefined && step !== "Releasing");
 }
 
 /**
- * That data may be lost is said for a stop that is asked for, unless this is what the stop waits for. Members that are still
- * missing would be noted again at once.
+ * Records the user's acknowledgment of lost jobs. If a stop is requested, a lose-data acceptance belongs to the stop,
+ * unless the stop is waiting for this acknowledgment. Nothing is recorded while members are still missing, because the
+ * loss would be detected again immediately.
  */
 function takeNote(observation: Observation, ledger: Ledger): Step | undefined {
   const { waiting = [], vanished = [] } = ledger.jobs ?? {};

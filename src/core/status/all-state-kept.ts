@@ -12,10 +12,14 @@ import { cut } from "./text.ts";
 
 const type = "AllStateKept";
 
-/** Would a planned stop of all members keep what they hold? Beside LosslessReady, which tells whether it comes about at all. */
+/**
+ * Reports whether a planned stop of all members would preserve all their state. LosslessReady reports whether such a
+ * stop is possible at all.
+ */
 export function allStateKept(a: Assessment): Verdict {
   const said = a.cluster.status?.conditions?.find((condition) => condition.type === type);
-  // What was told before the stop is what is missing after it. Another mode may have been chosen since.
+  // Keep the condition from before the stop, because it describes what is missing afterwards, unless the mode has
+  // changed since.
   if (isOver(a) && said && (said.reason === "Disabled") !== keepsStateWhenStopped(a)) {
     return { type, status: said.status, reason: said.reason, message: said.message };
   }
@@ -26,15 +30,15 @@ export function allStateKept(a: Assessment): Verdict {
   }
   const { lost, accepted, unknown } = lossAtStop(a);
   if (lost.length > 0) return { type, status: "False", reason: "StateNotKept", message: messageOf(lost) };
-  // Which jobs may have no snapshot is not known now: what was said of them stands.
+  // Keep the previous condition, because it is currently unknown which jobs may have no snapshot.
   if (!a.observation.jobs?.known && said?.status === "Unknown") {
     return { type, status: said.status, reason: said.reason, message: said.message };
   }
   if (unknown !== undefined) return { type, status: "Unknown", reason: "LossUnknown", message: unknown };
-  // In a stop jobs cannot be asked for, and what was told before it stands.
+  // Jobs cannot be queried during a stop, so the earlier findings apply then.
   if (!a.observation.jobs?.known && !a.jobsAsBefore && !a.underWay) {
     const message = "The jobs are not known now. Without a processing guarantee a job starts again from its beginning.";
-    // Another reason than where it is not known what the members hold: that stands.
+    // This reason differs from LossUnknown, which persists until the members' contents are known.
     return { type, status: "Unknown", reason: "JobsUnknown", message };
   }
   const message = accepted
@@ -52,20 +56,20 @@ export function notKeptOf(a: Assessment): Pick<JetClusterStatus, "notKept"> {
   return { notKept: named.map((each) => ({ ...each, name: cut(each.name, statusLimit.name) })) };
 }
 
-/** Until the members are back at work. */
+/** True from the end of a stop until the members are running again. */
 function isOver({ ledger }: Assessment): boolean {
   return ledger?.stopped !== undefined || ledger?.operation?.kind === "Start";
 }
 
 interface Loss {
   readonly lost: readonly NotKept[];
-  /** There is more, which the spec accepts. */
+  /** True if more is lost, which the spec accepts. */
   readonly accepted: boolean;
-  /** Why there may be more. */
+  /** Why the list may be incomplete. */
   readonly unknown: string | undefined;
 }
 
-/** What cannot be asked now stays as it was told last. */
+/** Returns what a stop would lose. For anything that cannot be queried now, it uses the previous status. */
 export function lossAtStop({ observation, cluster }: Assessment): Loss {
   const { spec, status } = cluster;
   const before = status?.notKept ?? [];
@@ -116,7 +120,7 @@ function whyUnknown(stateSize: Assessment["observation"]["stateSize"]): string {
 const inStore = "not archived because it has a store, so only what the store holds comes back";
 const addedByClient = "a client added it with settings that a restore cannot apply; declare it in spec.config";
 
-/** What becomes of it, where that does not go without saying. */
+/** The consequence for each kind, where it is not obvious. */
 const outcomes: Readonly<Record<string, string>> = {
   job: "without a processing guarantee, a job starts again from its beginning",
   "light job": "it ends with the members",

@@ -12,7 +12,10 @@ import type { Assessment, Verdict } from "./assessment.ts";
 
 const type = "LosslessReady";
 
-/** Whether a stop could save everything, by what the members say they hold. The Job finds out before a stop begins. */
+/**
+ * Computes LosslessReady in Archive mode. It estimates from the members' statistics whether a stop could save
+ * everything. The save Job makes the final check before a stop begins.
+ */
 export function archiveReady(a: Assessment): Verdict {
   const { archive, stateSize } = a.observation;
   const claim = archive?.claim;
@@ -56,8 +59,8 @@ export function archiveReady(a: Assessment): Verdict {
 }
 
 /**
- * Most volumes are made only for the first pod that uses them, so that an unbound claim is as it should be, unless there
- * is nothing to make it from or the provisioner has refused.
+ * Most volumes are provisioned only when the first pod uses them. An unbound PVC is therefore normal, unless it has no
+ * StorageClass or provisioning has failed.
  */
 function volumeUnavailable(
   { observation, cluster }: Assessment,
@@ -71,7 +74,8 @@ function volumeUnavailable(
   }
   const says = troubleOf(observation, `PersistentVolumeClaim/${claim.name}`);
   if (says) return { ...verdict, message: `The claim ${claim.name} gets no volume: ${says}` };
-  // Events are kept for an hour: what they said stands until others say that the claim only waits for its first pod.
+  // Events expire after an hour. Keep the previous finding until new events show that the PVC only waits for its first
+  // pod.
   const said = cluster.status?.conditions?.find((condition) => condition.type === type);
   const stands = said?.reason === verdict.reason && !observation.bindLater.includes(claim.name);
   return stands ? { ...verdict, message: said.message } : undefined;
@@ -79,7 +83,10 @@ function volumeUnavailable(
 
 const bySize = ["ArchiveVolume", "ArchiveVolumeTooSmall", "MapsNotArchived"];
 
-/** An operator that has just begun and not asked the members yet takes nothing back of what the last one said. */
+/**
+ * Returns the previous condition if it was based on the state size. A restarted operator keeps it until it has queried
+ * the members.
+ */
 function saidBefore({ cluster }: Assessment): Verdict | undefined {
   const said = cluster.status?.conditions?.find((condition) => condition.type === type);
   if (!said || said.observedGeneration !== cluster.metadata.generation || !bySize.includes(said.reason))
@@ -93,7 +100,7 @@ function amount({ observation: { stateSize } }: Assessment): string {
   return `the state of jobs and the maps (how much is not known: ${stateSize.reason})`;
 }
 
-/** By what the claim has; one that is not bound yet may be given more than it asks for. */
+/** Uses the PVC's actual capacity if known. An unbound PVC may get more than it requests. */
 function roomLacking(
   a: Assessment,
   claim: NonNullable<ArchiveFacts["claim"]>,
@@ -117,20 +124,25 @@ function mapsLacking({ lacking }: StateSize): Verdict | undefined {
   return { type, status: "False", reason: "MapsNotArchived", message };
 }
 
-/** A small loss is no reason not to stop, but the user is to know of it before. */
+/** A small loss does not prevent a stop, but the user should know about it beforehand. */
 function notKept(a: Assessment): string[] {
   return lossAtStop(a).lost.length === 0 ? [] : ["Some things are not kept: see the condition AllStateKept."];
 }
 
-/** Bytes of keys and values a second, copied and read back: what `npm run bench -- archive` measured (docs/performance.md). */
+/**
+ * Typical bytes of keys and values per second for copying and reading back, measured with `npm run bench -- archive`
+ * (docs/performance.md).
+ */
 const usualRates = { least: 25e6, most: 200e6 } as const;
 
-/** Of a smaller archive the time says nothing of the volume: a second or two go by whatever is in it. */
+/**
+ * The duration of a smaller archive says nothing about the volume's speed, because every save takes a second or two.
+ */
 const tellingBytes = 10_000_000;
 
-/** By how fast this very volume was, the last time; before the first time by what is usual. */
+/** Estimates the duration of a save from the last save to this volume, or from typical rates before the first one. */
 function howLong({ cluster, ledger }: Assessment, size: StateSize | undefined): string[] {
-  // A backup takes its time, for the jobs' sake.
+  // Backups are throttled to protect the running jobs, so their rate is not representative.
   const last = ledger?.archive?.live ? undefined : ledger?.archive;
   const rate = last && last.bytes >= tellingBytes && rateOf(last);
   if (!last || !rate) return size ? usually(cluster, size) : [];
@@ -153,7 +165,10 @@ function usually({ spec }: JetCluster, { bytes }: StateSize): string[] {
   ];
 }
 
-/** A deletion ends in its time whatever is saved by then: the user is told before, not after. */
+/**
+ * Warns in advance if a save would outlast the deletion timeout, because the deletion proceeds regardless of what has
+ * been saved.
+ */
 function deletionTooShort({ graceful, timeoutSeconds }: JetCluster["spec"]["deletion"], seconds: number): string[] {
   if (!graceful || seconds < timeoutSeconds) return [];
   return [
@@ -161,7 +176,7 @@ function deletionTooShort({ graceful, timeoutSeconds }: JetCluster["spec"]["dele
   ];
 }
 
-/** Bytes of keys and values a second, written and read back; undefined where that was not measured. */
+/** Returns the bytes of keys and values written and read back per second, or undefined if that was not measured. */
 export function rateOf({ bytes, millis }: Archive): number | undefined {
   return millis === undefined || millis === 0 ? undefined : Math.round((1_000 * bytes) / millis);
 }

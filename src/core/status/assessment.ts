@@ -10,22 +10,25 @@ import { areJobsAsBefore, withEarlierSnapshots } from "./earlier-jobs.ts";
 import { type Quorum, quorumAt } from "./needed-members.ts";
 import { observedOf } from "./task.ts";
 
-/** What every condition is computed from: the observation, what the planner made of it, and a few facts used by several. */
+/**
+ * The input of every condition: the observation, the planner's decision, and derived facts that several conditions
+ * share.
+ */
 export interface Assessment {
   readonly observation: Observation;
   readonly cluster: JetCluster;
-  /** What the planner wants; blocked where the API server would not take it. */
+  /** The planned step. It is replaced by a blocked step if the API server has rejected it. */
   readonly step: Step;
   readonly ledger: Ledger | undefined;
-  /** What the operator is doing, in the words of status. */
+  /** The current operation, as the status reports it. */
   readonly underWay: OperationRecord | undefined;
   readonly views: Views;
-  /** Members of the largest view of members that answered. */
+  /** The size of the largest view among the members that responded. */
   readonly live: number;
   readonly quorum: Quorum | undefined;
-  /** What holds the cluster up now, waited for or blocked. */
+  /** The failed checks that the cluster currently waits for or is blocked by. */
   readonly unmet: readonly Unmet[];
-  /** The jobs are not known yet, and nothing contradicts what status says of them. */
+  /** True if the job list is not confirmed yet and nothing contradicts the jobs in the status. */
   readonly jobsAsBefore: boolean;
 }
 
@@ -55,13 +58,13 @@ export function assess(observed: Observation, planned: Step): Assessment {
   };
 }
 
-/** Without a ledger status goes on saying what it said: it is the last place that remembers Q. */
+/** Without a ledger, the status keeps its previous quorum base, because it is the last record of it. */
 function quorumOf(ledger: Ledger | undefined, observation: Observation): Assessment["quorum"] {
   const base = ledger?.quorumBase ?? observation.cluster.status?.quorum?.base;
   return base === undefined ? undefined : quorumAt(base, observation);
 }
 
-/** What is said of members where there are to be none: neither true nor false. */
+/** Returns an Unknown condition if the cluster is stopped, because conditions about members do not apply then. */
 export function ofStopped(a: Assessment, type: string): Verdict | undefined {
   if (!a.ledger?.stopped) return undefined;
   return { type, status: "Unknown", reason: "Stopped", message: "The cluster is stopped: there are no members." };
@@ -71,17 +74,20 @@ export function largest(views: Views): View | undefined {
   return views.views[0];
 }
 
-/** `observed; needed …; remedy` as one sentence for a message. */
+/** Formats a failed check as a message with what was observed, what is needed and the remedy. */
 export function explain(unmet: Unmet): string {
   return `${capital(unmet.observed)}. Needed: ${unmet.needed}. ${capital(unmet.remedy)}.`;
 }
 
-/** The same, with what is on hold for it. */
+/** Like `explainCheck`, but also names the operation that is on hold. */
 export function explainHeld(a: Assessment, unmet: Unmet): string {
   return explain({ ...unmet, observed: observedOf(a, unmet) });
 }
 
-/** A command, and what begins with the name of a pod, a job or a field, stays as it is to be typed. */
+/**
+ * Capitalizes the text, unless it starts with a command or with the name of a pod, job or field, which must keep its
+ * spelling.
+ */
 export function capital(text: string): string {
   if (text.startsWith("kubectl ") || !/^[a-z]+[ :,;'](?!\()/.test(text)) return text;
   return text.charAt(0).toUpperCase() + text.slice(1);

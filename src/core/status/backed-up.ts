@@ -11,7 +11,7 @@ import { cut, secondsOf } from "./text.ts";
 
 const type = "BackedUp";
 
-/** Whether the last backup of the running cluster was good, and what time the newest good one is of. */
+/** Reports whether the last backup of the running cluster succeeded, and the time of the newest good backup. */
 export function backedUp(a: Assessment): Verdict {
   const { ledger, cluster } = a;
   const { archive } = ledger ?? {};
@@ -49,10 +49,13 @@ function bucketText({ ledger, cluster }: Assessment): string {
 
 const isAtWork = ({ phase }: ArchiveWork) => phase === "Starting" || phase === "Ready";
 
-/** Time for a node, the volume and the image. */
+/** The time allowed for scheduling the pod, mounting the volume and pulling the image. */
 const startMillis = 300_000;
 
-/** Kubernetes lets such a Job wait until its deadline, and starts no other meanwhile. */
+/**
+ * Reports a backup Job that does not start. Kubernetes lets it wait until its deadline and starts no other backup
+ * meanwhile.
+ */
 function whyUnstarted({ observation, cluster }: Assessment, backups: readonly ArchiveWork[]): Failure | undefined {
   const late = backups.find(({ unstarted }) => unstarted && observation.now - unstarted.since > startMillis);
   if (!late) return undefined;
@@ -64,7 +67,7 @@ function whyUnstarted({ observation, cluster }: Assessment, backups: readonly Ar
 
 interface Failure {
   readonly message: string;
-  /** Shows the details. It works only as long as the Job exists. */
+  /** The command that shows the details. It works only while the Job exists. */
   readonly command: string;
 }
 

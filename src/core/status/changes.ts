@@ -1,16 +1,16 @@
 import type { Condition, JetClusterStatus } from "../../api/jet-cluster.ts";
 
-/** What people are told when status changes. */
+/** A Kubernetes event that reports a change of the status. */
 export interface StatusChange {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
 }
 
-/** Waits of the operator's own that end by themselves, before something that was asked for begins. */
+/** Reasons for routine waits, which end without intervention before a requested operation begins. */
 const ownWaits = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy"];
 
-/** What is worth an event: each change of Ready, an operation that goes no further, and what is likely to end badly. */
+/** Returns the events for a status update: every change of Ready, a stalled operation, and new risks. */
 export function changesOf(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange[] {
   const risks = ["MemorySafe", "BackedUp"].map((type) => risk(type, before, after));
   const changes = [readyChange(before, after), stall(before, after), ...risks].filter((change) => change !== undefined);
@@ -18,7 +18,7 @@ export function changesOf(before: JetClusterStatus | undefined, after: JetCluste
   return lost ? [...changes.filter(({ reason }) => reason !== lost.reason), lost] : changes;
 }
 
-/** A partial loss gets a warning as soon as it is recorded, and again if it becomes certain. */
+/** Emits a warning as soon as a partial loss is recorded, and again if the loss becomes certain. */
 function loss(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange | undefined {
   const [then, now] = [before, after].map((status) => conditionOf(status, "StateLost"));
   if (now?.reason !== "StatePartlyLost" || (then?.reason === now.reason && then.status === now.status))
@@ -26,21 +26,24 @@ function loss(before: JetClusterStatus | undefined, after: JetClusterStatus): St
   return { type: "Warning", reason: now.reason, message: now.message };
 }
 
-/** A cluster that is not ready because the operator changes it is no warning; what it is about to do is told once it is done. */
+/**
+ * Reports a change of Ready. It is not a warning if the operator's own operation caused it. An action that is only
+ * planned is reported after it is done.
+ */
 function readyChange(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange | undefined {
   const now = conditionOf(after, "Ready");
   const then = conditionOf(before, "Ready");
   if (!now || now.reason === "Reconciling" || (now.status === then?.status && now.reason === then.reason)) return;
-  // The event CreateStatefulSet tells it.
+  // The CreateStatefulSet event already reports this.
   if (!then && now.reason === "Forming") return undefined;
   const ours = after.operation !== undefined || ownWaits.includes(now.reason);
-  // The condition StateLost has caused a warning for it already.
+  // The StateLost condition has already caused a warning for this.
   if (now.status === "True" && now.reason !== "Ready") return undefined;
   const expected = now.status === "True" || then === undefined || ours;
   return { type: expected ? "Normal" : "Warning", reason: now.reason, message: now.message };
 }
 
-/** Only one that Ready does not name: while an operation is under way, Ready says no more than that. */
+/** Reports a stall whose reason differs from that of Ready. During an operation, Ready names only the operation. */
 function stall(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange | undefined {
   const now = conditionOf(after, "Stalled");
   const then = conditionOf(before, "Stalled");
@@ -49,7 +52,7 @@ function stall(before: JetClusterStatus | undefined, after: JetClusterStatus): S
   return { type: "Warning", reason: now.reason, message: now.message };
 }
 
-/** The cluster is Ready all the while: without an event it goes unnoticed. */
+/** Reports a condition that became False. The cluster stays Ready, so the risk would go unnoticed without an event. */
 function risk(type: string, before: JetClusterStatus | undefined, after: JetClusterStatus): StatusChange | undefined {
   const now = conditionOf(after, type);
   if (now?.status !== "False" || conditionOf(before, type)?.reason === now.reason) return undefined;

@@ -1,3 +1,7 @@
+/**
+ * Carries findings over from the previous status while the operator cannot confirm them, for example after it restarts.
+ */
+
 import type { JetCluster } from "../../api/jet-cluster.ts";
 import { statusLimit } from "../../api/limits.ts";
 import type { Completeness, JobFacts, Observation } from "../evidence/observation.ts";
@@ -6,8 +10,8 @@ import type { Ledger } from "../ledger.ts";
 import type { Verdict } from "./assessment.ts";
 
 /**
- * An operator that has just started, or a new master, has given one list of the jobs, and only two count. Until the second one comes, what
- * status says of the jobs stands where the first has just the same.
+ * Returns whether the jobs in the status are still valid. After an operator restart or a master change there is only
+ * one job list, and two are needed. Until the second arrives, the status stays as it is if the first list matches it.
  */
 export function areJobsAsBefore({ jobs, cluster }: Observation, ledger: Ledger | undefined): boolean {
   if (jobs?.known !== false || !jobs.unconfirmed || !ledger) return false;
@@ -23,15 +27,15 @@ function textOf(jobs: readonly { readonly id: string; readonly status?: string |
   return lines.slice(0, statusLimit.jobs).join("\n");
 }
 
-/** What status says in this condition; undefined where it says nothing. */
+/** Returns the condition of this type from the previous status, if any. */
 export function saidBefore({ status }: JetCluster, type: string): Verdict | undefined {
   const said = status?.conditions?.find((condition) => condition.type === type);
   return said && { type, status: said.status, reason: said.reason, message: said.message };
 }
 
 /**
- * Comparisons of a job's snapshots are lost with the operator that made them. What it found stands until the next one has compared enough
- * of them itself: a loss above all.
+ * Fills in snapshot completeness from the previous status, because the comparisons are lost when the operator restarts.
+ * The earlier findings, especially losses, apply until the new process has compared enough snapshots.
  */
 export function withEarlierSnapshots(observation: Observation): Observation {
   const { jobs, cluster, now } = observation;
@@ -39,7 +43,7 @@ export function withEarlierSnapshots(observation: Observation): Observation {
   if (!jobs?.known || shown.size === 0) return observation;
   const earlier = ({ id, status, completeness }: JobFacts): Completeness | undefined => {
     const { state, emitted = 0, stored = 0 } = shown.get(id) ?? {};
-    // Of a job that stands nothing more is found out.
+    // A suspended job takes no more snapshots that could be compared.
     const isDue = completeness.kind === "Unchecked" && (status === "SUSPENDED" || !isLongUnchecked(completeness, now));
     if (!isDue || (state !== "Complete" && state !== "Incomplete")) return undefined;
     return { kind: state, chunks: completeness.chunks, emitted, stored };

@@ -7,7 +7,10 @@ import { type Assessment, explain, ofStopped, type Verdict } from "./assessment.
 
 const type = "ExternalAccessReady";
 
-/** With `externalAccess`. True: each member gives clients the address that its Service has, and some range of addresses is admitted. */
+/**
+ * Applies only with `externalAccess`. True if each member advertises the address of its Service, and some range of
+ * client addresses is admitted.
+ */
 export function externalAccessReady(a: Assessment): Verdict {
   return ofStopped(a, type) ?? { type, ...verdictOf(a.observation) };
 }

@@ -16,12 +16,12 @@ import { unseenOf } from "./state-lost.ts";
 
 const type = "JobsHealthy";
 
-/** Every active job runs, or was suspended on a user's request. */
+/** True if every active job is running or was suspended at a user's request. */
 export function jobsHealthy(a: Assessment): Verdict {
   const { observation, ledger } = a;
   if (ledger?.stateLost) {
     const lost = ledger.stateLost.jobs.join(", ");
-    // Those that came since may need the user, too.
+    // Jobs that were submitted after the loss may also need attention.
     const since = illOf(observation).map((each) => ` ${sentence(each)}`);
     const message = `All members were lost, and ${lost === "" ? "their jobs" : "these jobs"} with them${lost && `: ${lost}`}.${since.join("")}`;
     return { type, status: "False", reason: "StateLost", message };
@@ -54,7 +54,7 @@ export function jobsHealthy(a: Assessment): Verdict {
     const unknown = `It is not known whether the large snapshots of these jobs are complete: ${unchecked.join(", ")}.`;
     return { type, status: "Unknown", reason: "SnapshotUnchecked", message: unknown };
   }
-  // One that stands suspended may lack a part of its snapshot: it was never compared.
+  // A suspended job may have lost part of its snapshot, which has never been compared.
   const part = ledger && partLossOf(a.observation, ledger);
   if (part) {
     const message = `Every active job runs or is suspended on request, but ${part.says}: see StateLost.`;
@@ -75,7 +75,10 @@ export function jobsHealthy(a: Assessment): Verdict {
   return { type, status: "True", reason: "JobsRunning", message: "Every active job runs or is suspended on request." };
 }
 
-/** Jobs that stand while members are cut off from each other: by whom and on what shows only afterwards. */
+/**
+ * Reports jobs that are suspended while members are disconnected. The cause and the state of their snapshots are known
+ * only after the members reconnect.
+ */
 function doubtOf(a: Assessment, jobs: readonly JobFacts[]): Pick<Verdict, "reason" | "message"> | undefined {
   const standing = jobs.filter(({ status }) => status === "SUSPENDED");
   if (standing.length === 0) return undefined;
@@ -89,7 +92,10 @@ function doubtOf(a: Assessment, jobs: readonly JobFacts[]): Pick<Verdict, "reaso
   return unseen && { ...unseen, message: `${says} ${unseen.message}` };
 }
 
-/** What becomes of a job that is COMPLETING the engine does not say. Most are at rest or at work again within a second. */
+/**
+ * The engine does not report whether a COMPLETING job is ending, restarting or being suspended. Most leave that status
+ * within a second.
+ */
 function isLongOnItsWay({ status, moving }: JobFacts): boolean {
   return status === "COMPLETING" && (moving?.forMillis ?? 0) > 60_000;
 }
@@ -108,7 +114,7 @@ function losingOf(observation: Observation): string | undefined {
   return `${says} Until then no pod can be evicted (kubectl drain waits). To allow evictions all the same, and lose what is missing: ${acceptCommand(observation, "lose-data")}.`;
 }
 
-/** Of a job that has stopped nothing can be undone: what its last snapshot lacks is lost. */
+/** Describes a job's incomplete snapshot. If the job is already suspended, the missing entries are permanently lost. */
 function lossOf(job: JobFacts): string {
   const says = `The snapshot of job ${nameAndId(job)} is incomplete: ${snapshotLossOf(job)}.`;
   if (job.status === "SUSPENDED") return `${says} The job was suspended with it, so the rest is lost.`;
@@ -117,7 +123,7 @@ function lossOf(job: JobFacts): string {
 
 interface Ailment {
   readonly says: string;
-  /** The engine found its snapshot incomplete or unreadable: it cannot go on by itself. */
+  /** True if the engine found the job's snapshot incomplete or unreadable, so the job cannot resume automatically. */
   readonly damaged: boolean;
 }
 
@@ -136,13 +142,16 @@ function ailmentOf(job: JobFacts): Ailment | undefined {
   }
 }
 
-/** The next master starts a job from its last snapshot, whatever the one before it took it for. */
+/**
+ * Reports a job that may hang. The remedy is to replace the master, because the next master restarts the job from its
+ * last snapshot regardless of its previous status.
+ */
 function hangingOf(job: JobFacts, observation: Observation): Ailment | undefined {
   const since = silentSince(job, observation.now);
   if (since === undefined) return undefined;
   const { metadata, spec } = observation.cluster;
   const { name, namespace } = metadata;
-  // Stand-alone Jet does not shut down while a job that hangs has not ended.
+  // Standalone Jet does not shut down until a hanging job has ended.
   const atOnce = runningEngine(observation).line === "jet" ? " --grace-period=30" : "";
   const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
   const master = masterPodOf(observation)?.name ?? `${name}-…`;
@@ -161,7 +170,10 @@ function vanishedOf({ observation, ledger }: Assessment): string | undefined {
   return `These jobs are gone, although they were not cancelled: ${names}. Submit again those that you need; then ${confirm}.`;
 }
 
-/** Suspended by a loss or on the smaller side of a split, and why they do not go on yet. */
+/**
+ * Describes the jobs that were suspended after a member loss or on the minority side of a split, and why they have not
+ * resumed yet.
+ */
 function waitingOf({ observation, ledger }: Assessment): string[] {
   if (!ledger) return [];
   const waiting = (ledger.jobs?.waiting ?? []).filter((job) => jobById(observation, job.id)?.status === "SUSPENDED");

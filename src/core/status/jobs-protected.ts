@@ -3,7 +3,10 @@ import type { Assessment, Verdict } from "./assessment.ts";
 import { saidBefore } from "./earlier-jobs.ts";
 import { unlistedJobs } from "./jobs.ts";
 
-/** False names jobs without split-brain protection: in a split the engine runs them on both sides. */
+/**
+ * False if any job lacks split-brain protection, because the engine would run it on both sides of a split. The message
+ * names those jobs.
+ */
 export function jobsProtected(a: Assessment): Verdict {
   const { observation, cluster, jobsAsBefore } = a;
   const type = "JobsProtected";

@@ -9,10 +9,13 @@ import { othersToSubmit } from "../ledger-stop-transitions.ts";
 import { runningEngine } from "../plan/evidence.ts";
 import type { Assessment } from "./assessment.ts";
 
-/** Jobs that another minor version of the engine could not take over, each with the command that lets it go on. */
+/**
+ * Lists the jobs that could not be carried over to another minor version of the engine, each with the command or
+ * statement that resubmits it.
+ */
 export function jobsToSubmitOf({ observation, ledger }: Assessment): Pick<JetClusterStatus, "jobsToSubmit"> {
   const { toSubmit = [], withoutState = [], statements = {}, operation, stopped } = ledger ?? {};
-  // One that began with half of its state would have lost the rest.
+  // A job that is submitted before its state is fully restored would lose the rest.
   if (operation || stopped) return {};
   const jobsToSubmit = toSubmit
     .filter((name) => !name.endsWith(othersToSubmit) && name.length <= statusLimit.name)
@@ -30,7 +33,7 @@ export function jobsToSubmitOf({ observation, ledger }: Assessment): Pick<JetClu
   return jobsToSubmit.length > 0 ? { jobsToSubmit } : {};
 }
 
-/** The same for the condition JobsHealthy. */
+/** Describes the jobs to resubmit for the JobsHealthy condition. */
 export function toSubmitText({ observation, ledger }: Assessment): string | undefined {
   const { toSubmit = [], withoutState = [] } = ledger ?? {};
   if (toSubmit.length === 0) return undefined;
@@ -50,7 +53,7 @@ function submitCommand(observation: Observation, job: string, snapshot: string |
   return [toolOf(observation), "submit", ...flags.map(quoted), "JAR"].join(" ");
 }
 
-/** A job's name is whatever its submitter chose, and the command is pasted into a shell. */
+/** Quotes an argument, because job names are arbitrary and the user pastes the command into a shell. */
 function quoted(word: string): string {
   return /^[\w@=:.-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

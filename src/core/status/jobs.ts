@@ -9,8 +9,9 @@ import type { Assessment } from "./assessment.ts";
 import { cut, secondsOf } from "./text.ts";
 
 /**
- * The active jobs as the engine lists them. While it cannot be asked, or another cluster of this name answers, those that
- * status last told of stay by name: after a total loss that is all that is still known of them.
+ * Returns the status fields for the active jobs that the engine lists. While the engine cannot be queried, or a
+ * different cluster of the same name responds, the previously reported jobs stay listed. After a total loss, that list
+ * is the only record of them.
  */
 export function jobsOf(a: Assessment): Pick<JetClusterStatus, "jobs" | "jobsListedAt" | "jobsSummary"> {
   const { observation } = a;
@@ -19,7 +20,7 @@ export function jobsOf(a: Assessment): Pick<JetClusterStatus, "jobs" | "jobsList
   const jobsListedAt = renewed(a.cluster.status?.jobsListedAt, observation.now);
   const active = unfinishedJobs(observation);
   const running = active.filter((job) => job.status === "RUNNING").length;
-  // Sorted, so that two passes over the same jobs give the same text.
+  // Sort the jobs, so that two reconciles with the same jobs produce the same status.
   const shown = [...active.map(jobStatus), ...goneOf(a)].sort((x, y) => (x.id < y.id ? -1 : 1));
   return { jobs: shown.slice(0, statusLimit.jobs), jobsListedAt, jobsSummary: `${running}/${active.length}` };
 }
@@ -32,12 +33,12 @@ function asBefore({ jobs, jobsListedAt, jobsSummary }: JetClusterStatus = {}) {
   };
 }
 
-/** Reason of a job that the engine did not suspend by itself. */
+/** The reason shown for a job that the engine did not suspend by itself. */
 export const onRequest = "suspended on request";
 
 const dayMillis: Millis = 86_400_000;
 
-/** Once a day: a cluster at rest is not written to for it. */
+/** Refreshes the timestamp only once a day, to avoid status writes in steady state. */
 function renewed(before: string | undefined, now: Millis): string {
   const since = before === undefined ? Number.NaN : now - Date.parse(before);
   return before !== undefined && since >= 0 && since < dayMillis ? before : secondsOf(now);
@@ -45,9 +46,13 @@ function renewed(before: string | undefined, now: Millis): string {
 
 type ShownJob = NonNullable<JetClusterStatus["jobs"]>[number];
 
-/** No job that was told of goes from here without having ended: it stays until the ledger has it, and as long as that has. */
+/**
+ * Returns the reported jobs that the engine no longer lists although they had not ended. Each stays in the status until
+ * the ledger records it, and for as long as that record exists.
+ */
 function goneOf({ observation, ledger, cluster }: Assessment): ShownJob[] {
-  // Nothing is noted of them any more: they are told of as ever, so that the ledger that is written again notes them.
+  // Without a ledger, the status is the only record of these jobs. Keep them, so that the rebuilt ledger can record
+  // them.
   if (!ledger) return (cluster.status?.jobs ?? []).filter(({ id }) => !jobById(observation, id)).map(unheard);
   const unlisted = "the engine no longer lists it, although it had not ended";
   const shown =
@@ -62,14 +67,17 @@ function goneOf({ observation, ledger, cluster }: Assessment): ShownJob[] {
   return [...noted.map(shown(vanished)), ...missingJobs(observation, ledger).map(shown("UNKNOWN"))];
 }
 
-/** Jobs that status last told of as active, and that the engine does not list: on the side of a split that has lost them, too. */
+/**
+ * Returns the jobs that the status last reported as active and that the engine does not list. This also applies on the
+ * side of a split that has lost them.
+ */
 export function unlistedJobs(a: Assessment): readonly Pick<MissingJob, "id" | "name">[] {
   const { observation, ledger, cluster } = a;
   if (isOfThisCluster(a)) return ledger ? missingJobs(observation, ledger) : [];
   return (cluster.status?.jobs ?? []).filter(({ id, status }) => status !== vanished && !jobById(observation, id));
 }
 
-/** Another cluster id is a loss about to be recorded, or about to be found to be none. */
+/** A different cluster ID means a loss that is about to be either recorded or ruled out. */
 function isOfThisCluster({ observation: { jobs }, ledger }: Assessment): boolean {
   if (!jobs?.known) return false;
   return jobs.clusterId === undefined || ledger?.clusterId === undefined || jobs.clusterId === ledger.clusterId;
@@ -77,7 +85,8 @@ function isOfThisCluster({ observation: { jobs }, ledger }: Assessment): boolean
 
 function lastToldOf({ cluster, observation, ledger }: Assessment): Pick<JetClusterStatus, "jobs" | "jobsListedAt"> {
   const { jobs, jobsListedAt } = cluster.status ?? {};
-  // Of a stopped cluster there is nothing to tell. One that only lost its StatefulSet comes back, and must miss its jobs then.
+  // A stopped cluster has no jobs to report. A cluster that only lost its StatefulSet will come back, and needs the
+  // list to detect missing jobs.
   const stopped = observation.statefulSet ? observation.statefulSet.replicas === 0 : isStopRequested(observation);
   if (!jobs || stopped) return {};
   const told = jobs.map((job) => (ledger && job.status === vanished ? job : unheard(job)));
@@ -100,7 +109,10 @@ function jobStatus(job: JobFacts): ShownJob {
   };
 }
 
-/** Without the numbers where all is well: they change with each comparison. Of a job that stands only a loss is of interest. */
+/**
+ * Omits the entry counts unless entries were lost, because they change with each comparison. For a job that is not
+ * running, only a loss is reported.
+ */
 function snapshotOf({ completeness, status }: JobFacts): Pick<ShownJob, "snapshot"> {
   if (completeness.kind === "Small" || (status !== "RUNNING" && completeness.kind !== "Incomplete")) return {};
   const { kind: state } = completeness;

@@ -14,21 +14,24 @@ const notTrusted = {
 const disabled =
   "A stop of all members saves nothing, because spec.losslessRestart.mode is Disabled. To save jobs and maps, set it to Archive.";
 
-/** Those of 5.x tell it to everybody whom they let in (src/engine/cluster-metadata.ts). */
+/**
+ * Returns whether trusted interfaces prevent the save Job from reading the version of Jet 4.x members. Members of 5.x
+ * report it to every client that they admit (src/engine/cluster-metadata.ts).
+ */
 function trustsNobody({ cluster, observation }: Assessment): boolean {
   const { "management-center": center }: Readonly<Record<string, unknown>> = { ...cluster.spec.config?.hazelcast };
   const { "trusted-interfaces": trusted }: Readonly<Record<string, unknown>> = { ...Object(center) };
   return runningEngine(observation).line === "jet" && Array.isArray(trusted) && trusted.length > 0;
 }
 
-/** Can the whole cluster be stopped and started again without losing the state of its jobs? */
+/** Reports whether the whole cluster can be stopped and started again without losing the state of its jobs. */
 export function losslessReady(a: Assessment): Verdict {
   const type = "LosslessReady";
   if (!keepsStateWhenStopped(a)) {
     return { type, status: "False", reason: "Disabled", message: disabled };
   }
   if (usesArchive(a)) return trustsNobody(a) ? { type, ...notTrusted } : archiveReady(a);
-  // A stopped cluster has no replicas, and comes back with all the members it had.
+  // A stopped cluster has no replicas, but starts again with all its former members.
   const size = a.ledger?.stopped ? (a.ledger.formedSize ?? 0) : (a.observation.statefulSet?.replicas ?? 0);
   const bound = a.observation.claims.filter((c) => c.bound && !c.deleting && c.ordinal < size).length;
   const note =

@@ -3,8 +3,9 @@ import type { PodFacts } from "../evidence/observation.ts";
 import { type Assessment, ofStopped, type Verdict } from "./assessment.ts";
 
 /**
- * False while members are likely to be killed for memory, told before it happens: without a limit the JVM takes its share of the whole
- * node's memory, for each member on it. How much a node has the operator may not read, nor needs to for that.
+ * False if members have been or are likely to be killed for lack of memory. Without a memory limit, each member's JVM
+ * sizes its heap as a percentage of the whole node's memory. The operator may not be allowed to read a node's memory
+ * size, and does not need it for this check.
  */
 export function memorySafe(a: Assessment): Verdict {
   const type = "MemorySafe";

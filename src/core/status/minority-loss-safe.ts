@@ -11,8 +11,8 @@ import { membersByZone } from "../evidence/zones.ts";
 import { type Assessment, ofStopped, type Verdict } from "./assessment.ts";
 
 /**
- * False while losing the smaller side of a split, or one node, could take a job's record with it (the first seen on the real
- * engine). Members find each other by DNS, so that the engine does not know which of them share a node.
+ * False if losing the minority side of a split (observed on a real engine) or a single node could lose a job's record.
+ * Members discover each other through DNS, so the engine does not know which of them share a node.
  */
 export function minorityLossSafe(a: Assessment): Verdict {
   const type = "MinorityLossSafe";
@@ -36,7 +36,7 @@ export function minorityLossSafe(a: Assessment): Verdict {
   }
   const data = size > 1 ? dataWithFewerBackups(a) : undefined;
   if (data !== undefined) return { type, status: "False", reason: dataReason, message: data };
-  // Members of one node are of one zone, and have no copy in common.
+  // Members on one node are in the same zone, so they never hold replicas of the same partition.
   const isByZone = membersByZone(a.observation).length > 1;
   const crowded = size > 1 && !isByZone ? crowdedNode(a.observation.pods, kept) : undefined;
   if (crowded) {
@@ -59,7 +59,7 @@ const dataReason = "DataHasFewerBackups";
 const namedAtMost = 10;
 
 function dataWithFewerBackups({ observation: { stateSize }, cluster }: Assessment): string | undefined {
-  // After a restart of the operator, the previous finding stands until the members have been asked.
+  // After an operator restart, the previous finding applies until the members have been queried.
   if (!stateSize?.known) return cluster.status?.conditions?.find(({ reason }) => reason === dataReason)?.message;
   const { backupCount } = cluster.spec;
   const few = (stateSize.fewBackups ?? []).filter(({ backups }) => backups < backupCount);
@@ -71,7 +71,7 @@ function dataWithFewerBackups({ observation: { stateSize }, cluster }: Assessmen
   return `spec.backupCount applies only to job state. These data structures have fewer partition backups, so they can lose entries if ${countText(backupCount, "member")} ${backupCount === 1 ? "fails" : "fail at once"}: ${names}${more}. Set ${settings.join(" and ")} to ${backupCount}.`;
 }
 
-/** The members of a node that has more of them than there are backups. */
+/** Returns the members on a node that hosts more members than there are partition backups. */
 function crowdedNode(pods: readonly PodFacts[], backupCount: number): readonly string[] | undefined {
   const placed = pods.filter(({ node, terminating }) => node !== undefined && !terminating);
   const byNode = groupBy(placed, ({ node }) => node);

@@ -7,7 +7,7 @@ export interface Quorum {
   readonly base: number;
   /** The highest number of members that anything in the cluster needs in order to work. */
   readonly needed: number;
-  /** What needs more than a majority, if anything does. */
+  /** The job or protection rule that needs more than a majority, if any. */
   readonly neededBy?: string;
 }
 

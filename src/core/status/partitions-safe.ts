@@ -5,7 +5,9 @@ import { presentSize } from "../evidence/sizes.ts";
 import { membersByZone } from "../evidence/zones.ts";
 import type { Assessment, Verdict } from "./assessment.ts";
 
-/** The engine's answer is local to the member asked, so every member must give it. */
+/**
+ * True if all partition backups are in place. Each member reports only its local state, so every member must respond.
+ */
 export function partitionsSafe(a: Assessment): Verdict {
   const type = "PartitionsSafe";
   const { members } = a.observation;

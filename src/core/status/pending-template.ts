@@ -11,7 +11,11 @@ type Pending = Pick<JetClusterStatus, "pendingTemplate">;
 
 const asked = `with the next change of the spec, or by the annotation ${annotation.restartAt}`;
 
-/** Principle: a template that the user did not ask for, and pods that have an earlier one, wait for the user's next change or restart-at. */
+/**
+ * Reports a pod template that has not been rolled out. The operator does not restart members unless the user asks, so a
+ * template from an operator upgrade, and pods with an older template, wait for the next spec change or restart-at
+ * annotation.
+ */
 export function pendingTemplateOf(a: Assessment): Pending {
   const { statefulSet, specHash, templateHash } = a.observation;
   if (!statefulSet?.templateHash) return {};
@@ -26,7 +30,7 @@ export function pendingTemplateOf(a: Assessment): Pending {
   return { pendingTemplate: { hash: templateHash, reason } };
 }
 
-/** Which change waits for which window, in the window's own time zone. */
+/** Describes which change waits for which maintenance window, in the window's time zone. */
 export function explainPostponed({ change, window }: Postponed): string {
   const what = change === "Restart" ? "all members restart together" : "members restart one by one";
   if (window.opensAt === undefined) return `${what} in a maintenance window, and none ever opens`;
@@ -34,7 +38,10 @@ export function explainPostponed({ change, window }: Postponed): string {
   return `${what} when maintenance window ${name} opens: ${localTime(opensAt, timeZone)} (${timeZone})`;
 }
 
-/** Pods that a StatefulSet that was created again has adopted, or that a roll whose ledger was lost has left. A roll under way says so itself. */
+/**
+ * Reports outdated pods that a recreated StatefulSet adopted, or that remain from a rolling update whose ledger was
+ * lost. A rolling update in progress is reported as an operation instead.
+ */
 function earlierPodsOf({ ledger, observation }: Assessment, hash: string): Pending {
   const replaces = ledger === undefined || ledger.formedSize === undefined || ledger.changing?.rollout;
   const outdated = outdatedPods(observation);

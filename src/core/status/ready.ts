@@ -8,8 +8,9 @@ import { reportedLoss } from "./state-lost.ts";
 const type = "Ready";
 
 /**
- * True only while the cluster is whole: every pod ready, one view of all, safe, nothing under way, nothing refused.
- * A member that does not answer makes it Unknown, not False (invariant I17).
+ * True only if every pod is ready, all members share one view and are safe, and no operation is running or blocked. An
+ * unresponsive member makes the condition Unknown rather than False, because a missing response does not prove a
+ * failure.
  */
 export function ready(a: Assessment): Verdict {
   const { observation, ledger } = a;
@@ -38,7 +39,7 @@ export function ready(a: Assessment): Verdict {
   }
   if (a.step.kind === "effect" && !onlyRemembers(a)) return aboutToAct(a.step);
   const refused = a.step.kind === "blocked" ? a.step.by[0] : undefined;
-  // Settled and safe, and yet something is waited for: what the spec asks for is not done.
+  // The cluster is settled and safe, but the planner is waiting, so the spec has not been fulfilled yet.
   if (a.step.kind === "wait")
     return { type, status: "False", reason: a.step.for.check, message: explainHeld(a, a.step.for) };
   if (refused && (refused.check !== "Paused" || !sizeAsWanted(a))) {
@@ -65,8 +66,8 @@ function aboutToAct({ says }: Pick<Extract<Step, { kind: "effect" }>, "says">): 
 }
 
 /**
- * A write of what is to be kept in mind (who the members are, which jobs run) changes nothing about the cluster. That a loss
- * was taken note of does: until it is written, status says that the state is lost.
+ * Returns whether the step only updates the ledger's records of members or jobs, which does not change the cluster.
+ * Acknowledging a loss does not count, because the status reports the loss until that write is done.
  */
 function onlyRemembers(a: Assessment): boolean {
   if (a.ledger?.stateLost) return false;
@@ -75,7 +76,7 @@ function onlyRemembers(a: Assessment): boolean {
   return isAtRest(ledger) && ledger.stateLost === undefined;
 }
 
-/** A paused cluster that is as its spec wants it is ready; one whose size was edited meanwhile is not. */
+/** A paused cluster is ready if its size matches the spec, but not if the size was edited while it was paused. */
 function sizeAsWanted({ cluster, observation }: Assessment): boolean {
   return !cluster.spec.suspend && observation.statefulSet?.replicas === desiredReplicas(cluster.spec);
 }
@@ -97,8 +98,8 @@ function withoutMembers(a: Assessment): Verdict {
 }
 
 /**
- * What holds the operation up, else what its next step does. That members are not as at rest says nothing: the operation itself has
- * made them so.
+ * Describes what the operation waits for, or else its next step. The members' health is not mentioned, because the
+ * operation itself disturbs it.
  */
 function whatGoesOn(a: Assessment): string | undefined {
   const { unmet, step } = a;

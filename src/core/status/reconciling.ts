@@ -1,7 +1,10 @@
 import { type Assessment, capital, explainHeld, type Verdict } from "./assessment.ts";
 import { explainPostponed } from "./pending-template.ts";
 
-/** Abnormal-true (kstatus): the operator is working towards the spec, or waits for something that ends by itself. */
+/**
+ * An abnormal-true condition (kstatus). True while the operator works toward the spec, or waits for something that
+ * resolves without intervention.
+ */
 export function reconciling(a: Assessment): Verdict {
   const type = "Reconciling";
   if (a.step.kind === "effect") return { type, status: "True", reason: "Acting", message: `${a.step.says}.` };

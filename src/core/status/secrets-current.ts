@@ -3,7 +3,10 @@ import { type Assessment, ofStopped, type Verdict } from "./assessment.ts";
 
 const type = "SecretsCurrent";
 
-/** With `config.secrets`. The engine reads them once; when to restart for another value only their user knows. */
+/**
+ * Applies only with `config.secrets`. The engine reads the secrets once at startup, and the user decides when to
+ * restart for a new value.
+ */
 export function secretsCurrent(a: Assessment): Verdict {
   const stopped = ofStopped(a, type);
   if (stopped) return stopped;

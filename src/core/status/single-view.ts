@@ -3,7 +3,7 @@ import { presentSize } from "../evidence/sizes.ts";
 import { sidesText } from "../evidence/views.ts";
 import { type Assessment, largest, ofStopped, type Verdict } from "./assessment.ts";
 
-/** False names the islands of a split; Unknown while members join or do not answer. */
+/** False during a split, with the sides in the message. Unknown while members are joining or do not respond. */
 export function singleView(a: Assessment): Verdict {
   const type = "SingleView";
   const stopped = ofStopped(a, type);

@@ -3,10 +3,13 @@ import { isStopRequested, needsFullRestart } from "../evidence/wishes.ts";
 import { isBeingChecked } from "../plan/archive-work.ts";
 import { type Assessment, explainHeld, type Verdict } from "./assessment.ts";
 
-/** After this long without an end a wait counts as stalled: pods, volumes and joins normally take seconds to a few minutes. */
+/** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */
 export const waitDeadlineMillis = 600_000;
 
-/** Abnormal-true (kstatus): goes no further without a person, or has waited longer than such a step should take. */
+/**
+ * An abnormal-true condition (kstatus). True if the operator cannot continue without the user, or has waited longer
+ * than a step should take.
+ */
 export function stalled(a: Assessment): Verdict {
   const type = "Stalled";
   const first = a.unmet[0];
@@ -27,8 +30,8 @@ export function stalled(a: Assessment): Verdict {
 }
 
 /**
- * Each attempt of a save or a restore is a wait of its own, and short: what counts is that the one before failed, until one goes
- * through.
+ * Reports a failed save or restore until an attempt succeeds. Each attempt is a separate, short wait, so it would never
+ * reach the deadline.
  */
 function failedBefore({ observation, ledger, cluster }: Assessment): { reason: string; message: string } | undefined {
   const last = ledger?.lastOperation;
@@ -42,12 +45,14 @@ function failedBefore({ observation, ledger, cluster }: Assessment): { reason: s
   return goesOn ? { reason: said.reason, message: said.message } : undefined;
 }
 
-/** It moves, and ends by itself when it does not: by the time that its user allows, and by the Job's own patience. */
+/**
+ * A copy in progress is not stalled. If it stops making progress, the user's timeout or the Job's own timeout ends it.
+ */
 function isCopying({ observation }: Assessment, check: string): boolean {
   return observation.archiveProgress?.known === true && (check === "Archiving" || check === "Restoring");
 }
 
-/** Since when the same check has held the cluster up, as status remembers it. */
+/** Returns how long the same check has been failing, according to the status. */
 function waitedMillis(a: Assessment, check: string): number {
   const since = a.cluster.status?.blockedBy?.find((b) => b.check === check)?.since;
   return since === undefined ? 0 : a.observation.now - Date.parse(since);

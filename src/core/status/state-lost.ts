@@ -6,7 +6,10 @@ import { stateKept } from "../plan/state-kept.ts";
 import type { Unmet } from "../plan/step.ts";
 import { type Assessment, explain, largest, type Verdict } from "./assessment.ts";
 
-/** All members, or more than there are backups, went at once without a stop of ours: what they held is gone, or a part of it. */
+/**
+ * Reports a total or partial loss of state. It occurs when all members, or more members than there are partition
+ * backups, are lost at once outside a planned stop.
+ */
 export function stateLost(a: Assessment): Verdict {
   const type = "StateLost";
   const loss = reportedLoss(a);
@@ -31,7 +34,7 @@ export function reportedLoss({ observation, ledger }: Assessment): ReportedLoss 
   return { status: isCertain ? "True" : "Unknown", reason: unmet.check, unmet };
 }
 
-/** Why it cannot be known now whether all of it is still there. */
+/** Returns the reason why it is currently unknown whether all state still exists, if there is one. */
 export function unseenOf({
   ledger,
   underWay,
@@ -55,11 +58,11 @@ export function unseenOf({
     return { reason: "MembersReplaced", message };
   }
   const backups = backupsNow(observation);
-  // A pod that held nothing when members were last written down is not among them.
+  // A pod that held no data when the members were last recorded is not in the list.
   const size = Math.min(formedSize, before.length || formedSize);
   const gone = missingFrom(largest(views)?.members ?? [], before);
   const copies = Math.min(size - live, before.length === 0 ? size : copiesWith(gone, ledger));
-  // What the others lack of a member that was cut off they lack until it is back, also when some of those that were have come back.
+  // Data held by disconnected members stays missing until all of them are back, even if some have already reconnected.
   const isStillApart = cluster.status?.conditions?.some(
     ({ reason, type }) => type === "StateLost" && reason === "ViewsDiffer",
   );

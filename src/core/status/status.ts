@@ -55,7 +55,7 @@ const conditions = [
   stateLost,
 ];
 
-/** Only where the spec has what they are about. */
+/** Returns the conditions that apply only if the spec enables their feature. */
 function conditionsOfFields({ cluster: { spec } }: Assessment) {
   return [
     ...(spec.backup ? [backedUp] : []),
@@ -65,7 +65,10 @@ function conditionsOfFields({ cluster: { spec } }: Assessment) {
   ];
 }
 
-/** The whole status. Times in it move only when what they stamp changes: at rest two passes give the same status. */
+/**
+ * Builds the whole status. A timestamp changes only when the value it belongs to changes, so two reconciles in steady
+ * state produce the same status.
+ */
 export function statusOf(a: Assessment): JetClusterStatus {
   const { observation, cluster } = a;
   const size = presentSize(observation);
@@ -125,7 +128,7 @@ function blockedByOf(a: Assessment): BlockedBy[] {
   }));
 }
 
-/** What the spec asks for cannot be had, and another edit of it is the way out. */
+/** The checks that fail because the spec cannot be fulfilled. Their remedy is to edit the spec again. */
 const helpedByEdit: readonly string[] = [
   "ArchiveOfOtherVersion",
   "BelowProtectionMinimum",
@@ -135,7 +138,10 @@ const helpedByEdit: readonly string[] = [
   "RestartWaits",
 ];
 
-/** Whole or not at all: a command that was cut may do something else. */
+/**
+ * Returns the command that resolves a failed check. A command that is too long is omitted, because a truncated one
+ * could do something else.
+ */
 function commandOf({ observation }: Assessment, { check, ...unmet }: Unmet): Pick<BlockedBy, "command"> {
   const [accepted] = unmet.accepts ?? [];
   const edit = helpedByEdit.includes(check) ? editCommand("jetcluster", observation.cluster.metadata) : undefined;
@@ -143,7 +149,7 @@ function commandOf({ observation }: Assessment, { check, ...unmet }: Unmet): Pic
   return command === undefined || command.length > statusLimit.text ? {} : { command };
 }
 
-/** Beside the command that would accept something: what was given instead. */
+/** If the text contains an accept command and the annotation has an ineffective value, appends that value. */
 function withIdleAcceptance({ observation }: Assessment, text: string): string {
   if (!text.includes(`${annotation.accept}=`)) return text;
   const given = idleAcceptance(observation);
@@ -152,7 +158,7 @@ function withIdleAcceptance({ observation }: Assessment, text: string): string {
 
 function membersOf(a: Assessment): MemberStatus[] {
   const master = largest(a.views)?.master;
-  // A user may have scaled the StatefulSet by hand beyond what status has room for.
+  // A user may have scaled the StatefulSet manually to more pods than the status can list.
   return a.observation.pods.slice(0, statusLimit.members).map((pod) => {
     const facts = a.observation.members.find((m) => m.podUid === pod.uid);
     const [zone, publicAddress] = [inUse(pod, "zone"), inUse(pod, "public-address")];
@@ -189,7 +195,10 @@ function clusterStateOf(a: Assessment): string | undefined {
   return states.size === 0 ? undefined : [...states].sort().join(", ");
 }
 
-/** Without a ledger it goes on saying what it said, so that a cluster that was created again is told from the one that was. */
+/**
+ * Without a ledger, the status keeps its previous cluster ID, so that a recreated cluster can be distinguished from the
+ * original.
+ */
 function clusterIdOf({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "clusterId"> {
   const clusterId = ledger ? ledger.clusterId : cluster.status?.clusterId;
   return clusterId === undefined ? {} : { clusterId };
@@ -221,7 +230,10 @@ function operationOf(a: Assessment): Pick<JetClusterStatus, "operation" | "lastO
   };
 }
 
-/** What is done to jobs while members change stands in no record: it is decided anew each time. */
+/**
+ * Derives the step name from the planned effect, because the ledger does not record the job steps of a membership
+ * change.
+ */
 function doesToJobs({ ledger, step }: Assessment): string | undefined {
   if (!ledger?.changing || step.kind !== "effect") return undefined;
   const words: Partial<Record<typeof step.effect.kind, string>> = {

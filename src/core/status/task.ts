@@ -12,7 +12,10 @@ interface Held {
   readonly step: Step;
 }
 
-/** What was observed, and what is on hold for it: `Scaling down to 3 members is on hold: …`. */
+/**
+ * Returns what a failed check observed, prefixed with the operation that it holds up: `Scaling down to 3 members is on
+ * hold: …`.
+ */
 export function observedOf({ observation, ledger, step }: Held, unmet: Unmet): string {
   if (step.kind === "wait" && step.for === unmet && !isCopied(ledger)) {
     return told(taskOf(observation, ledger), "waits", unmet);
@@ -21,7 +24,7 @@ export function observedOf({ observation, ledger, step }: Held, unmet: Unmet): s
   return isHeld ? told(taskOf(observation, ledger), "is on hold", unmet) : unmet.observed;
 }
 
-/** What a stop or a start waits for is mostly its own work. */
+/** A stop or a start mostly waits for its own work, so its waits get no prefix. */
 function isCopied(ledger: Ledger | undefined): boolean {
   return ledger?.operation?.kind === "Stop" || ledger?.operation?.kind === "Start";
 }
@@ -30,7 +33,7 @@ function told(task: string | undefined, how: string, { observed }: Unmet): strin
   return task === undefined ? observed : `${task} ${how}: ${observed}`;
 }
 
-/** What is under way, else what the spec asks for and is not done. */
+/** Names the running operation, or else the change that the spec requests and that is not done yet. */
 function taskOf(observation: Observation, ledger: Ledger | undefined): string | undefined {
   const { cluster, statefulSet, templateHash } = observation;
   if (cluster.metadata.deletionTimestamp !== undefined) return "The deletion";

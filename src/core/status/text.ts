@@ -1,9 +1,9 @@
-/** The API server refuses a status with a longer text, and the whole status with it. */
+/** Truncates a text to the limit of its field. The API server rejects the whole status if one field is too long. */
 export function cut(text: string, limit: number): string {
   return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 }
 
-/** Times of the API have seconds. */
+/** Formats a time with whole seconds, as the Kubernetes API does. */
 export function secondsOf(millis: number): string {
   return new Date(millis).toISOString().replace(/\.\d{3}Z$/, "Z");
 }

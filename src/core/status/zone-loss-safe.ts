@@ -7,7 +7,10 @@ import { type Assessment, ofStopped, type Verdict } from "./assessment.ts";
 
 const type = "ZoneLossSafe";
 
-/** With `zoneAware`. True: any one zone may fail, and the others have a copy of everything and the members that protected jobs need. */
+/**
+ * Applies only with `zoneAware`. True if, after any one zone fails, the others still have a replica of all data and
+ * enough members for the protected jobs.
+ */
 export function zoneLossSafe(a: Assessment): Verdict {
   return ofStopped(a, type) ?? { type, ...verdictOf(a) };
 }

@@ -2,7 +2,7 @@ import { readMetricsBlob } from "../metrics-blob.ts";
 import type { Channel } from "../protocol/channel.ts";
 import { newestMetrics } from "../protocol/metrics-messages.ts";
 
-/** What write-behind MapStores have not written yet. */
+/** The entries that write-behind MapStores have not written yet. */
 export interface DirtyEntries {
   /** The number of queued entries on all members, by map name. */
   readonly entries: ReadonlyMap<string, number>;

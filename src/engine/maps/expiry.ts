@@ -10,32 +10,45 @@ import { releaseMemory } from "../release-memory.ts";
 
 export type ExpiringEntry = RawEntry & { readonly expiry: Expiry };
 
-/** Entries of a map by whether they end, in memory that is given back when they are disposed of: no view of it may be used any more. */
+/**
+ * A batch of map entries, grouped by whether they expire. Disposing of the batch frees its memory, after which no view
+ * of that memory may be used.
+ */
 export interface EntriesByExpiry extends Disposable {
-  /** Those that never expire, and would not if they were put without a time. */
+  /** Entries that never expire, and would not expire if they were written without a time to live. */
   readonly permanent: readonly RawEntry[];
-  /** With the time that is left. It is 0 for an entry that never expires in a map whose entries expire by default. */
+  /**
+   * Entries with their remaining time to live. It is 0 for an entry that never expires in a map whose entries expire by
+   * default.
+   */
   readonly expiring: readonly ExpiringEntry[];
-  /** Entries that the engine still counts, and returns to no client. */
+  /** The number of expired entries that the engine still counts but no longer returns to clients. */
   readonly expired: number;
 }
 
 /**
- * The entries of one map with their times to live. Each takes a request of its own, where a `MapReader` gets thousands by one. Reading works
- * in a PASSIVE cluster. Every method @throws EngineError, MalformedError, NoAnswerError, each naming the member and the map.
+ * Reads and writes the entries of one map with their times to live. Each entry needs its own request, whereas a
+ * `MapReader` reads thousands per request. Reading works in a PASSIVE cluster.
+ * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member and the map
  */
 export interface MapExpiry {
-  /** Size of the largest batch so far, in bytes; 0 before the first. */
+  /** The size of the largest batch so far, in bytes, or 0 before the first batch. */
   readonly largestBatch: number;
-  /** Entries of the partition, in batches. @param most in one of them */
+  /**
+   * Yields the entries of a partition in batches.
+   * @param maxEntries the maximum number of entries per batch
+   */
   partition(index: number, most?: number): AsyncGenerator<EntriesByExpiry, void, void>;
   put(entries: readonly ExpiringEntry[]): Promise<void>;
 }
 
 export interface ExpiryOptions {
-  /** By the map's configuration an entry that is put without a time expires. */
+  /** True if the map's configuration expires entries that are written without a time to live. */
   readonly expiresByDefault?: boolean;
-  /** Clients go on writing: what is left of an entry's time counts from when it is read, and not from when the first one was. */
+  /**
+   * True if clients are still writing. An entry's remaining time is then measured from when it is read, rather than
+   * from when the first entry was read.
+   */
   readonly isRunning?: boolean;
 }
 
@@ -43,13 +56,13 @@ export interface MapExpiryTarget extends ExpiryOptions {
   readonly name: string;
   readonly partitionCount: number;
   channelOf(partition: number): Channel;
-  /** By the cluster's clock. */
+  /** Returns the current time on the cluster's clock. */
   now(): Promise<number>;
   readonly batchBytes: number;
 }
 
 const mostKeys = 1_024;
-/** The engine may give more keys than were asked for. */
+/** Limits the entry requests in flight, because the engine may return more keys than were requested. */
 const viewsAtOnce = 256;
 
 export function mapExpiry(target: MapExpiryTarget): MapExpiry {
@@ -78,7 +91,10 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     return { entries, next };
   }
 
-  /** No more than twice as many as are known, so that large values do not come by thousands. */
+  /**
+   * Chooses the size of the next batch. It is at most twice the number of entries read so far, so that thousands of
+   * large values never arrive at once.
+   */
   const count = (most: number) => {
     const fitting = Math.floor((batchBytes * seen.entries) / Math.max(1, seen.bytes));
     return Math.max(1, Math.min(fitting, 2 * seen.entries, most));
@@ -118,7 +134,7 @@ function byExpiry(views: readonly (EntryView | undefined)[], now: number, expire
     }
   }
   const dispose = () => {
-    // Key and value are views of one answer.
+    // The key and the value are views of the same response buffer.
     for (const view of views) if (view) releaseMemory(view.value);
   };
   const expired = views.length - permanent.length - expiring.length;

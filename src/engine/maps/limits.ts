@@ -1,13 +1,13 @@
 import type { ChannelLimits } from "../protocol/channel.ts";
 
-/** Bounds of a copy. Memory does not depend on how much is copied. */
+/** The limits for copying data. They keep memory use independent of the amount of data. */
 export interface CopyLimits extends ChannelLimits {
-  /** About the size of one batch of entries that is read, and of one request that is written. */
+  /** The approximate size of one batch that is read. `requestBytes` is the same for one write request. */
   readonly batchBytes: number;
   readonly requestBytes: number;
-  /** Writes on their way at once, over all members. */
+  /** The maximum number of write requests in flight, across all members. */
   readonly requestsInFlight: number;
-  /** All that a writer holds, collected and on its way. */
+  /** The maximum memory of a writer, including buffered entries and requests in flight. */
   readonly bufferBytes: number;
 }
 
@@ -18,7 +18,7 @@ export const defaultCopyLimits: CopyLimits = {
   requestBytes: 128 * 1024,
   requestsInFlight: 32,
   bufferBytes: 32 * 1024 * 1024,
-  // By chance several of the largest values come in one batch.
+  // Several values of the maximum size can happen to be in the same batch.
   answerBytes: 256 * 1024 * 1024,
   valueBytes: 64 * 1024 * 1024,
 };

@@ -1,7 +1,7 @@
-/** Configurations by their names, which may be patterns, and whether each has what was asked for. */
+/** Maps configuration names, which may be patterns, to whether the configuration has a given property. */
 export type Configured = Readonly<Record<string, boolean>>;
 
-/** Of the kinds that can have one: the element that says so. */
+/** The XML element that configures a store, for each kind of structure that can have one. */
 const elements = { queue: "queue-store", ringbuffer: "ringbuffer-store" } as const;
 
 type StoredKind = keyof typeof elements;
@@ -10,15 +10,21 @@ export function mayHaveStore(kind: string): kind is StoredKind {
   return Object.hasOwn(elements, kind);
 }
 
-/** Those with a store outside of the cluster. @param config a member's whole configuration, as the engine writes it */
+/**
+ * Returns which configurations have an external store.
+ * @param config a member's full configuration, as the engine generates it
+ */
 export function storesIn(config: string, kind: StoredKind): Configured {
   return configured(config, kind, (its) => its.includes(`<${elements[kind]} enabled="true"`));
 }
 
-/** Maps whose entries expire unless they are put otherwise. @param config as for `storesIn` */
+/**
+ * Returns which map configurations expire entries by default.
+ * @param config the same as for `findStoreConfigs`
+ */
 export function expiringMapsIn(config: string): Configured {
   return configured(config, "map", (its) =>
-    // A near cache has the same elements, behind those of the map.
+    // Only the first occurrence counts, because a near cache has the same elements after those of the map.
     ["time-to-live-seconds", "max-idle-seconds"].some((element) => !its.split(`<${element}>`, 2)[1]?.startsWith("0<")),
   );
 }

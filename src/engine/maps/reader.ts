@@ -5,15 +5,18 @@ import type { OwnedEntries } from "../protocol/raw-entries.ts";
 
 /** Reads one map, partition by partition. Several partitions may be read at once. */
 export interface MapReader {
-  /** Size of the largest batch so far, in bytes; 0 before the first. */
+  /** The size of the largest batch so far, in bytes, or 0 before the first batch. */
   readonly largestBatch: number;
-  /** Entries of the partition, in batches of about the size asked for. @throws EngineError, MalformedError, NoAnswerError */
+  /**
+   * Yields the entries of a partition in batches of about the requested size.
+   * @throws EngineError, MalformedError, NoAnswerError
+   */
   partition(index: number): AsyncGenerator<OwnedEntries, void, void>;
 }
 
 export interface ReaderTarget {
   readonly name: string;
-  /** The owner of the partition. */
+  /** Returns the channel to the partition's owner. */
   channelOf(partition: number): Channel;
 }
 
@@ -22,8 +25,10 @@ const mostCount = 4_096;
 export function createMapReader(target: ReaderTarget, batchBytes: number): MapReader {
   const seen = { entries: 0, bytes: 0, largestBatch: 0 };
   /**
-   * The engine is asked for a number of entries, so their size is learnt: first of one, then of never more than twice as many as
-   * are known. The average counts, as keys are spread by their hash: a few large values do not make the rest come one by one.
+   * Chooses the number of entries for the next batch. The engine takes a count rather than a size, so the reader learns
+   * the entry size: it starts with one entry, and never requests more than twice as many as it has read. It uses the
+   * average size, because keys are distributed by hash and a few large values should not force the rest to be read one
+   * by one.
    */
   const count = () => {
     const { entries, bytes } = seen;

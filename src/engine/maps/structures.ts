@@ -25,28 +25,35 @@ import {
 import { type Configured, mayHaveStore, storesIn } from "./member-config.ts";
 import { structureConfigsIn } from "./structure-configs.ts";
 
-/** One structure that is no map. */
+/** A data structure other than a map. */
 export interface NamedStructure {
   readonly kind: StructureKind;
   readonly name: string;
 }
 
 /**
- * Queues, lists and all that is no map, raw. Reading makes no proxy, so it works in a PASSIVE cluster.
- * Every method @throws EngineError, MalformedError, NoAnswerError, each naming the member and the structure.
+ * Raw access to queues, lists and the other data structures that are not maps. Reading creates no proxy, so it works in
+ * a PASSIVE cluster.
+ * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member and the structure
  */
 export interface ClusterStructures {
-  /** Entries in it; of a multimap its values. */
+  /** Returns the number of entries. For a multimap, this is the number of values. */
   size(structure: NamedStructure): Promise<number>;
-  /** All that is in it, in its order. Items of what has no keys have empty ones. */
+  /** Yields all entries in order. Items of a structure without keys have empty keys. */
   read(structure: NamedStructure): AsyncGenerator<OwnedEntries, void, void>;
-  /** How many items were put into a ringbuffer since it was made, those included that have expired or made room for others. */
+  /**
+   * Returns the number of items added to a ringbuffer since its creation, including those that have expired or were
+   * overwritten.
+   */
   ringbufferWrites(name: string): Promise<number>;
-  /** By the members' configuration, none where they do not trust our address. What is written into a structure with a store is written into the store, too. */
+  /**
+   * Returns which of the members' configurations have a store. Empty if the members do not trust the caller's address.
+   * Writes to a structure with a store also go to the store.
+   */
   stores(kind: StructureKind): Promise<Configured>;
-  /** Makes it known to every member, with nothing in it. */
+  /** Creates the structure on every member and removes any existing content. */
   makeEmpty(structure: NamedStructure): Promise<void>;
-  /** Puts entries behind those that are there. Calls come one after the other, each awaited. */
+  /** Appends entries. The caller must await each call before making the next one. */
   append(structure: NamedStructure, entries: RawEntries): Promise<void>;
 }
 
@@ -55,7 +62,7 @@ export interface StructuresTarget {
   readonly channels: readonly Channel[];
   channelOf(partition: number): Channel;
   memberConfig(): Promise<string>;
-  /** For an answer that may be larger than memory. */
+  /** Settings for streaming a response that may not fit in memory. */
   readonly streaming: Omit<ListRequest, "address" | "question" | "together">;
   readonly requestBytes: number;
 }
@@ -74,7 +81,10 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     answer.catch((error: unknown) => Promise.reject(withLocation(`${kind} ${name}`, error)));
   const ask = <T>(place: StructureTarget, message: Message<T>) =>
     named(place, channelOf(place.partition ?? 0).ask(message));
-  /** Each member has all of a replicated map, one a moment later than the other: the one that has most is asked. */
+  /**
+   * Every member has a full copy of a replicated map, but some lag slightly. Read from the member with the most
+   * entries.
+   */
   const fullest = async (structure: NamedStructure) => {
     if (structure.kind !== "replicated map") return placeOf(structure);
     const partitions = Array.from({ length: partitionCount }, (_, partition) => partition);
@@ -171,7 +181,7 @@ async function* readByKey(target: StructuresTarget, name: string): AsyncGenerato
   }
 }
 
-/** `orders@eu` lives in the partition of `eu`. */
+/** A structure named `orders@eu` is stored in the partition of the key `eu`. */
 function partitionKeyOf(name: string): string {
   return name.slice(name.indexOf("@") + 1);
 }
@@ -188,7 +198,7 @@ function* requestsOf(entries: RawEntries, requestBytes: number): Generator<reado
   if (request.length > 0) yield request;
 }
 
-/** Entries of one key stay in their order. */
+/** Groups entries by partition. Entries with the same key keep their order. */
 function byPartition(entries: readonly RawEntry[], partitionCount: number): ReadonlyMap<number, readonly RawEntry[]> {
   const parts = new Map<number, RawEntry[]>();
   for (const entry of entries) {

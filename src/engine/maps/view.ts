@@ -6,23 +6,26 @@ import { mapSize, partitionsEvent, readPartitions } from "../protocol/map-messag
 import { membersEvent, membersListener, readMembers } from "../protocol/messages.ts";
 import type { ClusterState } from "../rest.ts";
 
-/** What all members agree on at one moment. */
+/** The view of the cluster that all members agree on at one point in time. */
 export interface ClusterSight {
   readonly clusterId: string;
-  /** `5.7.0`; of stand-alone Jet its own, `4.5.4`. */
+  /** Such as `5.7.0`. For standalone Jet, this is the Jet version, such as `4.5.4`. */
   readonly engineVersion: string;
-  /** IN_TRANSITION also where members say different ones: a change reaches one after the other. */
+  /** Also IN_TRANSITION if members report different states, because a state change reaches them one after another. */
   readonly state: ClusterState;
-  /** UUIDs in join order: the first is the master's. */
+  /** Member UUIDs in join order. The first is the master. */
   readonly members: readonly string[];
-  /** The owner of each partition, by member uuid. */
+  /** The UUID of the member that owns each partition. */
   readonly owners: readonly string[];
 }
 
-/** The members do not see one and the same cluster, made of exactly those that were named. */
+/** The members do not agree on a single cluster that consists of exactly the expected members. */
 export class ClusterNotWholeError extends Error {}
 
-/** Asks every member, each on a connection of its own. @throws ClusterNotWholeError, NoAnswerError, MalformedError, EngineError */
+/**
+ * Queries every member, each over a new connection, and checks that their views agree.
+ * @throws ClusterNotWholeError, NoAnswerError, MalformedError, EngineError
+ */
 export async function lookFromAll(requests: readonly ConversationRequest[]): Promise<ClusterSight> {
   const sights = await Promise.all(requests.map(lookFrom));
   const [first, ...others] = sights;
@@ -50,7 +53,8 @@ type MemberSight = ClusterSight & { readonly uuid: string };
 
 async function sightOf(talk: Conversation, address: MemberAddress): Promise<MemberSight> {
   const { memberUuid: uuid, clusterId, partitionCount } = talk.peer;
-  // A cluster that was never used has dealt out no partitions. This question makes it, and makes no proxy.
+  // A cluster that was never used has not assigned its partitions. This request triggers the assignment without
+  // creating a proxy.
   await talk.ask(mapSize("__jet.records"));
   const { state, memberVersion, jetVersion } = await metadataOf({ ...talk, address });
   await talk.ask(membersListener);

@@ -6,27 +6,33 @@ import type { RawEntries, RawEntry } from "../protocol/raw-entries.ts";
 import { Slots } from "../slots.ts";
 
 export interface WriterLimits {
-  /** A request is sent when it has grown to this size; one with a larger entry is as large as that. */
+  /** A request is sent when it reaches this size. A single larger entry makes the request larger. */
   readonly requestBytes: number;
   readonly requestsInFlight: number;
-  /** All that is collected and on its way. */
+  /** The maximum memory for buffered entries and requests in flight. */
   readonly bufferBytes: number;
 }
 
-/** Puts entries into one map, each into the partition that its key belongs to in this cluster. */
+/** Writes entries to one map, each to the partition that its key belongs to in this cluster. */
 export interface MapWriter {
-  /** Those that something was written to. */
+  /** The partitions that entries were written to. */
   readonly partitions: ReadonlySet<number>;
-  /** Resolves when there is room for more; the entries have been copied. @throws what an earlier put failed with */
+  /**
+   * Copies the entries, and resolves when the writer can accept more.
+   * @throws the error of an earlier failed put
+   */
   add(entries: RawEntries): Promise<void>;
-  /** Resolves when every put has been answered. @throws what a put failed with */
+  /**
+   * Resolves when every put has been acknowledged.
+   * @throws the error of a failed put
+   */
   finish(): Promise<void>;
 }
 
 export interface WriterTarget {
   readonly name: string;
   readonly partitionCount: number;
-  /** The owner of the partition. */
+  /** Returns the channel to the partition's owner. */
   channelOf(partition: number): Channel;
 }
 
@@ -36,7 +42,7 @@ export function createMapWriter(target: WriterTarget, limits: WriterLimits): Map
   return new Writer(target, limits);
 }
 
-/** Several may call `add` at once: what is between two awaits belongs to one of them alone. */
+/** `add` may be called concurrently, because the code between two awaits runs without interruption. */
 class Writer implements MapWriter {
   readonly #target: WriterTarget;
   readonly #limits: WriterLimits;
@@ -69,7 +75,7 @@ class Writer implements MapWriter {
     this.#throwFailure();
   }
 
-  /** @returns how long the partition's list is now */
+  /** @returns the new length of the partition's list, in bytes */
   #collect(partition: number, entry: RawEntry): number {
     let list = this.#lists.get(partition);
     if (!list) {
@@ -84,7 +90,7 @@ class Writer implements MapWriter {
     return list.length;
   }
 
-  /** Resolves when the list is on its way, not when it has arrived. */
+  /** Resolves when the list has been sent, not when it has been acknowledged. */
   async #send(partition: number): Promise<void> {
     const list = this.#lists.get(partition);
     if (!list) return;
@@ -104,7 +110,7 @@ class Writer implements MapWriter {
 
   async #makeRoom(): Promise<void> {
     const [largest] = [...this.#lists].sort(([, one], [, other]) => other.length - one.length);
-    // What is on its way counts too: when all slots are taken, sending waits for one of them.
+    // Requests in flight also count toward the limit. If all slots are taken, sending waits for one to be released.
     if (largest) await this.#send(largest[0]);
     else await Promise.race(this.#onTheWay);
   }
@@ -114,7 +120,7 @@ class Writer implements MapWriter {
     this.#slots.give();
   }
 
-  /** The first reason counts. */
+  /** Records a failure. Only the first error is kept. */
   #fail(error: unknown): void {
     if (!this.#failed) this.#failure = error;
     this.#failed = true;

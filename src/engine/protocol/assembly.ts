@@ -1,13 +1,16 @@
 import { releaseMemory } from "../release-memory.ts";
 
-/** Most memory that a connection keeps when nothing comes: for a batch of entries as they usually are. */
+/** The maximum memory that an idle connection retains. It fits a typical batch of entries. */
 const keptBytes = 2 * 1024 * 1024;
 
-/** Puts a message together from the pieces in which it comes, in memory of its own: each piece is copied once. */
+/**
+ * Assembles a message from the chunks in which it arrives. Each chunk is copied once, into a buffer that belongs to the
+ * message.
+ */
 export class Assembly {
   #memory = nothing;
   #length = 0;
-  /** What the next one will need if it is about as large as the last. */
+  /** The capacity that the next message will need if it is about as large as the previous one. */
   #expected = 0;
 
   append(piece: Buffer): void {
@@ -17,19 +20,19 @@ export class Assembly {
     this.#length = needed;
   }
 
-  /** The message, in memory of its own. The next one begins. */
+  /** Returns the message in a buffer of its own, and starts the next message. */
   take(): Buffer {
     const memory = this.#memory;
     const message = memory.subarray(0, this.#length);
     this.#length = 0;
     this.#expected = Math.min(Math.ceil(1.25 * message.length), keptBytes);
-    // The message is small, and may live long: the memory stays for the next.
+    // The message is small and may be long-lived, so copy it and keep the buffer for the next message.
     if (2 * message.length < memory.length && memory.length <= keptBytes) return Buffer.from(message);
     this.#memory = nothing;
     return message;
   }
 
-  /** Lets go of the memory for the next message, unless that has begun. */
+  /** Releases the buffer, unless the next message has already started. */
   shrink(): void {
     if (this.#length === 0) this.#memory = nothing;
     this.#expected = 0;

@@ -5,27 +5,27 @@ import { Line } from "./line.ts";
 import type { Message } from "./message.ts";
 import { type Authenticated, authenticate, ping } from "./messages.ts";
 
-/** Bounds of a channel. It has no bound in time: it lives as long as bytes flow. */
+/** The limits of a channel. There is no overall deadline: a channel stays open as long as data flows. */
 export interface ChannelLimits {
   readonly connectMillis: number;
-  /** A member that owes an answer and sends and takes no byte for so long is given up. */
+  /** The channel fails if a response is outstanding and no byte is sent or received for this long. */
   readonly idleMillis: number;
-  /** All that a member may have sent of answers that are not complete yet: no batch of entries may be larger. */
+  /** The maximum total size of incomplete responses. No batch of entries may be larger. */
   readonly answerBytes: number;
-  /** No key and no value may be larger. */
+  /** The maximum size of a key or value. */
   readonly valueBytes: number;
 }
 
-/** Batches of entries have about a megabyte. */
+/** The size of the read buffer. A batch of entries is about a megabyte. */
 const readBytes = 256 * 1024;
 
-/** A connection to one member that is kept for many questions, with as many on their way as the caller likes. */
+/** A long-lived connection to one member. Any number of requests can be in flight at once. */
 export interface Channel {
   readonly address: MemberAddress;
   readonly peer: Authenticated;
-  /** @throws EngineError, MalformedError, NoAnswerError; each names the member */
+  /** @throws EngineError, MalformedError or NoAnswerError, each naming the member */
   ask<T>(message: Message<T>): Promise<T>;
-  /** As `ask` for each, at a fraction of the work. */
+  /** Equivalent to calling `ask` for each message, but much cheaper. */
   askAll<T>(messages: readonly Message<T>[]): Promise<T[]>;
   close(): void;
 }
@@ -34,13 +34,14 @@ export interface ChannelRequest {
   readonly address: MemberAddress;
   readonly clusterName: string;
   readonly limits: ChannelLimits;
-  /** Ends the channel, and with it every question on its way. */
+  /** Closes the channel and fails all requests in flight. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Opens a channel. While nothing is asked it pings, because the engine closes a client's connection that says nothing
- * for five minutes. @throws NoAnswerError, MalformedError, EngineError; each names the member
+ * Opens a channel. An idle channel sends pings, because the engine closes a client connection that is silent for five
+ * minutes.
+ * @throws NoAnswerError, MalformedError or EngineError, each naming the member
  */
 export async function openChannel({ address, clusterName, limits, signal }: ChannelRequest): Promise<Channel> {
   const where = `member ${address.host}:${address.port}`;

@@ -7,12 +7,12 @@ import { MalformedError } from "./errors.ts";
 import { bytesAt, type Field, intField, optionalTextAt, structListAt, textAt } from "./fields.ts";
 import type { Message } from "./message.ts";
 
-/** In the order of their numbers in the protocol. */
+/** In the order of their ordinals in the protocol. */
 const indexTypes = ["SORTED", "HASH", "BITMAP"] as const;
 const keyTransformations = ["OBJECT", "LONG", "RAW"] as const;
 const metadataPolicies = ["CREATE_ON_UPDATE", "OFF"];
 
-/** Encodes a configuration's settings, by their paths. */
+/** Encodes the settings of a configuration, looked up by path. */
 interface Encoder {
   readonly config: RestorableConfig;
   int(path: string): Buffer;
@@ -25,7 +25,7 @@ type Layout = (encode: Encoder) => Required<Pick<Message<undefined>, "type" | "f
 const protection = "split-brain-protection-ref";
 const mergeBatch = "merge-policy@batch-size";
 const backups = ({ int }: Encoder) => [int("backup-count"), int("async-backup-count")];
-/** Listeners, stores and other parts that need the application's classes. */
+/** Stands in for listeners, stores and other parts that need the application's classes. */
 const absent = null;
 
 const collection =
@@ -36,7 +36,7 @@ const collection =
     fields: [absent, encode.text(protection), encode.text("merge-policy")],
   });
 
-/** Every message has the configuration's name before these fields. */
+/** The message layout for each section. Every message has the configuration's name before these fields. */
 const layouts: Readonly<Record<RestorableSection, Layout>> = {
   list: collection(0x1b0400),
   set: collection(0x1b0500),

@@ -5,28 +5,31 @@ import { Line } from "./line.ts";
 import type { Incoming, Message } from "./message.ts";
 import { type Authenticated, authenticate } from "./messages.ts";
 
-/** Bounds of one conversation. */
+/** The limits of one session. */
 export interface ConversationLimits {
   readonly connectMillis: number;
-  /** From the first packet to the last answer. */
+  /** The time from the first packet to the last response. */
   readonly totalMillis: number;
-  /** All that a member may send, over the whole conversation. */
+  /** The maximum number of bytes that the member may send during the whole session. */
   readonly receivedBytes: number;
 }
 
-/** Most answers are small, and there are many conversations: all read into it. */
+/** The read buffer that all sessions share, because there are many sessions and most responses are small. */
 const received = Buffer.allocUnsafeSlow(16 * 1024);
 const over = new NoAnswerError("the conversation is over");
 
 /** An open, authenticated connection to one member. */
 export interface Conversation {
-  /** What the member told of itself and its cluster when it let us in. */
+  /** What the member reported about itself and its cluster during authentication. */
   readonly peer: Authenticated;
   /** @throws EngineError, MalformedError, NoAnswerError */
   ask<T>(message: Message<T>): Promise<T>;
-  /** The next event of this type, one that has come already included. */
+  /** Returns the next event of this type, which may have arrived already. */
   event(type: number): Promise<Incoming>;
-  /** Waits, with the connection open. @throws NoAnswerError as soon as the conversation is over */
+  /**
+   * Waits with the connection open.
+   * @throws NoAnswerError as soon as the session ends
+   */
   pause(millis: number): Promise<void>;
 }
 
@@ -38,8 +41,9 @@ export interface ConversationRequest {
 }
 
 /**
- * Opens a connection to one member, asks what `talk` wants to know, and closes it whatever comes. No pings, no timers
- * beyond the deadlines: nothing is left when the promise settles. A member logs each such connection with a line or two.
+ * Opens a connection to one member, runs `action`, and always closes the connection. There are no pings and no timers
+ * other than the deadlines, so nothing remains when the promise settles. The member logs a line or two for each such
+ * connection.
  * @throws NoAnswerError, MalformedError, EngineError
  */
 export async function converse<T>(request: ConversationRequest, talk: (with_: Conversation) => Promise<T>): Promise<T> {
@@ -64,12 +68,15 @@ export async function converse<T>(request: ConversationRequest, talk: (with_: Co
   }
 }
 
-/** Begins to connect. */
+/** Creates the socket and starts connecting. */
 export function lineTo({ address, limits }: ConversationRequest): Line {
   return new Line(address, new MessageReader(limits.receivedBytes), received);
 }
 
-/** Authenticates on a line that is connected. @throws as `Conversation.ask` */
+/**
+ * Authenticates on a connected socket.
+ * @throws the same errors as `ProtocolSession.ask`
+ */
 export async function greet(line: Line, clusterName: string): Promise<Conversation> {
   return {
     peer: await line.ask(authenticate(clusterName)),

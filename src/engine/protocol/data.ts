@@ -1,14 +1,17 @@
 import { gunzipSync } from "node:zlib";
 import { MalformedError } from "./errors.ts";
 
-/** Serialised objects start with a partition hash (0 = none) and a type id, big endian. */
+/** A serialized object starts with a partition hash (0 for none) and a type ID, both big-endian. */
 const typeIds = { null: 0, identified: -2, long: -8, string: -11, java: -100 } as const;
 const headerBytes = 8;
 const gzip = Buffer.from([0x1f, 0x8b]);
-/** An enum is described in some hundred bytes. */
+/** A serialized enum takes a few hundred bytes. */
 const maxOutputLength = 65_536;
 
-/** With how much of the input it took: what follows belongs to the next field. */
+/**
+ * Decompresses the bytes, and also returns how much of the input was consumed. The remaining input belongs to the next
+ * field.
+ */
 function unzip(bytes: Buffer): { readonly buffer: Buffer; readonly engine: { readonly bytesWritten: number } } {
   try {
     return gunzipSync(bytes, { info: true, maxOutputLength }) as unknown as ReturnType<typeof unzip>;
@@ -17,7 +20,10 @@ function unzip(bytes: Buffer): { readonly buffer: Buffer; readonly engine: { rea
   }
 }
 
-/** Reads a serialised object field by field. Big endian, unlike the frames around it. Every method @throws MalformedError */
+/**
+ * Reads a serialized object field by field. The data is big-endian, unlike the frames that contain it.
+ * @throws MalformedError from every method
+ */
 export class DataReader {
   readonly #bytes: Buffer;
   #at: number;
@@ -47,7 +53,9 @@ export class DataReader {
     return this.byte() !== 0;
   }
 
-  /** How many elements follow, each of at least so many bytes: no more than can be there. */
+  /**
+   * Reads an element count, and checks that this many elements of at least `minBytes` each fit into the remaining data.
+   */
   count(leastBytes: number): number {
     const count = this.int();
     if (count < 0 || count * leastBytes > this.#bytes.length - this.#at) throw new MalformedError(`a list of ${count}`);
@@ -64,13 +72,13 @@ export class DataReader {
     return this.#bytes.subarray(this.#at - length, this.#at);
   }
 
-  /** A string field: int length and UTF-8; −1 is null. */
+  /** Reads a string field: an int length followed by UTF-8. A length of -1 means null. */
   text(): string | undefined {
     const length = this.int();
     return length === -1 ? undefined : this.take(length).toString("utf8");
   }
 
-  /** A string written as an object. */
+  /** Reads a string that was written as an object. */
   textObject(): string | undefined {
     const type = this.int();
     if (type === typeIds.null) return undefined;
@@ -78,7 +86,9 @@ export class DataReader {
     return this.text();
   }
 
-  /** The head of an object of this class; its fields follow. False: the object is null. */
+  /**
+   * Reads the header of an object of this class, after which its fields follow. Returns false if the object is null.
+   */
   identified(factory: number, classId: number): boolean {
     const type = this.int();
     if (type === typeIds.null) return false;
@@ -89,7 +99,10 @@ export class DataReader {
     return true;
   }
 
-  /** The name of a Java enum constant written as an object: a Java serialisation stream, which tells no length. */
+  /**
+   * Reads the name of a Java enum constant that was written as an object. This is a Java serialization stream, which
+   * has no length prefix.
+   */
   javaEnum(): string {
     const type = this.int();
     if (type !== typeIds.java) throw new MalformedError(`a Java object expected, type ${type} found`);
@@ -97,7 +110,7 @@ export class DataReader {
     return start.equals(gzip) ? new DataReader(this.#unzipped()).#enumStream() : this.#enumStream();
   }
 
-  /** With `enable-compression` members compress what Java serialises, object by object. */
+  /** With `enable-compression`, members compress each Java-serialized object separately. */
   #unzipped(): Buffer {
     const { buffer, engine } = unzip(this.#bytes.subarray(this.#at));
     this.take(engine.bytesWritten);
@@ -112,7 +125,10 @@ export class DataReader {
     return this.#javaText();
   }
 
-  /** Class descriptions up to the one without a parent: name, version, flags, no fields, end of annotations. */
+  /**
+   * Skips the class descriptors up to the one without a parent. Each has a name, a version, flags, an empty field list
+   * and an end-of-annotations marker.
+   */
   #javaClass(): void {
     for (let depth = 0; depth < 3; depth++) {
       if (this.take(1)[0] === 0x70) return;
@@ -127,14 +143,14 @@ export class DataReader {
   }
 }
 
-/** A reader of a serialised object's content, after its hash; at its type id. */
+/** Returns a reader that is positioned at the type ID of a serialized object, after its partition hash. */
 export function readerOf(data: Buffer): DataReader {
   const reader = new DataReader(data);
   reader.int();
   return reader;
 }
 
-/** A Java `Long`, serialised: the form of a job id as a map's key. */
+/** Serializes a Java `Long`, which is the form of a job ID as a map key. */
 export function longData(value: bigint): Buffer {
   const bytes = Buffer.alloc(headerBytes + 8);
   bytes.writeInt32BE(typeIds.long, 4);
@@ -142,7 +158,7 @@ export function longData(value: bigint): Buffer {
   return bytes;
 }
 
-/** A Java `String`, serialised. */
+/** Serializes a Java `String`. */
 export function textData(value: string): Buffer {
   const text = Buffer.from(value);
   const head = Buffer.alloc(headerBytes + 4);
@@ -151,7 +167,10 @@ export function textData(value: string): Buffer {
   return Buffer.concat([head, text]);
 }
 
-/** The `Long` that `longData` makes. @throws MalformedError */
+/**
+ * Reads a `Long` that `serializeLong` produced.
+ * @throws MalformedError
+ */
 export function readLong(data: Buffer): bigint {
   const reader = readerOf(data);
   const type = reader.int();
@@ -160,8 +179,8 @@ export function readLong(data: Buffer): bigint {
 }
 
 /**
- * The partition a key lives in. The hash is the one that the key's header brings (a key made for a partition does), or
- * MurmurHash3 (x86, 32 bits) of the content, without the header.
+ * Returns the partition of a key. The hash comes from the key's header if it has one, as a key made for a specific
+ * partition does. Otherwise it is the MurmurHash3 (x86, 32-bit) of the content without the header.
  */
 export function partitionOf(key: Buffer, partitionCount: number): number {
   const own = key.length >= headerBytes ? key.readInt32BE(0) : 0;

@@ -1,9 +1,9 @@
-/** Bytes that cannot be what they should be: a broken peer, or a layout we do not know. Trying again does not help. */
+/** The received bytes are invalid, because the peer is broken or uses an unknown layout. Retrying does not help. */
 export class MalformedError extends Error {}
 
-/** The engine's own exception, as it comes over the wire. */
+/** An exception that the engine returned. */
 export class EngineError extends Error {
-  /** Simple name of the Java class, such as `JobNotFoundException`. */
+  /** The simple name of the Java class, such as `JobNotFoundException`. */
   readonly kind: string;
 
   constructor(kind: string, message: string) {
@@ -12,10 +12,16 @@ export class EngineError extends Error {
   }
 }
 
-/** The conversation ended before an answer came: refused, closed, too late, given up. */
+/**
+ * The session ended before a response arrived: the connection was refused or closed, or the request timed out or was
+ * aborted.
+ */
 export class NoAnswerError extends Error {}
 
-/** The same error, with where it came from before its words: a member where several are asked, a map where several are copied. */
+/**
+ * Returns the same kind of error with a location in front of its message, such as the member that was queried or the
+ * map that was being copied.
+ */
 export function withLocation(where: string, error: unknown): unknown {
   if (error instanceof EngineError) return new EngineError(error.kind, `${where}: ${error.message}`);
   if (error instanceof MalformedError) return new MalformedError(`${where}: ${error.message}`);

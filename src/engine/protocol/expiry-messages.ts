@@ -5,28 +5,31 @@ import type { Pointers } from "./map-messages.ts";
 import type { Message } from "./message.ts";
 import type { RawEntry } from "./raw-entries.ts";
 
-/** How long an entry of a map lives, in milliseconds. 0: unlimited. */
+/** The lifetime of a map entry, in milliseconds. 0 means unlimited. */
 export interface Expiry {
   readonly ttlMillis: number;
-  /** Without an access. */
+  /** How long the entry lives without being accessed. */
   readonly maxIdleMillis: number;
 }
 
-/** An entry with its times, as the engine keeps them: milliseconds since the epoch, by the member's clock. */
+/** An entry with the engine's timestamps, in milliseconds since the epoch on the member's clock. */
 export interface EntryView extends RawEntry {
   readonly expiry: Expiry;
   readonly updatedAt: number;
-  /** Infinity: never. */
+  /** The expiration time, or Infinity if the entry never expires. */
   readonly endsAt: number;
 }
 
 export interface KeyBatch {
   readonly keys: readonly Buffer[];
-  /** Undefined: the partition has been read. */
+  /** Undefined if the whole partition has been read. */
   readonly next: Pointers | undefined;
 }
 
-/** About `count` keys of a partition, from `pointers` on, also of entries that have expired. No proxy is made. */
+/**
+ * Fetches about `count` keys of a partition, starting at `pointers`. Keys of expired entries are included. Does not
+ * create a proxy.
+ */
 export function fetchKeys(name: string, partition: number, pointers: Pointers, count: number): Message<KeyBatch> {
   return {
     type: 0x013700,
@@ -34,7 +37,7 @@ export function fetchKeys(name: string, partition: number, pointers: Pointers, c
     fixed: [intField(count)],
     fields: [Buffer.from(name), pointers],
     read(_, fields) {
-      // A copy: the answer would stay in memory for its sake.
+      // Copy the pointers, because a view would keep the whole response in memory.
       const next = Buffer.from(bytesAt(fields, 0, 8));
       const keys = allBytesAt(fields, 1);
       return { keys, next: keys.length === 0 || next.readInt32LE(next.length - 8) < 0 ? undefined : next };
@@ -43,10 +46,13 @@ export function fetchKeys(name: string, partition: number, pointers: Pointers, c
 }
 
 const threadId = longField(1n);
-/** Of the ten numbers in front of a view's key. */
+/** Offsets within the ten numbers that precede the key of an entry view. */
 const at = { endsAt: 16, updatedAt: 48, live: 64, idle: 72 } as const;
 
-/** Questions for single entries of a map. Undefined where there is none. Does not count as an access. No proxy is made. */
+/**
+ * Returns a function that builds the request for a single map entry. The response is undefined if the entry does not
+ * exist. The request does not count as an access and does not create a proxy.
+ */
 export function entryViews(name: string): (partition: number, key: Buffer) => Message<EntryView | undefined> {
   const [fixed, map] = [[threadId], Buffer.from(name)];
   return (partition, key) => ({ type: 0x011d00, partition, fixed, fields: [map, key], readFrames: viewIn });
@@ -55,7 +61,11 @@ export function entryViews(name: string): (partition: number, key: Buffer) => Me
 const numbersBytes = 80;
 const notContent = flag.structBegin | flag.structEnd | flag.null;
 
-/** A null, or a structure that begins with numbers, key and value. Read in place: there is one for each entry. @throws MalformedError */
+/**
+ * Parses either null or a structure that starts with the numbers, the key and the value. It reads in place, because it
+ * runs once per entry.
+ * @throws MalformedError
+ */
 function viewIn(frames: Buffer): EntryView | undefined {
   if (frames.length === 0 || (frames.readUInt16LE(4) & flag.null) !== 0) return undefined;
   if ((frames.readUInt16LE(4) & flag.structBegin) === 0) throw noView();
@@ -83,13 +93,16 @@ function endOfContent(frames: Buffer, from: number, leastBytes: number): number 
 const noView = () => new MalformedError("an entry with its times, key and value expected");
 const numberAt = (bytes: Buffer, from: number) => bytes.readInt32LE(from + 4) * 2 ** 32 + bytes.readUInt32LE(from);
 
-/** 0: for ever. The engine writes its largest number for that, and 0 or −1 where no time was set. */
+/**
+ * Reads a time, and returns 0 for unlimited. The engine writes its maximum value for unlimited, and 0 or -1 if no time
+ * was set.
+ */
 function timeAt(bytes: Buffer, from: number): number {
   const isLargest = bytes.readInt32LE(from + 4) === 0x7fff_ffff && bytes.readInt32LE(from) === -1;
   return isLargest ? 0 : Math.max(0, numberAt(bytes, from));
 }
 
-/** Puts an entry that lives so long, whatever the map's configuration says. No proxy is made. */
+/** Puts an entry with the given lifetime, regardless of the map's configuration. Does not create a proxy. */
 export function putExpiring(
   name: string,
   partition: number,

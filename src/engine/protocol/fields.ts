@@ -1,14 +1,15 @@
 import { MalformedError } from "./errors.ts";
 import { type Frame, flag } from "./frames.ts";
 
-/** What a frame, or a run of frames between BEGIN and END of a structure or list, holds. */
+/** The content of one frame, or of the frames between the BEGIN and END markers of a structure or list. */
 export type Field = Buffer | null | readonly Field[];
 
 const depthLimit = 16;
 
 /**
- * The frames of a message as a tree, its first frame first. Lists and structures look alike on the wire: each is an array
- * here, so that fields which a later version appends do no harm. @throws MalformedError
+ * Converts the frames of a message to a tree, in order. Lists and structures have the same wire format and both become
+ * arrays, so fields that a later version appends are harmless.
+ * @throws MalformedError
  */
 export function fieldsOf(frames: readonly Frame[]): readonly Field[] {
   const root: Field[] = [];
@@ -27,7 +28,7 @@ export function fieldsOf(frames: readonly Frame[]): readonly Field[] {
   return root;
 }
 
-/** @throws MalformedError when the field is not a frame of at least so many bytes. */
+/** @throws MalformedError if the field is not a frame of at least `minBytes` bytes */
 export function bytesAt(fields: readonly Field[], index: number, leastBytes = 0): Buffer {
   const field = fields[index];
   if (!Buffer.isBuffer(field) || field.length < leastBytes) {
@@ -40,7 +41,7 @@ export function textAt(fields: readonly Field[], index: number): string {
   return bytesAt(fields, index).toString("utf8");
 }
 
-/** Undefined for null, and for a field that an older version does not send. */
+/** Returns undefined for null, and for a field that an older version does not send. */
 export function optionalTextAt(fields: readonly Field[], index: number): string | undefined {
   return fields[index] === null || fields[index] === undefined ? undefined : textAt(fields, index);
 }
@@ -51,13 +52,13 @@ function listAt(fields: readonly Field[], index: number): readonly Field[] {
   return field;
 }
 
-/** The field's elements, each plain bytes. */
+/** Reads a list whose elements are byte buffers. */
 export function allBytesAt(fields: readonly Field[], index: number): readonly Buffer[] {
   const list = listAt(fields, index);
   return list.map((_, at) => bytesAt(list, at));
 }
 
-/** The field's elements, each a structure. */
+/** Reads a list whose elements are structures. */
 export function structListAt(fields: readonly Field[], index: number): readonly (readonly Field[])[] {
   return listAt(fields, index).map((element) => {
     if (!isList(element)) throw new MalformedError(`field ${index}: a list of structures expected`);
@@ -69,7 +70,7 @@ function isList(field: Field | undefined): field is readonly Field[] {
   return Array.isArray(field);
 }
 
-/** Nullable UUID: one byte says null, then two int64, little endian. Seventeen bytes in all. */
+/** The size of a nullable UUID: a one-byte null flag followed by two little-endian int64 values. */
 export const uuidBytes = 17;
 
 export function uuidAt(bytes: Buffer, at: number): string | undefined {

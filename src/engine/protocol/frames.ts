@@ -1,13 +1,16 @@
 import { Assembly } from "./assembly.ts";
 import { MalformedError } from "./errors.ts";
 
-/** One frame: its flags and its content, without the six bytes of header. */
+/** The flags and content of one frame, without the six-byte header. */
 export interface Frame {
   readonly flags: number;
   readonly content: Buffer;
 }
 
-/** Header: int32 length (these six bytes included) and uint16 flags, little endian. Seen on 4.2 to 5.7. */
+/**
+ * A frame header is an int32 length, which includes the header, and uint16 flags, both little-endian. Observed on 4.2
+ * to 5.7.
+ */
 export const headerBytes = 6;
 export const flag = {
   begin: 0x8000,
@@ -23,7 +26,7 @@ export const flag = {
 /** Offsets within the first frame of a message. */
 export const offset = { type: 0, correlation: 4, partition: 12, requestFixed: 16, responseFixed: 13 } as const;
 
-/** One buffer; its last frame gets the flag `last`. */
+/** Encodes frames into one buffer, and sets the flag `last` on the final frame. */
 export function encodeFrames(frames: readonly Frame[], last: number = flag.final): Buffer {
   const bytes = Buffer.allocUnsafe(frames.reduce((sum, { content }) => sum + headerBytes + content.length, 0));
   let at = 0;
@@ -33,7 +36,10 @@ export function encodeFrames(frames: readonly Frame[], last: number = flag.final
   return bytes;
 }
 
-/** Writes one frame at `at`, where there must be room for it. @returns where the next one begins */
+/**
+ * Writes one frame at `at`. The buffer must have enough space.
+ * @returns the offset of the next frame
+ */
 export function writeFrame(into: Buffer, at: number, flags: number, content: Buffer): number {
   into.writeInt32LE(headerBytes + content.length, at);
   into.writeUInt16LE(flags, at + 4);
@@ -41,13 +47,16 @@ export function writeFrame(into: Buffer, at: number, flags: number, content: Buf
   return at + headerBytes + content.length;
 }
 
-/** Frames of six bytes each would cost thirty times their size in memory. A list of 25,000 jobs stays below. */
+/**
+ * Limits the number of frames, because a six-byte frame takes thirty times its size in memory. A list of 25,000 jobs
+ * stays below the limit.
+ */
 const framesLimit = 200_000;
 
 /**
- * Cuts a byte stream into messages (each as its frames, encoded), putting fragmented ones together. Takes no more than
- * `limitBytes` and 200,000 frames: over its whole life, which is one conversation, or, if `bounds` says so, from the end of
- * one message to the end of the next.
+ * Splits a byte stream into messages, each returned as its encoded frames, and reassembles fragmented messages. It
+ * accepts at most `limitBytes` and 200,000 frames. Depending on `limitScope`, these limits apply to the reader's whole
+ * lifetime, which is one session, or from the end of one message to the end of the next.
  */
 export class MessageReader {
   readonly #limitBytes: number;
@@ -56,26 +65,29 @@ export class MessageReader {
   #received = 0;
   #framesSeen = 0;
   readonly #next = new Assembly();
-  /** A frame's header that has not come whole. */
+  /** A frame header that has been partially received. */
   #header = Buffer.alloc(0);
-  /** What is still to come of the frame that has begun; undefined between two frames. */
+  /** The number of bytes that remain of the current frame. Undefined between frames. */
   #left: number | undefined;
   #isLast = false;
   readonly #fragments = new Map<bigint, Buffer[]>();
 
-  /** @param frameBytes most that one frame may have: a key or a value */
+  /** @param frameBytes the maximum size of one frame, such as a key or a value */
   constructor(limitBytes: number, bounds: "Conversation" | "Message" = "Conversation", frameBytes = limitBytes) {
     this.#limitBytes = limitBytes;
     this.#frameBytes = frameBytes;
     this.#bounds = bounds;
   }
 
-  /** Nothing is expected for a while. */
+  /** Releases buffer memory when no message is expected for a while. */
   shrink(): void {
     this.#next.shrink();
   }
 
-  /** Messages that these bytes complete. They are copies: the chunk may be written to again. @throws MalformedError */
+  /**
+   * Returns the messages that this chunk completes. They are copies, so the caller may reuse the chunk.
+   * @throws MalformedError
+   */
   push(chunk: Buffer): Buffer[] {
     this.#received += chunk.length;
     if (this.#received > this.#limitBytes) throw new MalformedError(`more than ${this.#limitBytes} bytes`);
@@ -102,7 +114,7 @@ export class MessageReader {
     return messages;
   }
 
-  /** Of messages whose end has not come. */
+  /** Returns the total size of the fragments of incomplete messages. */
   #waitingBytes(): number {
     return [...this.#fragments.values()].flat().reduce((sum, part) => sum + part.length, 0);
   }
@@ -113,8 +125,9 @@ export class MessageReader {
   }
 
   /**
-   * Passes frames that the chunk has whole, up to the last one of a message: most frames are a small key or value, and all that is done for each
-   * of them counts. @returns where the first other one begins
+   * Skips the frames that are complete within the chunk, and stops at the final frame of a message. This is a fast
+   * path: most frames are a small key or value, so the cost per frame matters.
+   * @returns the offset of the first frame that was not skipped
    */
   #passWhole(headers: DataView, from: number): number {
     const end = headers.byteLength;
@@ -129,7 +142,10 @@ export class MessageReader {
     return at;
   }
 
-  /** Begins the next frame if its header is there. @returns where the chunk goes on */
+  /**
+   * Starts the next frame if its header is complete.
+   * @returns the offset at which to continue in the chunk
+   */
   #readHeader(chunk: Buffer, at: number): number {
     const missing = headerBytes - this.#header.length;
     const end = Math.min(at + missing, chunk.length);
@@ -155,7 +171,10 @@ export class MessageReader {
     if (this.#framesSeen > framesLimit) throw new MalformedError(`more than ${framesLimit} frames`);
   }
 
-  /** A fragment's first frame carries only its id; a whole message carries BEGIN and END at once. */
+  /**
+   * Reassembles fragments. The first frame of a fragment contains only its ID. An unfragmented message has both the
+   * BEGIN and END flags.
+   */
   #assemble(message: Buffer): Buffer | undefined {
     const flags = message.readUInt16LE(4);
     if ((flags & flag.unfragmented) === flag.unfragmented) return message;
@@ -174,7 +193,7 @@ export class MessageReader {
   }
 }
 
-/** The frames of a message that `MessageReader` gave, or of its end. */
+/** Splits a message from `MessageReader`, or the tail of one, into frames. */
 export function framesIn(message: Buffer): Frame[] {
   const frames: Frame[] = [];
   for (let at = 0; at < message.length; ) {

@@ -4,12 +4,21 @@ import { type Conversation, type ConversationRequest, greet, lineTo } from "./co
 import { NoAnswerError } from "./errors.ts";
 import type { Line } from "./line.ts";
 
-/** Above the time between two questions at rest, and below the minute after which a member drops a silent client. */
+/**
+ * Longer than the interval between two requests in steady state, and shorter than the minute after which a member drops
+ * a silent client.
+ */
 const idleMillis = 50_000;
 
-/** Connections that stay open from one conversation to the next: most of the work of a short one is to open it, and its member logs that. */
+/**
+ * Keeps connections open between sessions. Opening the connection is most of the cost of a short session, and the
+ * member logs each one.
+ */
 export interface KeptConversations {
-  /** As `converse`, but `peer` is as old as the connection, and the bound on bytes is for all its life. Any failure closes it. */
+  /**
+   * Runs `action` on the pooled connection, opening it if necessary. `peer` dates from when the connection was opened,
+   * and the byte limit applies to the connection's whole lifetime. Any failure closes the connection.
+   */
   converse<T>(request: ConversationRequest, talk: (with_: Conversation) => Promise<T>): Promise<T>;
   has(address: MemberAddress): boolean;
   hangUp(address: MemberAddress): void;

@@ -4,7 +4,7 @@ import { MalformedError, NoAnswerError } from "./errors.ts";
 import type { MessageReader } from "./frames.ts";
 import { encodeMessage, encodeMessages, type Incoming, type Message, readAnswer, readIncoming } from "./message.ts";
 
-/** Three characters say which protocol follows: the member's port speaks several. */
+/** The first three bytes select the protocol, because the member's port serves several. */
 const protocol = Buffer.from("CP2");
 
 interface Waiting {
@@ -12,14 +12,21 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** Takes one long answer piece by piece. */
+/** Receives one long response in chunks. */
 export interface Receiver {
-  /** @returns whether there is room for more. The chunk is written to again afterwards. @throws MalformedError, EngineError */
+  /**
+   * The chunk is overwritten after this call returns.
+   * @returns whether the receiver can accept more data
+   * @throws MalformedError, EngineError
+   */
   push(chunk: Buffer): boolean;
   fail(error: Error): void;
 }
 
-/** The socket, with the answers that are awaited on it. Fails once, for everybody who waits and everybody who asks later. */
+/**
+ * A socket and its pending requests. It fails only once: the same error rejects all pending requests and all later
+ * ones.
+ */
 export class Line {
   readonly socket: Socket;
   readonly #reader: MessageReader;
@@ -34,7 +41,10 @@ export class Line {
   #dropsEvents = false;
   #hasWritten = false;
 
-  /** Begins to connect. @param memory what is taken from the socket comes into it, and is copied from there before the next read */
+  /**
+   * Starts connecting.
+   * @param readBuffer receives the data from the socket, which is copied out before the next read
+   */
   constructor({ host, port }: MemberAddress, reader: MessageReader, memory: Buffer) {
     const callback = (length: number) => this.#receive(memory.subarray(0, length));
     const onread = { buffer: memory, callback };
@@ -65,7 +75,10 @@ export class Line {
     return readAnswer(message, incoming);
   }
 
-  /** As `ask` for each, by one write and one promise. None may have anything `encoded`. */
+  /**
+   * Equivalent to calling `ask` for each message, but with one write and one promise. No message may have `encoded`
+   * frames.
+   */
   async askAll<T>(messages: readonly Message<T>[]): Promise<T[]> {
     if (this.#failure) throw this.#failure;
     if (messages.length === 0) return [];
@@ -85,8 +98,8 @@ export class Line {
   }
 
   /**
-   * Asks the last question of this line: all that comes from now on goes to the receiver as it comes. When that has no room for more the
-   * member waits, until `socket.resume()`.
+   * Sends the last request on this socket. From then on, all incoming data goes directly to the receiver. When the
+   * receiver is full, reading pauses until `socket.resume()` is called.
    */
   askLast(message: Message<unknown>, receiver: Receiver): void {
     if (this.#failure) throw this.#failure;
@@ -95,7 +108,7 @@ export class Line {
     this.#write(encodeMessage(message, this.#correlation));
   }
 
-  /** Answers that are still awaited. */
+  /** The number of outstanding responses. */
   get awaited(): number {
     return this.#answers.size;
   }
@@ -105,7 +118,10 @@ export class Line {
     return come ? Promise.resolve(come) : this.#wait(this.#listeners, type, () => {});
   }
 
-  /** Until `wake` events are dropped, which the next conversation would take for news, and no memory is held for answers. */
+  /**
+   * Marks the socket as idle and releases its response buffer. Events are dropped until `wake`, because the next
+   * session would mistake them for current ones.
+   */
   rest(): void {
     this.#dropsEvents = true;
     if (this.#events.size > 0) this.#events.clear();
@@ -129,7 +145,7 @@ export class Line {
     return over.finally(() => clearTimeout(timer));
   }
 
-  /** Ends the line. The first reason counts. */
+  /** Closes the socket and rejects everything that is pending. Only the first error is kept. */
   fail(error: Error): void {
     if (this.#failure) return;
     this.#failure = error;
@@ -140,7 +156,10 @@ export class Line {
     this.#pausing?.reject(error);
   }
 
-  /** Questions that are asked together go out together: a packet for each of thousands would be most of the work on them. */
+  /**
+   * Corks the socket so that requests from the same tick are sent together. With thousands of requests, one packet per
+   * request would be most of the cost.
+   */
   #write(parts: readonly Buffer[]): void {
     if (this.socket.writableCorked === 0) {
       this.socket.cork();
@@ -162,14 +181,15 @@ export class Line {
     });
   }
 
-  /** @returns whether there is room for more */
+  /** @returns whether more data can be accepted */
   #receive(chunk: Buffer): boolean {
     if (this.#failure) return true;
     try {
       if (this.#receiver) return this.#receiver.push(chunk);
       for (const message of this.#reader.push(chunk)) this.#deliver(readIncoming(message));
     } catch (error) {
-      // Whatever a member sends is its own mistake: any other error would count as one of ours, and end the process.
+      // Report every failure to process a member's data as MalformedError. Any other error would be treated as a bug in
+      // this program and would end the process.
       this.fail(error instanceof MalformedError ? error : new MalformedError("an answer that cannot be read"));
     }
     return true;

@@ -7,23 +7,23 @@ import type { Message } from "./message.ts";
 import { authenticate, ping } from "./messages.ts";
 
 export interface ListRequest extends ChannelRequest {
-  /** Its answer is one list. */
+  /** A request whose response is a single list. */
   readonly question: Message<unknown>;
   readonly batchBytes: number;
-  /** So many elements belong together, as a key and its value. */
+  /** The number of consecutive elements that form one entry: 2 for a key and its value. */
   readonly together: 1 | 2;
 }
 
-/** More is not taken from the member before these are fetched. */
+/** Reading from the member pauses while this many lists are waiting to be consumed. */
 const mostWaiting = 2;
 const readBytes = 256 * 1024;
-/** What a member says of itself when it lets a client in. */
+/** The size limit for the authentication response. */
 const greetingBytes = 1024 * 1024;
 
 /**
- * An answer that is one list and may be larger than memory, as several short lists, on a connection of its own. The member waits while
- * one is worked on.
- * @throws NoAnswerError, MalformedError, EngineError; each names the member
+ * Streams a response that is a single list and may not fit in memory, as several short lists. It uses a connection of
+ * its own. Backpressure makes the member wait while the caller processes a list.
+ * @throws NoAnswerError, MalformedError or EngineError, each naming the member
  */
 export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {
   const { address, clusterName, limits, signal, question } = request;
@@ -44,7 +44,8 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
       const list = await lists.next();
       if (!list) return;
       if (lists.hasRoom) line.socket.resume();
-      // The engine closes a client's connection that says nothing for five minutes, however long it takes to read.
+      // The engine closes the connection of a client that is silent for five minutes, even while the client is still
+      // reading.
       pings ??= setInterval(() => line.ask(ping).catch(() => {}), limits.idleMillis / 2).unref();
       yield list;
     }
@@ -57,7 +58,7 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
   }
 }
 
-/** Between the socket and the reader. */
+/** A bounded queue of lists between the socket and the consumer. */
 class Lists implements Receiver {
   readonly #answer: LongList;
   readonly #waiting: Buffer[] = [];
@@ -88,7 +89,10 @@ class Lists implements Receiver {
     this.#wake?.();
   }
 
-  /** @returns undefined after the last one. @throws what ended the answer before */
+  /**
+   * @returns the next list, or undefined after the last one
+   * @throws the error that ended the response early
+   */
   async next(): Promise<Buffer | undefined> {
     for (;;) {
       const list = this.#waiting.shift();

@@ -4,15 +4,16 @@ import { flag, headerBytes, offset, writeFrame } from "./frames.ts";
 import { type Message, readAnswer, readIncoming } from "./message.ts";
 
 export interface LongListLimits {
-  /** What is given at once, about. */
+  /** The approximate size of each returned list. */
   readonly batchBytes: number;
-  /** No element may be larger. */
+  /** The maximum size of one element. */
   readonly valueBytes: number;
 }
 
 /**
- * Reads an answer that is one list, of any length, while it comes, and gives it as several short ones: the engine answers some questions
- * with all that a data structure holds. Holds no more than a batch and one element.
+ * Splits a response that is a single list of any length into several short lists while it arrives. This is needed
+ * because the engine responds to some requests with the entire content of a data structure. At most one batch and one
+ * element are held in memory.
  */
 export class LongList {
   readonly #question: Message<unknown>;
@@ -20,30 +21,36 @@ export class LongList {
   readonly #together: number;
   #elements = 0;
   readonly #assembly = new Assembly();
-  /** Bytes of the list that is being put together. */
+  /** The size of the list that is being assembled, in bytes. */
   #listed = 0;
   #header = Buffer.alloc(0);
-  /** What is still to come of the frame that has begun; undefined between two frames. */
+  /** The number of bytes that remain of the current frame. Undefined between frames. */
   #left: number | undefined;
   #flags = 0;
   #part: "head" | "begin" | "elements" | "end" | "exception" | "over" = "head";
 
-  /** @param together so many elements belong together, as a key and its value, and come in the same list */
+  /**
+   * @param elementsPerEntry the number of consecutive elements that must stay in the same list: 2 for a key and its
+   * value
+   */
   constructor(question: Message<unknown>, limits: LongListLimits, together: 1 | 2 = 1) {
     this.#question = question;
     this.#limits = limits;
     this.#together = together;
   }
 
-  /** The answer has come whole. */
+  /** True once the whole response has been received. */
   get isOver(): boolean {
     return this.#part === "over";
   }
 
-  /** @returns the frames of each list that these bytes complete, from its BEGIN to its END. They are copies. @throws EngineError, MalformedError */
+  /**
+   * @returns a copy of the frames of each list that this chunk completes, from BEGIN to END
+   * @throws EngineError, MalformedError
+   */
   push(chunk: Buffer): Buffer[] {
     const lists: Buffer[] = [];
-    // What comes after the answer are those to pings.
+    // Any data after the response consists of responses to pings, and is ignored.
     for (let at = 0; at < chunk.length && !this.isOver; ) {
       if (this.#left === undefined) at = this.#readHeader(chunk, at);
       if (this.#left === undefined) break;
@@ -69,7 +76,7 @@ export class LongList {
     return this.#assembly.take();
   }
 
-  /** @returns where the chunk goes on */
+  /** @returns the offset at which to continue in the chunk */
   #readHeader(chunk: Buffer, at: number): number {
     const end = Math.min(at + headerBytes - this.#header.length, chunk.length);
     this.#header = Buffer.concat([this.#header, chunk.subarray(at, end)]);
@@ -89,7 +96,7 @@ export class LongList {
     return (this.#flags & what) !== 0;
   }
 
-  /** @returns a list that is long enough, or the last one */
+  /** @returns a list if it has reached the batch size or is the last one */
   #frameEnded(): Buffer | undefined {
     const list = this.#partEnded();
     if (this.#has(flag.final)) {
@@ -114,7 +121,7 @@ export class LongList {
       case "elements":
         return this.#elementEnded();
       case "end":
-        // Fields that follow the list.
+        // Discard the fields that follow the list.
         this.#take();
         return undefined;
       case "over":

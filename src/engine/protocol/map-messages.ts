@@ -5,69 +5,76 @@ import { flag, headerBytes, offset, writeFrame } from "./frames.ts";
 import type { Incoming, Message } from "./message.ts";
 import { FramedEntries, type RawEntry } from "./raw-entries.ts";
 
-/** Anything distributed that the member asked knows of: a map, a queue … */
+/** A distributed object that the queried member knows, such as a map or a queue. */
 export interface DistributedObject {
-  /** The engine's name for its kind, as `hz:impl:mapService`. */
+  /** The engine's service name for this kind of object, such as `hz:impl:mapService`. */
   readonly service: string;
   readonly name: string;
 }
 
-/** What the member asked knows of. Only what a proxy was made for; a fresh name may be missing on some members. */
+/**
+ * Lists the distributed objects that the queried member knows. Only objects with a proxy are listed, and a new name may
+ * still be missing on some members.
+ */
 export const distributedObjects: Message<DistributedObject[]> = {
   type: 0x000800,
   read: (_, fields) =>
     structListAt(fields, 0).map((object) => ({ service: textAt(object, 0), name: textAt(object, 1) })),
 };
 
-/** Makes the name known on every member. PASSIVE refuses it. */
+/** Creates the object's proxy on every member. A PASSIVE cluster rejects the request. */
 export function createProxy({ service, name }: DistributedObject): Message<undefined> {
   return { type: 0x000400, fields: [Buffer.from(name), Buffer.from(service)], read: () => undefined };
 }
 
 export const mapService = "hz:impl:mapService";
 
-/** The member answers when the map's MapStore has written everything that is queued now. A PASSIVE cluster rejects it. */
+/**
+ * The member responds when the map's MapStore has written everything that is queued now. A PASSIVE cluster rejects the
+ * request.
+ */
 export function flushMap(name: string): Message<undefined> {
   return { type: 0x010a00, fields: [Buffer.from(name)], read: () => undefined };
 }
 
-/** Entries in all partitions. No proxy is made. */
+/** Counts the entries in all partitions. Does not create a proxy. */
 export function mapSize(name: string): Message<number> {
   const read = (fixed: Buffer) => bytesAt([fixed], 0, offset.responseFixed + 4).readInt32LE(offset.responseFixed);
   return { type: 0x012a00, fields: [Buffer.from(name)], read };
 }
 
-/** All keys. No proxy is made. */
+/** Returns all keys. Does not create a proxy. */
 export function mapKeys(name: string): Message<readonly Buffer[]> {
   return { type: 0x012200, fields: [Buffer.from(name)], read: (_, fields) => allBytesAt(fields, 0) };
 }
 
 const evictsNothing = 2;
 
-/** Whether the map's configuration has entries end by age or idleness, or make room for others. */
+/** Returns whether the map's configuration expires entries by age or idle time, or evicts them. */
 export function mapForgets(name: string): Message<boolean> {
   return {
     type: 0x200300,
     fields: [Buffer.from(name)],
     read(fixed) {
-      // Three numbers before; then seconds to live and idle, size and its policy, reading of backups, eviction.
+      // After three other numbers, the fields are: time to live and max idle in seconds, max size and its policy, read
+      // from backups, and the eviction policy.
       const results = bytesAt([fixed], 0, offset.responseFixed + 33).subarray(offset.responseFixed);
       return results.readInt32LE(12) > 0 || results.readInt32LE(16) > 0 || results.readInt32LE(29) !== evictsNothing;
     },
   };
 }
 
-/** Where the reading of a partition goes on: pairs of index and table size, as the engine gave them. */
+/** The position at which reading a partition continues: pairs of index and table size, as the engine returned them. */
 export type Pointers = Buffer;
 export const firstPointers: Pointers = Buffer.concat([intField(0x7fff_ffff), intField(-1)]);
 
 export interface Batch {
   readonly entries: FramedEntries;
-  /** Undefined: the partition has been read. */
+  /** Undefined if the whole partition has been read. */
   readonly next: Pointers | undefined;
 }
 
-/** About `count` entries of a partition, from `pointers` on. No proxy is made. */
+/** Fetches about `count` entries of a partition, starting at `pointers`. Does not create a proxy. */
 export function fetchEntries(name: string, partition: number, pointers: Pointers, count: number): Message<Batch> {
   const fields = [Buffer.from(name), pointers];
   return { type: 0x013800, partition, fixed: [intField(count)], fields, readFrames: batchOf };
@@ -75,7 +82,7 @@ export function fetchEntries(name: string, partition: number, pointers: Pointers
 
 function batchOf(frames: Buffer): Batch {
   const pointersEnd = frames.length === 0 ? 0 : frames.readInt32LE(0);
-  // A copy: the answer would stay in memory for its sake.
+  // Copy the pointers, because a view would keep the whole response in memory.
   const pointers = Buffer.from(frames.subarray(headerBytes, pointersEnd));
   if (pointers.length === 0 || pointers.length % 8 !== 0) throw new MalformedError("iteration pointers cut short");
   const entries = new FramedEntries(frames.subarray(pointersEnd));
@@ -83,7 +90,7 @@ function batchOf(frames: Buffer): Batch {
   return { entries, next: over ? undefined : pointers };
 }
 
-/** Puts entries of one partition, listed by `EntryList`; existing ones are overwritten. No proxy is made. */
+/** Puts the entries of an `EntryList` into one partition, and overwrites existing entries. Does not create a proxy. */
 export function putAll(name: string, partition: number, list: Buffer): Message<undefined> {
   const withoutMapLoader = Buffer.from([0]);
   const fields = [Buffer.from(name)];
@@ -93,8 +100,8 @@ export function putAll(name: string, partition: number, list: Buffer): Message<u
 const mostRoomAhead = 128 * 1024;
 
 /**
- * Entries collected as the frames that `putAll` sends. They are copied: an entry is often a slice of a large block, which
- * would stay in memory for its sake.
+ * Collects entries as the frames that `putAll` sends. Entries are copied, because an entry is often a slice of a large
+ * block and would keep that block in memory.
  */
 export class EntryList {
   #bytes: Buffer;
@@ -105,7 +112,7 @@ export class EntryList {
     this.#length = writeFrame(this.#bytes, 0, flag.structBegin, nothing);
   }
 
-  /** How many bytes of memory it holds. */
+  /** The allocated memory, in bytes. */
   get capacity(): number {
     return this.#bytes.length;
   }
@@ -120,7 +127,7 @@ export class EntryList {
     this.#length = writeFrame(this.#bytes, this.#length, 0, value);
   }
 
-  /** The finished list. Nothing may be added afterwards. */
+  /** Returns the finished list. Nothing may be added afterward. */
   finish(): Buffer {
     const end = writeFrame(this.#bytes, this.#length, flag.structEnd | flag.final, nothing);
     return this.#bytes.subarray(0, end);
@@ -129,7 +136,8 @@ export class EntryList {
   #makeRoom(bytes: number): void {
     const needed = this.#length + bytes;
     if (needed <= this.#bytes.length) return;
-    // The next entry is about as large: without room for it this one would be copied again.
+    // Reserve space for another entry of about the same size. Otherwise the next entry would cause this one to be
+    // copied again.
     const larger = Buffer.allocUnsafe(Math.max(needed + Math.min(bytes, mostRoomAhead), 2 * this.#bytes.length));
     this.#bytes.copy(larger, 0, 0, this.#length);
     releaseMemory(this.#bytes);
@@ -139,10 +147,16 @@ export class EntryList {
 
 const nothing = Buffer.alloc(0);
 
-/** Comes with the members, once the partitions have been dealt out, and with every change. */
+/**
+ * The partition table event. It arrives with the member list once partitions have been assigned, and again on every
+ * change.
+ */
 export const partitionsEvent = 0x000303;
 
-/** The owner of each partition, by member uuid. @throws MalformedError when one has none */
+/**
+ * Returns the UUID of the member that owns each partition.
+ * @throws MalformedError if a partition has no owner
+ */
 export function readPartitions({ fields }: Incoming): string[] {
   const lists = fields[0];
   const uuids = bytesAt(fields, 1);

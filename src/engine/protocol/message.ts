@@ -2,40 +2,52 @@ import { EngineError, MalformedError } from "./errors.ts";
 import { type Field, fieldsOf, optionalTextAt, structListAt, textAt } from "./fields.ts";
 import { flag, framesIn, headerBytes, offset } from "./frames.ts";
 
-/** A question to a member, and how its answer is read. */
+/** A request to a member, and the function that parses its response. */
 export type Message<T> = Question & (ReadsFields<T> | ReadsFrames<T>);
 
 interface Question {
-  /** Service and method, as `0xFE0300`. The answer's type is one more. */
+  /** The service and method, such as `0xFE0300`. The response type is this number plus one. */
   readonly type: number;
-  /** The partition whose owner must answer; any member passes it on. Absent: the member asked answers. */
+  /**
+   * The partition whose owner must handle the request. Any member forwards it there. If absent, the queried member
+   * handles it.
+   */
   readonly partition?: number;
-  /** Fixed-size parameters, one after the other. */
+  /** The fixed-size parameters, in order. */
   readonly fixed?: readonly Buffer[];
   /** The other parameters. A nested array is a list. */
   readonly fields?: readonly Field[];
-  /** Whole frames that follow the fields, encoded already; the last of them is marked as the message's last. */
+  /** Pre-encoded frames that follow the fields. The last one must be marked as the message's final frame. */
   readonly encoded?: Buffer;
 }
 
 interface ReadsFields<T> {
-  /** Reads the answer: its fixed results and its other fields. @throws MalformedError */
+  /**
+   * Parses the response from its fixed-size results and its other fields.
+   * @throws MalformedError
+   */
   read(fixed: Buffer, fields: readonly Field[]): T;
 }
 
-/** For answers of thousands of fields, which are not taken apart before they are needed. */
+/** For responses with thousands of fields, which are not parsed until they are needed. */
 interface ReadsFrames<T> {
-  /** Reads the answer: all its frames but the first, encoded. @throws MalformedError */
+  /**
+   * Parses the response from its encoded frames, excluding the first.
+   * @throws MalformedError
+   */
   readFrames(frames: Buffer): T;
 }
 
-/** The parts of a message, to be written one after the other. */
+/** Encodes a message as buffers that must be written in order. */
 export function encodeMessage(message: Message<unknown>, correlation: bigint): Buffer[] {
   const bytes = encodeMessages([message], correlation);
   return message.encoded ? [bytes, message.encoded] : [bytes];
 }
 
-/** In one piece, numbered from `first` on, and without what they have `encoded`. No buffer is made for any part: there may be thousands. */
+/**
+ * Encodes messages into one buffer, with correlation IDs that start at `first`. Their `encoded` frames are not
+ * included. No intermediate buffers are allocated, because there may be thousands of messages.
+ */
 export function encodeMessages(messages: readonly Message<unknown>[], first: bigint): Buffer {
   const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + sizeOf(message), 0));
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -90,21 +102,27 @@ function withField(bytes: number, field: Field): number {
 export interface Incoming {
   readonly type: number;
   readonly correlation: bigint;
-  /** True for what a listener is told, which answers no question. */
+  /** True for an event that is sent to a listener, rather than a response to a request. */
   readonly event: boolean;
   readonly fixed: Buffer;
-  /** All frames but the first, encoded. */
+  /** The encoded frames, excluding the first. */
   readonly frames: Buffer;
-  /** What these hold, taken apart each time it is asked for. @throws MalformedError */
+  /**
+   * The fields in `frames`, parsed again on each access.
+   * @throws MalformedError
+   */
   readonly fields: readonly Field[];
 }
 
-/** @param message as `MessageReader` gives it. @throws MalformedError */
+/**
+ * @param message a message from `MessageReader`
+ * @throws MalformedError
+ */
 export function readIncoming(message: Buffer): Incoming {
   return new Received(message);
 }
 
-/** Makes a view of a part only when that is asked for. */
+/** Creates the view of each part lazily. */
 class Received implements Incoming {
   readonly type: number;
   readonly correlation: bigint;
@@ -135,14 +153,18 @@ class Received implements Incoming {
   }
 }
 
-/** @throws EngineError when the engine answered with an exception. @throws MalformedError */
+/**
+ * Parses the response to a message.
+ * @throws EngineError if the engine responded with an exception
+ * @throws MalformedError
+ */
 export function readAnswer<T>(message: Message<T>, incoming: Incoming): T {
   if (incoming.type === 0) throw errorOf(incoming.fields);
   if (incoming.type !== message.type + 1) throw new MalformedError(`an answer of type ${incoming.type}`);
   return "read" in message ? message.read(incoming.fixed, incoming.fields) : message.readFrames(incoming.frames);
 }
 
-/** Errors come as the exception and its causes; the last one says most. */
+/** An error response lists the exception and its causes. The last cause has the most specific message. */
 function errorOf(fields: readonly Field[]): EngineError {
   const causes = structListAt(fields, 0).map((holder) => ({
     kind: kindOf(textAt(holder, 1)),
@@ -154,7 +176,7 @@ function errorOf(fields: readonly Field[]): EngineError {
   return new EngineError(outer.kind, told ?? "");
 }
 
-/** `java.lang.IllegalStateException` → `IllegalStateException`. */
+/** Returns the simple class name, such as `IllegalStateException` for `java.lang.IllegalStateException`. */
 function kindOf(className: string): string {
   const simple = className.split(/[.$]/).at(-1) ?? "";
   return /^\w{1,100}$/.test(simple) ? simple : "Exception";

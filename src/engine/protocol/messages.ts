@@ -14,27 +14,31 @@ import {
 import { offset } from "./frames.ts";
 import type { Incoming, Message } from "./message.ts";
 
-/** What a member says of itself when it lets a client in. */
+/** What a member reports about itself when a client authenticates. */
 export interface Authenticated {
   readonly memberUuid: string;
   readonly clusterId: string;
   readonly partitionCount: number;
-  /** Of the engine inside: `5.7.0`; stand-alone Jet 4.5.4 says `4.2.6`. */
+  /** The version of the underlying Hazelcast engine, such as `5.7.0`. Standalone Jet 4.5.4 reports `4.2.6`. */
   readonly serverVersion: string;
 }
 
 const refusals = ["", "the cluster name is another", "another serialization version", "clients are not allowed"];
 
-/** By which members know this program's connections. */
+/** The client name that identifies this program's connections to members. */
 export const clientName = "jet-operator";
 
-/** Lets us in, by the cluster's name: the open-source engine knows no other credential. @throws EngineError when refused */
+/**
+ * Authenticates with the cluster name, which is the only credential that the open-source engine supports.
+ * @throws EngineError if the member rejects the client
+ */
 export function authenticate(clusterName: string): Message<Authenticated> {
   const serializationVersion = Buffer.from([1]);
   return {
     type: 0x000100,
     fixed: [uuidField(randomUUID()), serializationVersion],
-    // Name, user, password, client type, its version, client name, labels. The type is one the engine knows.
+    // The fields are: cluster name, user, password, client type, client version, client name and labels. The client
+    // type is one that the engine knows.
     fields: [text(clusterName), null, null, text("NJS"), text("5.7.0"), text(clientName), []],
     read(fixed, fields) {
       const status = fixed[offset.responseFixed] ?? -1;
@@ -43,28 +47,28 @@ export function authenticate(clusterName: string): Message<Authenticated> {
         memberUuid: needed(uuidAt(fixed, 14), "member uuid"),
         partitionCount: partitions(intAt(fixed, 32)),
         clusterId: needed(uuidAt(fixed, 36), "cluster id"),
-        // The address before it may be null; 5.7 sends more fields after it than 4.x.
+        // The preceding field, the address, may be null. 5.7 sends more fields after the version than 4.x does.
         serverVersion: textAt(fields, 1),
       };
     },
   };
 }
 
-/** Keeps a connection from being taken for a dead client's. */
+/** Keeps the member from closing the connection as that of a dead client. */
 export const ping: Message<undefined> = { type: 0x000b00, read: () => undefined };
 
 export interface ProtocolMember {
   readonly uuid: string;
   readonly lite: boolean;
-  /** Host and port as one text, `[10.244.0.5]:5701`: as REST writes it. */
+  /** The host and port in the same format as the REST API: `[10.244.0.5]:5701`. */
   readonly address: string;
 }
 
-/** Asks to be told of the cluster's members; the first event comes at once. */
+/** Subscribes to the cluster's member list. The first event arrives immediately. */
 export const membersListener: Message<undefined> = { type: 0x000300, read: () => undefined };
 export const membersEvent = 0x000302;
 
-/** Members in join order: the first is the master. */
+/** Returns the members in join order. The first is the master. */
 export function readMembers({ fields }: Incoming): ProtocolMember[] {
   return structListAt(fields, 0).map((member) => {
     const fixed = bytesAt(member, 0, 18);
@@ -87,14 +91,14 @@ export interface JobSummary {
   readonly completedAt: number;
   readonly nameOrId: string;
   readonly failure: string | undefined;
-  /** From 5.3 on; undefined before. */
+  /** Undefined before 5.3. */
   readonly userCancelled: boolean | undefined;
   readonly suspensionCause: string | undefined;
   /** The statement that created an SQL job. */
   readonly statement: string | undefined;
 }
 
-/** Jobs of all kinds, ended ones for as long as the engine remembers them. From 5.2 on. */
+/** Lists jobs of all kinds, including ended jobs that the engine still retains. Available from 5.2. */
 export const jobSummaries: Message<JobSummary[]> = {
   type: 0xfe0f00,
   read: (_, fields) =>
@@ -115,7 +119,10 @@ export const jobSummaries: Message<JobSummary[]> = {
     }),
 };
 
-/** Stand-alone Jet 4.x: the ids of all jobs. 5.x has other parameters and another answer under this number. */
+/**
+ * Lists the IDs of all jobs on standalone Jet 4.x. On 5.x, this message type has different parameters and a different
+ * response.
+ */
 export const jobIds: Message<bigint[]> = {
   type: 0xfe0400,
   read(_, fields) {
@@ -134,19 +141,22 @@ export function jobSubmissionTime(id: bigint, platform: boolean): Message<number
   return { type: 0xfe0700, fixed: jobAndCoordinator(id, platform), read };
 }
 
-/** The job's configuration as the engine serialises it. */
+/** Returns the job's serialized configuration. */
 export function jobConfig(id: bigint, platform: boolean): Message<Buffer> {
   return { type: 0xfe0800, fixed: jobAndCoordinator(id, platform), read: (_, fields) => bytesAt(fields, 0) };
 }
 
-/** Why a job is suspended, serialised; null when it is not. */
+/** Returns the serialized cause of a job's suspension, or undefined if the job is not suspended. */
 export function jobSuspensionCause(id: bigint): Message<Buffer | undefined> {
   return { type: 0xfe0e00, fixed: [longField(id)], read: (_, fields) => optionalBytesAt(fields, 0) };
 }
 
 const suspendGracefully = 2;
 
-/** Asks the job to suspend after a last snapshot. The answer says nothing about the end of it. */
+/**
+ * Requests that the job suspend after a terminal snapshot. The response does not indicate whether the suspension
+ * completes.
+ */
 export function suspendJob(id: bigint, platform: boolean): Message<undefined> {
   const fixed = [longField(id), intField(suspendGracefully), ...(platform ? [uuidField(undefined)] : [])];
   return { type: 0xfe0200, fixed, read: () => undefined };
@@ -156,28 +166,28 @@ export function resumeJob(id: bigint): Message<undefined> {
   return { type: 0xfe0900, fixed: [longField(id)], read: () => undefined };
 }
 
-/** Changes a suspended job's configuration and answers with the new one. From 5.3 on. */
+/** Changes a suspended job's configuration and returns the new one. Available from 5.3. */
 export function updateJobConfig(id: bigint, delta: Buffer): Message<Buffer> {
   return { type: 0xfe1500, fixed: [longField(id)], fields: [delta], read: (_, fields) => bytesAt(fields, 0) };
 }
 
-/** Makes the master look at the job at once. The answer comes when the job has ended. */
+/** Makes the master process the job immediately. The response arrives only when the job has ended. */
 export function joinJob(id: bigint, platform: boolean): Message<undefined> {
   return { type: 0xfe0500, fixed: jobAndCoordinator(id, platform), read: () => undefined };
 }
 
-/** Metrics of the job's current execution, one compressed blob a member, serialised. */
+/** Returns the serialized metrics of the job's current execution, with one compressed blob per member. */
 export function jobMetrics(id: bigint): Message<Buffer> {
   return { type: 0xfe0d00, fixed: [longField(id)], read: (_, fields) => bytesAt(fields, 0) };
 }
 
 export interface Metadata {
-  /** Ordinal of the cluster state. */
+  /** The ordinal of the cluster state. */
   readonly state: number;
-  /** Milliseconds since the epoch, by the cluster's own clock. */
+  /** Milliseconds since the epoch, on the cluster's clock. */
   readonly time: number;
   readonly memberVersion: string;
-  /** Stand-alone Jet only. */
+  /** Only set on standalone Jet. */
   readonly jetVersion: string | undefined;
 }
 
@@ -191,14 +201,16 @@ export const clusterMetadata: Message<Metadata> = {
   }),
 };
 
-/** One entry of a map, raw. Undefined: there is none. */
+/** Returns the serialized value of one map entry, or undefined if there is none. */
 export function mapGet(name: string, key: Buffer, partition: number): Message<Buffer | undefined> {
   const threadId = longField(1n);
   const read = (_: Buffer, fields: readonly Field[]) => optionalBytesAt(fields, 0);
   return { type: 0x010200, partition, fixed: [threadId], fields: [text(name), key], read };
 }
 
-/** 5.x names a light job's coordinator too; ours never are. */
+/**
+ * 5.x also expects the coordinator of a light job. It is always null, because these requests never concern light jobs.
+ */
 function jobAndCoordinator(id: bigint, platform: boolean): Buffer[] {
   return platform ? [longField(id), uuidField(undefined)] : [longField(id)];
 }

@@ -4,11 +4,13 @@ import type { Message } from "./message.ts";
 export interface CollectedMetrics {
   /** See `readMetricsBlob`. */
   readonly blob: Buffer;
-  /** Milliseconds since the epoch, by the member's clock. */
+  /** Milliseconds since the epoch, on the member's clock. */
   readonly collectedAt: number | undefined;
 }
 
-/** Asks a member for the metrics that it collected last. The answer is undefined if it collects none. */
+/**
+ * Requests the metrics that a member collected most recently. The response is undefined if the member collects none.
+ */
 export function newestMetrics(memberUuid: string): Message<CollectedMetrics | undefined> {
   const fromTheFirst = longField(0n);
   const read = (_: Buffer, [blobs, times]: readonly Field[]) => {

@@ -2,44 +2,56 @@ import { releaseMemory } from "../release-memory.ts";
 import { MalformedError } from "./errors.ts";
 import { flag, headerBytes } from "./frames.ts";
 
-/** One entry as the engine keeps it: key and value serialised. */
+/** One entry as the engine stores it, with a serialized key and value. */
 export interface RawEntry {
   readonly key: Buffer;
   readonly value: Buffer;
 }
 
 /**
- * Entries in their order, any number of times. Most sources make each only when it is asked for: thousands that live at
- * once cost the garbage collector more than everything else that is done with them.
+ * An ordered sequence of entries that can be iterated repeatedly. Most implementations create each entry lazily,
+ * because garbage collection of thousands of live entries would cost more than all other processing.
  */
 export interface RawEntries extends Iterable<RawEntry> {
   readonly length: number;
-  /** Of entries as a member sent them: all in one piece, a few bytes between each two. */
+  /** For entries as a member sent them: one buffer that contains all entries, separated by a few header bytes. */
   readonly frames?: Buffer;
-  /** Where each of them is in `frames`. */
+  /** Returns a cursor over the positions of the entries in `frames`. */
   places?(): EntryPlaces;
 }
 
-/** Goes from entry to entry without making an object of any: an object and two views of each are most of the work on small ones. */
+/**
+ * Iterates over entries without allocating. For small entries, creating an object and two buffer views each would be
+ * most of the cost.
+ */
 export interface EntryPlaces {
   readonly keyStart: number;
   readonly keyEnd: number;
   readonly valueStart: number;
   readonly valueEnd: number;
-  /** Goes on to the first entry, then to the next. @returns whether there is one */
+  /**
+   * Advances to the next entry, or to the first one on the first call.
+   * @returns false if there are no more entries
+   */
   next(): boolean;
 }
 
-/** Entries in memory of their own, which is given back when they are disposed of: no view of it may be in use any more. */
+/** Entries that own their memory. Disposing of them frees it, after which no view of that memory may be used. */
 export type OwnedEntries = RawEntries & Disposable;
 
-/** Keys and values in turn, each a frame, as a member sends them. Of what has no keys only values: their keys are empty here. */
+/**
+ * Entries as a member sends them: alternating key and value frames. A structure without keys has only value frames, and
+ * its keys are empty here.
+ */
 export class FramedEntries implements OwnedEntries {
   readonly length: number;
   readonly frames: Buffer;
   readonly #haveKeys: boolean;
 
-  /** @param list a list's frames, from its BEGIN on. @throws MalformedError when it holds no pairs, or has no end */
+  /**
+   * @param list the frames of a list, starting at its BEGIN frame
+   * @throws MalformedError if the list does not consist of pairs, or has no end
+   */
   constructor(list: Buffer, haveKeys = true) {
     if (list.length === 0 || (list.readUInt16LE(4) & flag.structBegin) === 0) throw notPairs();
     const headers = new DataView(list.buffer, list.byteOffset, list.length);
@@ -102,7 +114,7 @@ class FramePlaces implements EntryPlaces {
   }
 }
 
-/** Whether the list ends at `at`, where else there must be a frame with a content. */
+/** Returns true if the list ends at `at`. Otherwise there must be a content frame at that position. */
 function isEnd(headers: DataView, at: number, end: number): boolean {
   if (at >= end) throw notPairs();
   const flags = headers.getUint16(at + 4, true);

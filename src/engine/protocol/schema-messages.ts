@@ -1,14 +1,17 @@
 import { bytesAt, type Field, intField, structListAt, textAt } from "./fields.ts";
 import type { Message } from "./message.ts";
 
-/** How the fields of a class lie in its Compact form. The engine makes its id from all of it. */
+/** The fields of a class in Compact serialization. The engine derives the schema ID from the whole schema. */
 export interface CompactSchema {
   readonly typeName: string;
-  /** `kind` by the engine's number for it. */
+  /** `kind` is the engine's numeric ID of the field kind. */
   readonly fields: readonly { readonly name: string; readonly kind: number }[];
 }
 
-/** Undefined: no member has one of this id. A PASSIVE cluster answers, too. */
+/**
+ * Fetches a schema. The response is undefined if no member has a schema with this ID. This also works in a PASSIVE
+ * cluster.
+ */
 export function fetchSchema(id: bigint): Message<CompactSchema | undefined> {
   const fixed = Buffer.alloc(8);
   fixed.writeBigInt64LE(id);
@@ -24,7 +27,7 @@ function schemaOf(fields: readonly Field[]): CompactSchema {
   return { typeName: textAt(schema, 0), fields: described };
 }
 
-/** Makes it known to all members. One that they have already does no harm. */
+/** Registers the schema with all members. Sending a schema that they already have is harmless. */
 export function sendSchema({ typeName, fields }: CompactSchema): Message<undefined> {
   const described = fields.map(({ name, kind }) => [intField(kind), Buffer.from(name)]);
   return { type: 0x001300, fields: [[Buffer.from(typeName), described]], read: () => undefined };

@@ -4,17 +4,17 @@ import type { DistributedObject } from "./map-messages.ts";
 import type { Message } from "./message.ts";
 import type { RawEntry } from "./raw-entries.ts";
 
-/** Numbers of the messages about one kind of structure, and the engine's name for it. */
+/** The engine's service name and the message types for one kind of structure. */
 interface Kind {
   readonly service: string;
   readonly size: number;
-  /** Answers with all that is in it. */
+  /** The message that returns the entire content. */
   readonly content: number;
-  /** Puts entries into it, behind those that are there. */
+  /** The message that appends entries. */
   readonly put: number;
 }
 
-/** Structures whose entries the client protocol can read and write, all but maps. */
+/** The structures, other than maps, whose entries the client protocol can read and write. */
 const kinds = {
   queue: { service: "hz:impl:queueService", size: 0x030300, content: 0x030800, put: 0x031000 },
   list: { service: "hz:impl:listService", size: 0x050100, content: 0x050a00, put: 0x050600 },
@@ -34,16 +34,16 @@ export function serviceOf(kind: StructureKind): string {
   return kinds[kind].service;
 }
 
-/** Whether its entries have keys. */
+/** Returns true if entries of this kind of structure have keys. */
 export function hasKeys(kind: StructureKind): boolean {
   return kind === "multimap" || kind === "replicated map";
 }
 
-/** A structure, and the partition that the question is for. */
+/** A structure, and the partition that a request is routed to. */
 export interface StructureTarget {
   readonly kind: StructureKind;
   readonly name: string;
-  /** Undefined: the member asked asks all of them. */
+  /** If undefined, the queried member sends the request to all partitions. */
   readonly partition: number | undefined;
 }
 
@@ -51,17 +51,22 @@ function questionTo({ name, partition }: StructureTarget) {
   return { ...(partition !== undefined && { partition }), fields: [Buffer.from(name)] };
 }
 
-/** Entries in it; of a multimap its values. No proxy is made. */
+/** Counts the entries. For a multimap, it counts the values. Does not create a proxy. */
 export function structureSize(target: StructureTarget): Message<number> {
   return { type: kinds[target.kind].size, ...questionTo(target), read: intResult };
 }
 
-/** All that is in it, in one answer of any length: for `streamList`. No proxy is made. */
+/**
+ * Requests the entire content in one response of unbounded length. Use it with `streamList`. Does not create a proxy.
+ */
 export function structureContent(target: StructureTarget): Message<undefined> {
   return { type: kinds[target.kind].content, ...questionTo(target), read: () => undefined };
 }
 
-/** The same of a ringbuffer: so many items from the oldest on, whose number is `head`, or fewer where some have expired meanwhile. */
+/**
+ * Like `structureContent`, for a ringbuffer. Requests `size` items, starting at the oldest, whose sequence number is
+ * `head`. The response has fewer items if some have expired in the meantime.
+ */
 export function ringbufferContent(target: StructureTarget, head: bigint, size: number): Message<undefined> {
   const { fields, ...to } = questionTo(target);
   const [waitsForNone, noFilter] = [intField(0), null];
@@ -74,50 +79,52 @@ export function ringbufferContent(target: StructureTarget, head: bigint, size: n
   };
 }
 
-/** The keys of a multimap, in one answer of any length: for `streamList`. */
+/** Requests the keys of a multimap in one response of unbounded length. Use it with `streamList`. */
 export function multimapKeys(name: string): Message<undefined> {
   return { type: 0x020400, fields: [Buffer.from(name)], read: () => undefined };
 }
 
-/** The values of one key of a multimap, in their order and with their duplicates. */
+/** Returns the values of one multimap key, in order and with duplicates. */
 export function multimapValues(name: string, key: Buffer, partition: number): Message<readonly Buffer[]> {
   const anyThread = longField(0n);
   const read = (_: Buffer, fields: readonly Field[]) => allBytesAt(fields, 0);
   return { type: 0x020200, partition, fixed: [anyThread], fields: [Buffer.from(name), key], read };
 }
 
-/** Number of a ringbuffer's oldest item. */
+/** Returns the sequence number of a ringbuffer's oldest item. */
 export function ringbufferHead(target: StructureTarget): Message<bigint> {
   return { type: 0x170300, ...questionTo(target), read: longResult };
 }
 
-/** Number of its newest item; −1 before the first. */
+/** Returns the sequence number of a ringbuffer's newest item, or -1 if no item was ever added. */
 export function ringbufferTail(target: StructureTarget): Message<bigint> {
   return { type: 0x170200, ...questionTo(target), read: longResult };
 }
 
 const overwritesOldest = intField(0);
 
-/** Puts items behind those that are there: all of them, or none where they are more than its configuration lets in. */
+/** Appends either all items, or none if they exceed the configured capacity. */
 export function appendItems(target: StructureTarget, items: readonly Buffer[]): Message<undefined> {
   const { fields, ...to } = questionTo(target);
   const fixed = target.kind === "ringbuffer" ? [overwritesOldest] : [];
   return { type: kinds[target.kind].put, ...to, fixed, fields: [...fields, items], read: () => undefined };
 }
 
-/** Puts entries into a multimap, to the values that their keys have, or into a replicated map. */
+/**
+ * Puts entries into a replicated map or a multimap. In a multimap, they are added to the existing values of their keys.
+ */
 export function putEntries(target: StructureTarget, entries: readonly RawEntry[]): Message<undefined> {
   const { fields, ...to } = questionTo(target);
   const flat = entries.flatMap(({ key, value }): Field[] => [key, target.kind === "multimap" ? [value] : value]);
   return { type: kinds[target.kind].put, ...to, fields: [...fields, flat], read: () => undefined };
 }
 
-/** Removes a structure with all that is in it, on every member. */
+/** Destroys a structure and its content on every member. */
 export function destroyProxy({ service, name }: DistributedObject): Message<undefined> {
   return { type: 0x000500, fields: [Buffer.from(name), Buffer.from(service)], read: () => undefined };
 }
 
-/** The member's own configuration as XML, with what was added at run time. Secrets are masked. */
+/** Returns the member's configuration as XML, including what was added at run time. Secrets are masked. */
 export const memberConfig: Message<string> = { type: 0x200500, read: (_, fields) => textAt(fields, 0) };
 
 function intResult(fixed: Buffer): number {
