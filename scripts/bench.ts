@@ -3,7 +3,7 @@ import { benchArchive } from "./bench/archive.ts";
 import { benchBackup } from "./bench/backup.ts";
 import { benchScale } from "./bench/scale.ts";
 import { benchStatus } from "./bench/status.ts";
-import { endedBySignal, StageFailed } from "./stages.ts";
+import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
 
 /**
  * Runs one of the benchmarks on this machine:
@@ -13,7 +13,7 @@ import { endedBySignal, StageFailed } from "./stages.ts";
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
  */
-const benches: Readonly<Record<string, typeof benchArchive>> = {
+const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   archive: benchArchive,
   backup: benchBackup,
   scale: benchScale,
@@ -21,13 +21,13 @@ const benches: Readonly<Record<string, typeof benchArchive>> = {
 };
 
 const [name = "", ...argv] = process.argv.slice(2);
-const bench = benches[name];
+const bench = benchmarks[name];
 if (!bench) {
-  console.error(`bench "${name}": ${Object.keys(benches).join(", ")} is accepted`);
+  console.error(`bench "${name}": ${Object.keys(benchmarks).join(", ")} is accepted`);
   process.exit(2);
 }
 try {
-  await bench(argv, endedBySignal().signal);
+  await bench(argv, abortOnTerminationSignal().signal);
 } catch (error) {
   if (error instanceof RangeError) {
     console.error(error.message);

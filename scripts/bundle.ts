@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
-import { licensesOf } from "./licenses.ts";
+import { licenseNotices } from "./licenses.ts";
 
 const repository = join(import.meta.dirname, "..");
 
@@ -9,7 +9,7 @@ const repository = join(import.meta.dirname, "..");
 const programs = {
   main: "src/main.ts",
   archive: "src/archive.ts",
-  "archive-thread": "src/archive/second-thread-program.ts",
+  "archive-thread": "src/archive/worker/worker-main.ts",
   "archive-storage": "src/archive/object-storage/command.ts",
   "kubectl-jet": "src/kubectl-jet.ts",
   "kubectl-complete-jet": "src/kubectl-complete-jet.ts",
@@ -68,8 +68,8 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
     banner: { js: `#!/usr/bin/env node\n${nodeCheck}\n${requireForPackages}` },
     plugins: [withoutUnusedModels, withoutUnusedTransports, builtinsByRequire],
   });
-  const packages = packagesIn(metafile);
-  const licenses = licensesOf(packages.map((each) => join(repository, each)));
+  const packages = bundledPackages(metafile);
+  const licenses = licenseNotices(packages.map((each) => join(repository, each)));
   writeFileSync(join(directory, "third-party-licenses.txt"), licenses);
   const files = Object.entries(metafile.outputs).filter(([name]) => name.endsWith(".mjs"));
   return {
@@ -79,7 +79,7 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
 }
 
 /** Lists only the packages that contribute to the output. Code that esbuild read and then dropped is not shipped. */
-function packagesIn({ outputs }: Metafile): string[] {
+function bundledPackages({ outputs }: Metafile): string[] {
   const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));
   const shipped = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file);
   const directories = shipped.map((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1]);
@@ -103,7 +103,7 @@ const withoutUnusedModels: Plugin = {
 
 /**
  * KubeConfig imports the dependencies of its generated clients and of SOCKS proxies. Neither is used (see
- * src/kube/connection.ts), and they would take a quarter of the operator's heap.
+ * src/kube/client/connection.ts), and they would take a quarter of the operator's heap.
  */
 const withoutUnusedTransports: Plugin = {
   name: "without unused transports",

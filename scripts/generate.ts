@@ -4,7 +4,7 @@ import { crdOutputs } from "./generate/crd.ts";
 import { dashboardOutputs } from "./generate/dashboard.ts";
 import { matchesDigest, recordDigest } from "./generate/digests.ts";
 import { engineKeysOutputs } from "./generate/engine-keys-docs.ts";
-import { staleFiles, write } from "./generate/files.ts";
+import { staleFiles, writeGeneratedFile } from "./generate/files.ts";
 import { manifestOutputs } from "./generate/manifests.ts";
 import { memberClassesOutputs } from "./generate/member-classes.ts";
 import { metricsDocsOutputs } from "./generate/metrics-docs.ts";
@@ -22,7 +22,7 @@ const outputs: readonly Output[] = [
   ...dashboardOutputs,
   ...manifestOutputs,
 ];
-const top = join(import.meta.dirname, "..");
+const repositoryRoot = join(import.meta.dirname, "..");
 
 const check = process.argv.includes("--check");
 const unknown = process.argv.slice(2).filter((argument) => argument !== "--check");
@@ -32,16 +32,18 @@ if (unknown.length > 0) {
 }
 // Generate sequentially, because later outputs read the files that earlier ones write.
 for (const output of outputs) {
-  const stale = output.inputs ? !matchesDigest(output, top) : (await staleFiles([output], top)).length > 0;
+  const stale = output.inputs
+    ? !matchesDigest(output, repositoryRoot)
+    : (await staleFiles([output], repositoryRoot)).length > 0;
   if (!stale) continue;
   if (check) {
     console.error(`${output.file} is not current: run npm run generate`);
     process.exitCode = 1;
     continue;
   }
-  for (const file of await staleFiles([output], top)) {
-    write(file, top);
+  for (const file of await staleFiles([output], repositoryRoot)) {
+    writeGeneratedFile(file, repositoryRoot);
     console.log(`${file.file}: written`);
   }
-  if (output.inputs) recordDigest(output, top);
+  if (output.inputs) recordDigest(output, repositoryRoot);
 }

@@ -11,7 +11,7 @@ interface Manifest {
  * Returns the name, version, license and license text of each package directory. Most licenses require that their text
  * is distributed with the code.
  */
-export function licensesOf(packages: readonly string[]): string {
+export function licenseNotices(packages: readonly string[]): string {
   return `${packages.map(notice).join(`\n\n${"-".repeat(80)}\n\n`)}\n`;
 }
 

@@ -6,7 +6,8 @@ import process from "node:process";
  * Usage: node scripts/planner-figures.ts [commit]
  */
 const [commit = "HEAD"] = process.argv.slice(2);
-const planner = /^src\/core\/(plan\/|evidence\/|ledger)/;
+// Earlier commits have the planner in src/core.
+const planner = /^src\/(jetcluster\/)?core\/(plan\/|evidence\/|model\/|ledger)/;
 
 const git = (...args: readonly string[]) => execFileSync("git", args, { encoding: "utf8", maxBuffer: 2 ** 28 });
 const count = (texts: readonly string[], pattern: RegExp) => texts.flatMap((text) => text.match(pattern) ?? []).length;
@@ -16,29 +17,29 @@ const sources = (directory: string) =>
     .split("\n")
     .filter((file) => file.endsWith(".ts"))
     .map((file) => ({ file, text: git("show", `${commit}:${file}`) }));
-const texts = sources("src/core")
+const texts = sources("src")
   .filter(({ file }) => planner.test(file))
   .map(({ text }) => text);
 
-const both = /\((?:\w+|\{[^}]*\}): Observation,\s*(?:\w+|\{[^}]*\}): Ledger\b/g;
-const mode = /\bmode\s*[!=]==\s*"(?:Archive|HotRestart|Disabled)"/g;
-const fromMode =
+const takesObservationAndLedger = /\((?:\w+|\{[^}]*\}): Observation,\s*(?:\w+|\{[^}]*\}): Ledger\b/g;
+const comparesMode = /\bmode\s*[!=]==\s*"(?:Archive|HotRestart|Disabled)"/g;
+const callsModePredicate =
   /(?<!function )\b(?:isLossless|keepsStateWhenStopped|isHotRestart|keepsStateOnMember\w+|archives|usesArchive)\(/g;
 
 const all = sources("src");
-const comparing = all.filter(({ text }) => count([text], mode) > 0);
+const comparing = all.filter(({ text }) => count([text], comparesMode) > 0);
 
 /** The number of planner files changed by each recent commit that touched the planner. */
-const touched = git("log", "--max-count=200", "--name-only", "--format=%x00", commit, "--", "src/core")
+const touched = git("log", "--max-count=200", "--name-only", "--format=%x00", commit, "--", "src")
   .split("\0")
   .map((files) => files.split("\n").filter((file) => planner.test(file)).length)
   .filter((files) => files > 0)
   .sort((a, b) => a - b);
 
 console.log(`${texts.length} files, ${count(texts, /\n/g)} lines
-${count(texts, both)} functions that take observation and ledger
+${count(texts, takesObservationAndLedger)} functions that take observation and ledger
 ${count(
   all.map(({ text }) => text),
-  mode,
-)} places in ${comparing.length} files compare losslessRestart.mode, ${count(texts, fromMode)} of the planner ask what follows from it
+  comparesMode,
+)} places in ${comparing.length} files compare losslessRestart.mode, ${count(texts, callsModePredicate)} of the planner ask what follows from it
 ${touched[Math.floor(touched.length / 2)]} files of the planner changed by a commit at the median, ${touched.at(-1)} at most`);

@@ -31,7 +31,7 @@ interface Release {
 }
 
 /** @throws StageFailed with the usage text if an argument is invalid */
-function releaseFrom(argv: readonly string[]): Release {
+function parseReleaseArguments(argv: readonly string[]): Release {
   const options = {
     repository: { type: "string" },
     platforms: { type: "string", default: "linux/amd64,linux/arm64" },
@@ -69,8 +69,9 @@ async function versionOfCheckout(): Promise<string> {
   const { version } = JSON.parse(readFileSync(join(repositoryRoot, "package.json"), "utf8")) as { version: string };
   const chart = readFileSync(join(repositoryRoot, "charts/jet-operator/Chart.yaml"), "utf8");
   for (const field of ["version", "appVersion"]) {
-    const said = new RegExp(`^${field}: "?([^"\\n]+)`, "m").exec(chart)?.[1];
-    if (said !== version) throw new StageFailed(`package.json has version ${version}, Chart.yaml has ${field} ${said}`);
+    const chartVersion = new RegExp(`^${field}: "?([^"\\n]+)`, "m").exec(chart)?.[1];
+    if (chartVersion !== version)
+      throw new StageFailed(`package.json has version ${version}, Chart.yaml has ${field} ${chartVersion}`);
   }
   return version;
 }
@@ -89,7 +90,7 @@ async function release(argv: readonly string[]): Promise<void> {
     console.log(usage);
     return;
   }
-  const { repository, platforms, builder, output, plainHttp } = releaseFrom(argv);
+  const { repository, platforms, builder, output, plainHttp } = parseReleaseArguments(argv);
   const version = await versionOfCheckout();
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output, { recursive: true });

@@ -27,7 +27,7 @@ const inSeconds = (millis: number) => `${Math.round(millis / 1000)} s`;
  * Returns a controller that aborts when this process receives a termination signal. Child processes would otherwise
  * keep running.
  */
-export function endedBySignal(): AbortController {
+export function abortOnTerminationSignal(): AbortController {
   const stopping = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => stopping.abort(new StageFailed(`stopped by ${signal}`)));
@@ -45,7 +45,7 @@ export interface CommandOptions {
 }
 
 /** Time between SIGTERM and SIGKILL. */
-const endMillis = 30_000;
+const killGraceMillis = 30_000;
 
 /**
  * Runs a program with this process's stdout and stderr. On timeout or abort, the program receives SIGTERM, and SIGKILL
@@ -60,27 +60,27 @@ export function command(argv: readonly string[], options: CommandOptions = {}): 
     const child = spawn(program, args, { stdio: ["ignore", "inherit", "inherit"], env: { ...process.env, ...env } });
     let why = "";
     let kill: NodeJS.Timeout | undefined;
-    const end = (reason: string) => {
+    const terminate = (reason: string) => {
       why ||= `: ${reason}`;
       child.kill("SIGTERM");
-      kill ??= setTimeout(() => child.kill("SIGKILL"), endMillis);
+      kill ??= setTimeout(() => child.kill("SIGKILL"), killGraceMillis);
     };
-    const stopped = () => end(signal?.reason instanceof Error ? signal.reason.message : "stopped");
-    signal?.addEventListener("abort", stopped);
-    const timer = setTimeout(() => end(`not done in ${timeoutMillis / 60_000} minutes`), timeoutMillis);
+    const onAbort = () => terminate(signal?.reason instanceof Error ? signal.reason.message : "stopped");
+    signal?.addEventListener("abort", onAbort);
+    const timer = setTimeout(() => terminate(`not done in ${timeoutMillis / 60_000} minutes`), timeoutMillis);
     const done = () => {
       clearTimeout(timer);
       clearTimeout(kill);
-      signal?.removeEventListener("abort", stopped);
+      signal?.removeEventListener("abort", onAbort);
     };
     child.once("error", (error) => {
       done();
       reject(new StageFailed(`${program} could not be started: ${error.message}`));
     });
-    child.once("exit", (code, by) => {
+    child.once("exit", (code, exitSignal) => {
       done();
       if (code === 0) resolve();
-      else reject(new StageFailed(`${name} ended with ${by ?? code}${why}`));
+      else reject(new StageFailed(`${name} ended with ${exitSignal ?? code}${why}`));
     });
   });
 }

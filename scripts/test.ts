@@ -6,7 +6,7 @@ import process from "node:process";
 import { canInstallPackages } from "../test/cluster/packages.ts";
 import { oldestKubernetes } from "../test/cluster/paths.ts";
 import { missingPrerequisites } from "../test/cluster/prerequisites.ts";
-import { command, endedBySignal, runStages, type Stage, StageFailed } from "./stages.ts";
+import { abortOnTerminationSignal, command, runStages, type Stage, StageFailed } from "./stages.ts";
 import { withLanes } from "./test/lanes.ts";
 import { currentCommit, slowestFiles, writeReport } from "./test/report.ts";
 import { countLine, type FileResult } from "./test/results.ts";
@@ -20,7 +20,7 @@ const full = task === "test:full";
 const { JET_TEST_ENGINES: engines = full ? "5.7.0,5.5.0,4.5.4" : "5.7.0", CI } = process.env;
 const minute = 60_000;
 const run = { task, commit: currentCommit(), startedAt: new Date(), files: [] as FileResult[] };
-const { signal } = endedBySignal();
+const { signal } = abortOnTerminationSignal();
 
 function selectOrExit(): SelectedPart[] {
   try {

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { runCommand } from "./archive/command/command.ts";
-import { runWork } from "./archive/work/work.ts";
+import { runArchiveJob } from "./archive/job/run.ts";
 
 const output = {
   print: (text: string) => process.stdout.write(text),
@@ -14,7 +14,7 @@ const lastWords = "/dev/termination-log";
  * The object storage program, which is next to this one whether bundled or not. It is loaded on demand because its
  * client library takes 25 MB of memory that a save or a restore needs.
  */
-const storageProgram = new URL(
+const storageProgramUrl = new URL(
   import.meta.url.endsWith(".ts") ? "archive/object-storage/command.ts" : "archive-storage.mjs",
   import.meta.url,
 );
@@ -25,16 +25,16 @@ const storageProgram = new URL(
  */
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
-  const work = (["save", "backup", "restore", "check"] as const).find((does) => does === first);
-  const isStorage = first === "upload" || first === "download" || rest.some((each) => each.startsWith("s3://"));
-  if (!work && !isStorage) return runCommand(argv, output);
-  const ending = new AbortController();
+  const work = (["save", "backup", "restore", "check"] as const).find((taskKind) => taskKind === first);
+  const isStorageCommand = first === "upload" || first === "download" || rest.some((each) => each.startsWith("s3://"));
+  if (!work && !isStorageCommand) return runCommand(argv, output);
+  const shutdown = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {
-    process.once(name, () => ending.abort(new Error(`ended by ${name} before it was done`)));
+    process.once(name, () => shutdown.abort(new Error(`ended by ${name} before it was done`)));
   }
-  const { signal } = ending;
-  if (work) return runWork(work, rest, { output, signal, lastWords });
-  const storage = (await import(storageProgram.href)) as typeof import("./archive/object-storage/command.ts");
+  const { signal } = shutdown;
+  if (work) return runArchiveJob(work, rest, { output, signal, lastWords });
+  const storage = (await import(storageProgramUrl.href)) as typeof import("./archive/object-storage/command.ts");
   // Users also run this command outside a pod, where the termination log does not exist.
   return storage.runStorageCommand(argv, { output, signal, lastWords: existsSync(lastWords) ? lastWords : undefined });
 }

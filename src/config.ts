@@ -3,9 +3,9 @@ import {
   environmentName,
   type ListenAddress,
   type OptionName,
+  type OptionValues,
   options,
   type Peer,
-  type Values,
 } from "./config/options.ts";
 
 /** The operator's startup configuration, validated once and then frozen. Durations are in milliseconds. */
@@ -70,7 +70,7 @@ export class ConfigError extends Error {
  * @throws ConfigError with every problem found, not only the first.
  */
 export function loadConfig(argv: readonly string[], environment: Readonly<Record<string, string | undefined>>): Config {
-  const flags = flagsOf(argv);
+  const flags = parseFlags(argv);
   const problems: string[] = [];
   const values: Record<string, unknown> = {};
   for (const name of optionNames()) {
@@ -79,9 +79,9 @@ export function loadConfig(argv: readonly string[], environment: Readonly<Record
     else values[name] = read.value;
   }
   if (problems.length > 0) throw new ConfigError(problems);
-  const config = compile(values as Values);
-  const unordered = orderProblems(config);
-  if (unordered.length > 0) throw new ConfigError(unordered);
+  const config = buildConfig(values as OptionValues);
+  const violations = checkOptionConstraints(config);
+  if (violations.length > 0) throw new ConfigError(violations);
   return deepFreeze(config);
 }
 
@@ -89,8 +89,8 @@ export function loadConfig(argv: readonly string[], environment: Readonly<Record
 export function usage(): string {
   const lines = optionNames().map((name) => {
     const { about, accepts, fallback } = options[name];
-    const standard = fallback === undefined ? "required" : `default ${fallback === "" ? "empty" : fallback}`;
-    return `  --${name}  (${environmentName(name)})\n      ${about}; ${accepts}; ${standard}`;
+    const defaultText = fallback === undefined ? "required" : `default ${fallback === "" ? "empty" : fallback}`;
+    return `  --${name}  (${environmentName(name)})\n      ${about}; ${accepts}; ${defaultText}`;
   });
   return `Usage: jet-operator [--option=value …]\n       jet-operator --help | --version\n\n${lines.join("\n")}\n`;
 }
@@ -99,7 +99,7 @@ function optionNames(): OptionName[] {
   return Object.keys(options) as OptionName[];
 }
 
-function flagsOf(argv: readonly string[]): Partial<Record<string, string>> {
+function parseFlags(argv: readonly string[]): Partial<Record<string, string>> {
   const known = Object.fromEntries(optionNames().map((name) => [name, { type: "string", multiple: true } as const]));
   const { tokens } = parseArgs({
     args: [...argv],
@@ -113,7 +113,7 @@ function flagsOf(argv: readonly string[]): Partial<Record<string, string>> {
   for (const token of tokens) {
     if (token.kind === "option-terminator") continue;
     if (token.kind === "positional") problems.push(`argument "${token.value}": only --option=value is accepted`);
-    else if (!(token.name in known)) problems.push(unknownFlag(token.rawName));
+    else if (!(token.name in known)) problems.push(unknownFlagMessage(token.rawName));
     else if (token.value === undefined)
       problems.push(`--${token.name}: a value is missing; --${token.name}=… is accepted`);
     else if (flags[token.name] !== undefined) problems.push(`--${token.name}: given twice; once is accepted`);
@@ -123,7 +123,7 @@ function flagsOf(argv: readonly string[]): Partial<Record<string, string>> {
   return flags;
 }
 
-function unknownFlag(rawName: string): string {
+function unknownFlagMessage(rawName: string): string {
   return `${rawName}: unknown; accepted are ${optionNames()
     .map((name) => `--${name}`)
     .join(", ")}`;
@@ -145,7 +145,7 @@ function readOption(
   return { problem: `${source} "${text.slice(0, 200)}": ${accepts} is accepted` };
 }
 
-function compile(values: Values): Config {
+function buildConfig(values: OptionValues): Config {
   return {
     watchNamespaces: values["watch-namespaces"],
     kubeconfig: values.kubeconfig,
@@ -177,7 +177,7 @@ function compile(values: Values): Config {
  * Checks the constraints between options. As in client-go's leader election, the leader must stop before another
  * replica may take over, and must have time for more than one renewal attempt.
  */
-function orderProblems({ leaderElection, metrics, health }: Config): string[] {
+function checkOptionConstraints({ leaderElection, metrics, health }: Config): string[] {
   const { leaseDurationMillis, renewDeadlineMillis, retryPeriodMillis } = leaderElection;
   const problems: string[] = [];
   // A Lease stores its duration in whole seconds, with a minimum of one.

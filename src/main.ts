@@ -6,8 +6,8 @@ import { type Config, ConfigError, loadConfig, usage } from "./config.ts";
 import { healthChecks } from "./http/health.ts";
 import { startHealthServer } from "./http/health-server.ts";
 import { startMetricsServer } from "./http/metrics-server.ts";
+import { StreamingRegistry } from "./observability/high-cardinality-gauge.ts";
 import { createLogger, type Logger } from "./observability/logger.ts";
-import { WideRegistry } from "./observability/wide-gauge.ts";
 import { createOperator } from "./operator.ts";
 
 /** The composition root. It loads the configuration, builds and runs the operator, and returns the exit code. */
@@ -31,10 +31,10 @@ async function main(argv: readonly string[]): Promise<number> {
 
 async function run(config: Config, logger: Logger): Promise<number> {
   const stop = stopSignal(logger);
-  const registry = new WideRegistry();
+  const registry = new StreamingRegistry();
   const operator = createOperator({
     config,
-    kubeConfig: kubeConfigOf(config),
+    kubeConfig: loadOperatorKubeConfig(config),
     identity: `${config.pod.name || hostname()}_${randomBytes(4).toString("hex")}`,
     logger,
     registry,
@@ -62,7 +62,7 @@ async function run(config: Config, logger: Logger): Promise<number> {
   }
 }
 
-function kubeConfigOf(config: Config): KubeConfig {
+function loadOperatorKubeConfig(config: Config): KubeConfig {
   const kubeConfig = new KubeConfig();
   if (config.kubeconfig === undefined) kubeConfig.loadFromCluster();
   else kubeConfig.loadFromFile(config.kubeconfig);

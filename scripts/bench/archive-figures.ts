@@ -31,7 +31,7 @@ export interface Round {
 }
 
 /** The measurements for saving or restoring values of one size. */
-export interface Figures {
+export interface ArchiveResults {
   readonly does: "save" | "restore";
   readonly valueBytes: number;
   /** Total size of keys and values in the largest archive. */
@@ -42,7 +42,7 @@ export interface Figures {
 }
 
 /** The performance targets of the archive Job. */
-const promised = {
+const targets = {
   /** Minimum throughput relative to the slower of two baselines: the plain file and the official client. */
   ratio: 0.8,
   peakBytes: 256_000_000,
@@ -63,7 +63,7 @@ export interface Ratios {
  * Returns the median throughput ratios. Each ratio is computed within one round, so both sides ran under the same
  * machine load.
  */
-export function ratiosOf({ rounds }: Figures): Ratios {
+export function throughputRatios({ rounds }: ArchiveResults): Ratios {
   return {
     toFile: median(rounds.map(({ fileMillis, jobMillis }) => fileMillis / jobMillis)),
     toClient: median(rounds.map(({ clientMillis, jobMillis }) => clientMillis / jobMillis)),
@@ -76,19 +76,19 @@ export function median(values: readonly number[]): number {
 }
 
 /** Returns a message for each target that the results miss. */
-export function brokenPromises(figures: Figures): string[] {
-  const { toFile, toClient } = ratiosOf(figures);
-  const what = `${figures.does} of values of ${figures.valueBytes} B`;
-  const [least = 0, most = 0] = [figures.peaks[0], Math.max(...figures.peaks)];
-  const megabytes = figures.peaks.map((peak) => Math.round(peak / 1e6)).join(", ");
-  const broken: string[] = [];
+export function missedTargets(results: ArchiveResults): string[] {
+  const { toFile, toClient } = throughputRatios(results);
+  const what = `${results.does} of values of ${results.valueBytes} B`;
+  const [least = 0, most = 0] = [results.peaks[0], Math.max(...results.peaks)];
+  const megabytes = results.peaks.map((peak) => Math.round(peak / 1e6)).join(", ");
+  const missed: string[] = [];
   // The larger ratio is the one to the slower baseline. The comparisons are negated so that NaN counts as a miss.
-  if (!(Math.max(toFile, toClient) >= promised.ratio)) {
-    broken.push(
-      `${what}: ${Math.max(toFile, toClient).toFixed(2)} of the slower of the two, promised ${promised.ratio}`,
+  if (!(Math.max(toFile, toClient) >= targets.ratio)) {
+    missed.push(
+      `${what}: ${Math.max(toFile, toClient).toFixed(2)} of the slower of the two, promised ${targets.ratio}`,
     );
   }
-  if (!(most < promised.peakBytes)) broken.push(`${what}: ${megabytes} MB, promised below ${promised.peakBytes / 1e6}`);
-  if (!(most < promised.growth * least)) broken.push(`${what}: memory grows with the archive: ${megabytes} MB`);
-  return broken;
+  if (!(most < targets.peakBytes)) missed.push(`${what}: ${megabytes} MB, promised below ${targets.peakBytes / 1e6}`);
+  if (!(most < targets.growth * least)) missed.push(`${what}: memory grows with the archive: ${megabytes} MB`);
+  return missed;
 }

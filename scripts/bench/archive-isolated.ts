@@ -1,6 +1,6 @@
 import process from "node:process";
 import { run } from "../../test/cluster/run.ts";
-import { type BenchTask, brokenPromises, type Figures } from "./archive-figures.ts";
+import { type ArchiveResults, type BenchTask, missedTargets } from "./archive-figures.ts";
 import { measureRestores } from "./archive-restores.ts";
 import { type Archives, measureSaves } from "./archive-saves.ts";
 import { tableHead, tableLine } from "./archive-table.ts";
@@ -10,10 +10,10 @@ import { network } from "./bench-cluster.ts";
  * The part of `npm run bench -- archive` that runs in its own network namespace. Its only argument is the task as JSON.
  */
 const task = JSON.parse(process.argv[2] ?? "") as BenchTask;
-const broken: string[] = [];
-const print = (figures: Figures) => {
-  console.log(tableLine(figures));
-  broken.push(...brokenPromises(figures));
+const missed: string[] = [];
+const print = (results: ArchiveResults) => {
+  console.log(tableLine(results));
+  missed.push(...missedTargets(results));
 };
 
 // Use pod-like addresses, because the code under test rejects loopback addresses.
@@ -27,5 +27,5 @@ writer without files, the most that the members give to one process here.\n`,
 console.log(tableHead);
 const archives: Archives = await measureSaves(task, print);
 await measureRestores(task, archives, print);
-for (const promise of broken) console.error(`\nbroken: ${promise}`);
-process.exitCode = broken.length > 0 ? 1 : 0;
+for (const message of missed) console.error(`\nbroken: ${message}`);
+process.exitCode = missed.length > 0 ? 1 : 0;

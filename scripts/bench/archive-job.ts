@@ -2,24 +2,24 @@ import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import type { V1Container } from "@kubernetes/client-node";
-import type { Saved } from "../../src/archive/work/result.ts";
-import { type ArchiveTask, archiveJob } from "../../src/core/desired/archive-job.ts";
+import type { ArchiveJobResult } from "../../src/archive/job/result.ts";
+import { type ArchiveTask, archiveJob } from "../../src/jetcluster/core/desired/archive/archive-job.ts";
 import { operatorImageConfig } from "../../test/images/operator.ts";
 import { desiredContext } from "../../test/unit/core/desired/desired-fixture.ts";
 import { operatorBundle } from "../bundle.ts";
 import { type Measured, runMeasured } from "./measured-process.ts";
 
-export interface JobPlaces {
+export interface JobPaths {
   /** Directory of the bundle that the operator image contains. */
   readonly program: string;
   /** Directory that takes the place of the archive volume. */
   readonly volume: string;
 }
 
-export type JobRun = Saved & Omit<Measured, "output">;
+export type JobRun = ArchiveJobResult & Omit<Measured, "output">;
 
 /** Options that make a save Job take a live backup of a running cluster instead. */
-export interface Backup {
+export interface LiveBackupOptions {
   readonly flags?: readonly `--${string}`[];
   readonly started?: (child: ChildProcess) => void;
 }
@@ -35,24 +35,24 @@ const imageEnvironment = Object.fromEntries((operatorImageConfig.Env ?? []).map(
  */
 export async function runArchiveJob(
   task: ArchiveTask,
-  { program, volume }: JobPlaces,
-  backup?: Backup,
+  { program, volume }: JobPaths,
+  backup?: LiveBackupOptions,
 ): Promise<JobRun> {
   const { command = [], args = [], env = [] } = jobContainer(task);
-  const argv = [...command, ...args, ...(backup?.flags ?? [])].map((word) => {
-    if (word === "save" && backup) return "backup";
-    if (word === mountedAt.program) return join(program, operatorBundle.archive);
-    return word === mountedAt.volume ? `--directory=${volume}` : word;
+  const argv = [...command, ...args, ...(backup?.flags ?? [])].map((argument) => {
+    if (argument === "save" && backup) return "backup";
+    if (argument === mountedAt.program) return join(program, operatorBundle.archive);
+    return argument === mountedAt.volume ? `--directory=${volume}` : argument;
   });
-  const alone = ["unshare", "--mount", "--", "sh", "-c", 'mount -t tmpfs none /dev && exec "$@"', "sh"];
+  const withPrivateDev = ["unshare", "--mount", "--", "sh", "-c", 'mount -t tmpfs none /dev && exec "$@"', "sh"];
   const environment = {
     ...imageEnvironment,
     ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
     PATH: process.env["PATH"],
   };
-  const words = [...alone, process.execPath, ...profiling(), ...argv.slice(1)];
-  const { output, ...used } = await runMeasured(words, environment, backup?.started);
-  return { ...(JSON.parse(output) as Saved), ...used };
+  const commandLine = [...withPrivateDev, process.execPath, ...profilingFlags(), ...argv.slice(1)];
+  const { output, ...used } = await runMeasured(commandLine, environment, backup?.started);
+  return { ...(JSON.parse(output) as ArchiveJobResult), ...used };
 }
 
 function jobContainer(task: ArchiveTask): Partial<V1Container> {
@@ -62,7 +62,7 @@ function jobContainer(task: ArchiveTask): Partial<V1Container> {
 }
 
 /** With `JET_BENCH_PROFILE=<directory>`, each Job writes a CPU profile to that directory. */
-function profiling(): string[] {
+function profilingFlags(): string[] {
   const { JET_BENCH_PROFILE: directory } = process.env;
   return directory === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${directory}`];
 }

@@ -1,25 +1,25 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { streams } from "../../src/archive/work/streams.ts";
+import { streamCounts } from "../../src/archive/job/concurrency.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import type { BenchTask, Figures, Round } from "./archive-figures.ts";
+import type { ArchiveResults, BenchTask, Round } from "./archive-figures.ts";
 import { type JobRun, runArchiveJob } from "./archive-job.ts";
 import type { Archives, BenchArchive } from "./archive-saves.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
-import { forget, readPlainFile, writePlainFile } from "./plain-file.ts";
+import { evictFromPageCache, readPlainFile, writePlainFile } from "./plain-file.ts";
 
 /** Restores the archives into a new cluster, which is cleared before each restore. */
 export async function measureRestores(
   task: BenchTask,
   archives: Archives,
-  tell: (figures: Figures) => void,
+  report: (figures: ArchiveResults) => void,
 ): Promise<void> {
   await using cluster = await startBenchCluster();
-  for (const mine of archives) {
+  for (const sameValueSize of archives) {
     const peaks: number[] = [];
-    for (const archive of mine) peaks.push((await restore(cluster, task, archive)).peakBytes);
-    const largest = mine.at(-1);
-    if (largest) tell(await rounds(cluster, task, { largest, peaks }));
+    for (const archive of sameValueSize) peaks.push((await restore(cluster, task, archive)).peakBytes);
+    const largest = sameValueSize.at(-1);
+    if (largest) report(await measureRounds(cluster, task, { largest, peaks }));
   }
 }
 
@@ -32,7 +32,7 @@ async function restore(
   await cluster.clear();
   await cluster.rest();
   const files = readdirSync(volume, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  forget(files.map(({ parentPath, name }) => join(parentPath, name)));
+  evictFromPageCache(files.map(({ parentPath, name }) => join(parentPath, name)));
   const { hosts: members } = cluster;
   const { generation, nonce, digest } = saved;
   const about = { clusterName, size: members.length, members, mapStores: {} };
@@ -40,11 +40,11 @@ async function restore(
   return runArchiveJob(job, { program: directory, volume });
 }
 
-async function rounds(
+async function measureRounds(
   cluster: BenchCluster,
   task: BenchTask,
   { largest, peaks }: { readonly largest: BenchArchive; readonly peaks: readonly number[] },
-): Promise<Figures> {
+): Promise<ArchiveResults> {
   const { valueBytes, saved } = largest;
   const { bytes, entries: end } = saved;
   const plain = join(task.directory, "plain");
@@ -54,7 +54,7 @@ async function rounds(
   for (let round = 0; round < task.rounds; round++) {
     await cluster.rest();
     const fileMillis = await readPlainFile(plain);
-    const write = { does: "write", streams: streams.restore, valueBytes, first: 0, end } as const;
+    const write = { does: "write", streams: streamCounts.restore, valueBytes, first: 0, end } as const;
     await cluster.clear();
     const clientMillis = await cluster.plainClient({ ...write, by: "official" });
     await cluster.clear();

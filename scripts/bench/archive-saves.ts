@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { streams } from "../../src/archive/work/streams.ts";
+import { streamCounts } from "../../src/archive/job/concurrency.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import type { BenchTask, Figures, Round } from "./archive-figures.ts";
+import type { ArchiveResults, BenchTask, Round } from "./archive-figures.ts";
 import { type JobRun, runArchiveJob } from "./archive-job.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
@@ -20,28 +20,28 @@ export interface BenchArchive {
 export type Archives = readonly (readonly BenchArchive[])[];
 
 /** Archive sizes as fractions of the largest. Memory use must not grow from one to the next. */
-const parts = [0.25, 0.5, 1] as const;
+const sizeFractions = [0.25, 0.5, 1] as const;
 
 /** For each value size, saves a map at increasing sizes. All saves use the same cluster. */
-export async function measureSaves(task: BenchTask, tell: (figures: Figures) => void): Promise<Archives> {
+export async function measureSaves(task: BenchTask, report: (figures: ArchiveResults) => void): Promise<Archives> {
   await using cluster = await startBenchCluster();
   const archives: BenchArchive[][] = [];
   for (const { valueBytes, bytes } of task.archives) {
-    const mine: BenchArchive[] = [];
+    const sameValueSize: BenchArchive[] = [];
     let first = 0;
-    for (const part of parts) {
-      const end = Math.round((part * bytes) / entryBytes({ valueBytes }));
+    for (const fraction of sizeFractions) {
+      const end = Math.round((fraction * bytes) / entryBytes({ valueBytes }));
       await cluster.changeState("ACTIVE");
-      await cluster.plainClient({ does: "write", by: "raw", streams: streams.restore, valueBytes, first, end });
+      await cluster.plainClient({ does: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
       await cluster.changeState("PASSIVE");
       first = end;
       const volume = join(task.directory, `volume-${valueBytes}-${end}`);
       mkdirSync(volume);
-      mine.push({ valueBytes, volume, saved: await save(cluster, task, volume) });
+      sameValueSize.push({ valueBytes, volume, saved: await save(cluster, task, volume) });
     }
-    const { figures, last } = await rounds(cluster, task, mine);
-    tell(figures);
-    archives.push([...mine.slice(0, -1), last]);
+    const { figures, last } = await measureRounds(cluster, task, sameValueSize);
+    report(figures);
+    archives.push([...sameValueSize.slice(0, -1), last]);
     await cluster.changeState("ACTIVE");
     await cluster.clear();
   }
@@ -57,11 +57,11 @@ async function save(cluster: BenchCluster, { directory }: BenchTask, volume: str
 }
 
 /** Saves the largest archive repeatedly, alternating with the baseline measurements. */
-async function rounds(
+async function measureRounds(
   cluster: BenchCluster,
   task: BenchTask,
   archives: readonly BenchArchive[],
-): Promise<{ readonly figures: Figures; readonly last: BenchArchive }> {
+): Promise<{ readonly figures: ArchiveResults; readonly last: BenchArchive }> {
   let last = archives.at(-1);
   if (!last) throw new RangeError("no archive");
   const { valueBytes, volume } = last;
@@ -71,7 +71,7 @@ async function rounds(
   for (let round = 0; round < task.rounds; round++) {
     await cluster.rest();
     const fileMillis = await writePlainFile(join(task.directory, "plain"), bytes);
-    const read = { does: "read", streams: streams.save, valueBytes, first: 0, end } as const;
+    const read = { does: "read", streams: streamCounts.save, valueBytes, first: 0, end } as const;
     // The official client first creates the map's proxy, which a PASSIVE cluster rejects.
     await cluster.changeState("ACTIVE");
     const clientMillis = await cluster.plainClient({ ...read, by: "official" });

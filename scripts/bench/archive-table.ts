@@ -1,4 +1,4 @@
-import { type Figures, median, ratiosOf } from "./archive-figures.ts";
+import { type ArchiveResults, median, throughputRatios } from "./archive-figures.ts";
 
 const columns = [
   ["", 8],
@@ -17,10 +17,10 @@ const columns = [
 export const tableHead = `${columns.map(([name, width]) => name.padStart(width)).join("")}   peak memory, MB`;
 
 /** Formats one table row. Throughput counts the bytes of keys and values. */
-export function tableLine(figures: Figures): string {
-  const { does, valueBytes, bytes, rounds, peaks } = figures;
+export function tableLine(results: ArchiveResults): string {
+  const { does, valueBytes, bytes, rounds, peaks } = results;
   const speed = (millis: readonly number[]) => String(Math.round(bytes / 1e3 / median(millis)));
-  const ratios = ratiosOf(figures);
+  const ratios = throughputRatios(results);
   const cells = [
     does,
     `${valueBytes} B`,

@@ -5,10 +5,10 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { engineClassPath } from "../../test/integration/engine/members.ts";
 import { bundleOperator } from "../bundle.ts";
-import { isolated } from "../isolated.ts";
+import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
 import { type ArchiveSize, type BenchTask, engineVersion } from "./archive-figures.ts";
-import { wholeNumber } from "./arguments.ts";
+import { parsePositiveInteger } from "./arguments.ts";
 
 /**
  * Measures the speed and memory use of saving and restoring a cluster. To be independent of the machine, speed is
@@ -26,22 +26,25 @@ export async function benchArchive(argv: readonly string[], signal: AbortSignal)
       archives: { type: "string", default: "100:512,1000:512,100000:2000" },
     },
   });
-  const asked = { rounds: wholeNumber("rounds", values.rounds), archives: values.archives.split(",").map(archiveSize) };
+  const requested = {
+    rounds: parsePositiveInteger("rounds", values.rounds),
+    archives: values.archives.split(",").map(parseArchiveSize),
+  };
   const directory = mkdtempSync(join(values.directory, "bench-archive-"));
-  const task: BenchTask = { directory, ...asked };
+  const task: BenchTask = { directory, ...requested };
   try {
     // Do this outside the network namespace, because the engine may have to be downloaded.
     await engineClassPath(engineVersion);
     await bundleOperator(directory);
     const program = join(import.meta.dirname, "archive-isolated.ts");
-    await command(isolated([process.execPath, program, JSON.stringify(task)]), { signal });
+    await command(inNetworkNamespace([process.execPath, program, JSON.stringify(task)]), { signal });
   } finally {
     rmSync(directory, { recursive: true });
   }
 }
 
 /** @param text the value size in bytes and the size of the largest archive in megabytes, such as `1000:512` */
-function archiveSize(text: string): ArchiveSize {
+function parseArchiveSize(text: string): ArchiveSize {
   const [, valueBytes, megabytes] = /^([1-9]\d*):([1-9]\d*)$/.exec(text) ?? [];
   if (valueBytes === undefined || megabytes === undefined) {
     throw new RangeError(`--archives "${text}": bytes of a value and megabytes of all are accepted, as 1000:512`);

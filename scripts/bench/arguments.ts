@@ -1,5 +1,5 @@
 /** @throws RangeError unless the text is a positive integer */
-export function wholeNumber(name: string, text: string): number {
+export function parsePositiveInteger(name: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new RangeError(`--${name} "${text}": a whole number of at least 1 is accepted`);

@@ -4,10 +4,10 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
-import { streams } from "../../src/archive/work/streams.ts";
+import { streamCounts } from "../../src/archive/job/concurrency.ts";
 import { run } from "../../test/cluster/run.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import { type Backup, type JobRun, runArchiveJob } from "./archive-job.ts";
+import { type JobRun, type LiveBackupOptions, runArchiveJob } from "./archive-job.ts";
 import type { BackupTask } from "./backup.ts";
 import { type BenchCluster, network, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
@@ -18,13 +18,13 @@ import { entryBytes } from "./entries.ts";
 const task = JSON.parse(process.argv[2] ?? "") as BackupTask;
 const valueBytes = 1_000;
 const warmMillis = 60_000;
-const turnMillis = 4_000;
+const sampleMillis = 4_000;
 /**
  * Delay before each measurement, because a resumed backup first processes the data that queued up while it was paused.
  */
 const settleMillis = 1_000;
 
-async function backUp({ hosts: members }: BenchCluster, backup: Backup = {}): Promise<JobRun> {
+async function backUp({ hosts: members }: BenchCluster, backup: LiveBackupOptions = {}): Promise<JobRun> {
   const volume = join(task.directory, "volume");
   rmSync(volume, { recursive: true, force: true });
   mkdirSync(volume);
@@ -37,10 +37,10 @@ async function backUp({ hosts: members }: BenchCluster, backup: Backup = {}): Pr
 async function fill(cluster: BenchCluster, from: number, to: number): Promise<void> {
   const entries = (megabytes: number) => Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
   const [first, end] = [entries(from), entries(to)];
-  await cluster.plainClient({ does: "write", by: "raw", streams: streams.restore, valueBytes, first, end });
+  await cluster.plainClient({ does: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
 }
 
-interface Pace {
+interface ThroughputSample {
   readonly isBeside: boolean;
   /** Items that the job processed per second, and per second of the members' CPU time. */
   readonly perSecond: number;
@@ -51,31 +51,35 @@ interface Pace {
  * Samples the job's throughput with the backup alternately running and paused, so that other load on the machine
  * affects both cases equally.
  */
-async function pacesUntilEnd(cluster: BenchCluster, backup: ChildProcess): Promise<Pace[]> {
-  const look = async () => ({ done: await doneBy(cluster), at: performance.now(), cpu: cluster.cpuMillis() });
-  const paces: Pace[] = [];
+async function sampleUntilBackupEnds(cluster: BenchCluster, backup: ChildProcess): Promise<ThroughputSample[]> {
+  const readProgress = async () => ({
+    done: await processedCount(cluster),
+    at: performance.now(),
+    cpu: cluster.cpuMillis(),
+  });
+  const samples: ThroughputSample[] = [];
   for (let isBeside = true; ; isBeside = !isBeside) {
     backup.kill(isBeside ? "SIGCONT" : "SIGSTOP");
     await pause(settleMillis);
-    const before = await look();
-    await pause(turnMillis);
-    const after = await look();
-    if (backup.exitCode !== null) return paces;
+    const before = await readProgress();
+    await pause(sampleMillis);
+    const after = await readProgress();
+    if (backup.exitCode !== null) return samples;
     const done = 1_000 * (after.done - before.done);
-    paces.push({ isBeside, perSecond: done / (after.at - before.at), perCpuSecond: done / (after.cpu - before.cpu) });
+    samples.push({ isBeside, perSecond: done / (after.at - before.at), perCpuSecond: done / (after.cpu - before.cpu) });
   }
 }
 
 /** Returns the ratio of each sample with the backup running to the mean of its two neighbors. */
-function ratiosOf(paces: readonly Pace[], of: "perSecond" | "perCpuSecond"): number[] {
-  return paces.flatMap((pace, index) => {
-    const [before, after] = [paces[index - 1], paces[index + 1]];
-    return pace.isBeside && before && after ? [(2 * pace[of]) / (before[of] + after[of])] : [];
+function backupToBaselineRatios(samples: readonly ThroughputSample[], of: "perSecond" | "perCpuSecond"): number[] {
+  return samples.flatMap((sample, index) => {
+    const [before, after] = [samples[index - 1], samples[index + 1]];
+    return sample.isBeside && before && after ? [(2 * sample[of]) / (before[of] + after[of])] : [];
   });
 }
 
 /** Returns the largest number in the sample job's map, which measures the job's progress. */
-async function doneBy(cluster: BenchCluster): Promise<number> {
+async function processedCount(cluster: BenchCluster): Promise<number> {
   const numbers = (await cluster.command("show totals")).matchAll(/=(\d+):/g);
   return Math.max(0, ...Array.from(numbers, ([, number]) => Number(number)));
 }
@@ -99,22 +103,24 @@ for (const megabytes of task.megabytes) {
 const job = "name=counts map=totals protected=false rate=1000000 keys=100 snapshotMillis=5000";
 await cluster.command(`sample ${task.jar} true ${job}`);
 await pause(warmMillis);
-const paces: Pace[][] = [];
+const samples: ThroughputSample[][] = [];
 for (let round = 0; round < task.rounds; round++) {
-  const measured: Promise<Pace[]>[] = [];
+  const measured: Promise<ThroughputSample[]>[] = [];
   const flags = [`--bytes-per-second=${task.bytesPerSecond}`] as const;
-  await backUp(cluster, { flags, started: (child) => measured.push(pacesUntilEnd(cluster, child)) });
-  paces.push(...(await Promise.all(measured)));
+  await backUp(cluster, { flags, started: (child) => measured.push(sampleUntilBackupEnds(cluster, child)) });
+  samples.push(...(await Promise.all(measured)));
 }
-const part = (sorted: readonly number[], share: number) => sorted[Math.floor(share * sorted.length)]?.toFixed(2);
+const quantile = (sorted: readonly number[], share: number) => sorted[Math.floor(share * sorted.length)]?.toFixed(2);
 console.log(`
-A job that works as fast as it can, beside a backup of ${task.bytesPerSecond / 1e6} MB/s and without, ${turnMillis / 1_000} s each in turn.
+A job that works as fast as it can, beside a backup of ${task.bytesPerSecond / 1e6} MB/s and without, ${sampleMillis / 1_000} s each in turn.
 
 | to what it is without | median | quartiles | turns |\n|---|---|---|---|`);
 for (const [name, of] of [
   ["throughput", "perSecond"],
   ["throughput for the members' processor time", "perCpuSecond"],
 ] as const) {
-  const ratios = paces.flatMap((each) => ratiosOf(each, of)).toSorted((a, b) => a - b);
-  console.log(`| ${name} | ${part(ratios, 0.5)} | ${part(ratios, 0.25)} to ${part(ratios, 0.75)} | ${ratios.length} |`);
+  const ratios = samples.flatMap((each) => backupToBaselineRatios(each, of)).toSorted((a, b) => a - b);
+  console.log(
+    `| ${name} | ${quantile(ratios, 0.5)} | ${quantile(ratios, 0.25)} to ${quantile(ratios, 0.75)} | ${ratios.length} |`,
+  );
 }

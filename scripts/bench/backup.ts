@@ -6,10 +6,10 @@ import { parseArgs } from "node:util";
 import { sampleClasses } from "../../test/integration/archive/sample-classes.ts";
 import { engineClassPath } from "../../test/integration/engine/members.ts";
 import { bundleOperator } from "../bundle.ts";
-import { isolated } from "../isolated.ts";
+import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
 import { engineVersion } from "./archive-figures.ts";
-import { wholeNumber } from "./arguments.ts";
+import { parsePositiveInteger } from "./arguments.ts";
 
 export interface BackupTask {
   /** Directory for the bundle and the backups, on the volume that is written to. */
@@ -39,19 +39,19 @@ export async function benchBackup(argv: readonly string[], signal: AbortSignal):
       "bytes-per-second": { type: "string", default: "5000000" },
     },
   });
-  const asked = {
-    rounds: wholeNumber("rounds", values.rounds),
-    megabytes: values.megabytes.split(",").map((text) => wholeNumber("megabytes", text)),
-    bytesPerSecond: wholeNumber("bytes-per-second", values["bytes-per-second"]),
+  const requested = {
+    rounds: parsePositiveInteger("rounds", values.rounds),
+    megabytes: values.megabytes.split(",").map((text) => parsePositiveInteger("megabytes", text)),
+    bytesPerSecond: parsePositiveInteger("bytes-per-second", values["bytes-per-second"]),
   };
   const directory = mkdtempSync(join(values.directory, "bench-backup-"));
   try {
     // Do this outside the network namespace, because the engine may have to be downloaded.
     await engineClassPath(engineVersion);
-    const task: BackupTask = { directory, ...asked, ...(await sampleClasses(engineVersion)) };
+    const task: BackupTask = { directory, ...requested, ...(await sampleClasses(engineVersion)) };
     await bundleOperator(directory);
     const program = join(import.meta.dirname, "backup-isolated.ts");
-    await command(isolated([process.execPath, program, JSON.stringify(task)]), { signal });
+    await command(inNetworkNamespace([process.execPath, program, JSON.stringify(task)]), { signal });
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,21 +1,21 @@
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
-import { type ClusterJobs, jobsOf } from "../../test/integration/archive/jobs.ts";
+import { createJobControl, type JobControl } from "../../test/integration/archive/jobs.ts";
 import { clusterName, startCluster } from "../../test/integration/engine/members.ts";
 import { engineVersion } from "./archive-figures.ts";
-import { runMeasured, usageOf } from "./measured-process.ts";
+import { readProcessUsage, runMeasured } from "./measured-process.ts";
 import type { PlainTask } from "./plain-client.ts";
 
 export const network = "10.77.0";
 const map = "bench";
 /** CPU time per second that all members together use when idle, for heartbeats and statistics. */
-const restingMillis = 100;
+const idleCpuMillis = 100;
 
 /** The cluster under measurement. */
 export interface BenchCluster extends AsyncDisposable {
   readonly hosts: readonly string[];
-  readonly changeState: ClusterJobs["changeState"];
+  readonly changeState: JobControl["changeState"];
   /** Runs a command on a member. The commands are defined in test/integration/engine/java/TestMember.java. */
   command(line: string): Promise<string>;
   /** Total CPU time that the members have used. */
@@ -48,17 +48,17 @@ export async function startBenchCluster(size = 3, classPath: readonly string[] =
     // The ratios are valid on a busy machine too, where three members can take longer to start than the tests allow.
     startMillis: 600_000,
   });
-  const jobs = jobsOf(cluster);
+  const jobs = createJobControl(cluster);
   await jobs.safe(size);
   const hosts = cluster.members.map(({ address }) => address.host);
   const command = async (line: string) => (await cluster.members[0]?.command(line)) ?? "";
   const program = join(import.meta.dirname, "plain-client.ts");
-  const cpuMillis = () => cluster.members.reduce((sum, { pid }) => sum + (usageOf(pid)?.[1] ?? 0), 0);
+  const cpuMillis = () => cluster.members.reduce((sum, { pid }) => sum + (readProcessUsage(pid)?.[1] ?? 0), 0);
   const rest = async () => {
-    for (let [looks, before] = [0, cpuMillis()]; looks < 120; looks++) {
+    for (let [polls, before] = [0, cpuMillis()]; polls < 120; polls++) {
       await setTimeout(1_000);
       const now = cpuMillis();
-      if (now - before <= restingMillis) return;
+      if (now - before <= idleCpuMillis) return;
       before = now;
     }
     throw new Error("the members do not come to rest");

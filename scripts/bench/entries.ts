@@ -1,5 +1,5 @@
 import { randomFillSync } from "node:crypto";
-import type { RawEntry } from "../../src/engine/maps.ts";
+import type { RawEntry } from "../../src/engine/maps/client.ts";
 
 /** Amount of distinct data before values repeat under other keys. It is much larger than one archive block. */
 const poolBytes = 16_000_000;
@@ -30,8 +30,8 @@ export function entryBytes({ valueBytes }: EntryKind): number {
 export function batchSource(kind: EntryKind): (first: number, end: number) => Batches {
   const perBatch = Math.max(1, Math.floor(batchBytes / entryBytes(kind)));
   const batches = Math.ceil(poolBytes / (perBatch * entryBytes(kind)));
-  const pool = Array.from({ length: batches }, () => batchOf(kind, perBatch));
-  return (first, end) => numbered(pool, first, end);
+  const pool = Array.from({ length: batches }, () => createBatch(kind, perBatch));
+  return (first, end) => numberedBatches(pool, first, end);
 }
 
 type Batches = Generator<readonly RawEntry[], void, void>;
@@ -40,7 +40,7 @@ type Batches = Generator<readonly RawEntry[], void, void>;
  * Yields the entries with keys from `first` (inclusive) to `end` (exclusive). A batch is valid only until the next one
  * is requested, because its memory is reused.
  */
-function* numbered(pool: readonly RawEntry[][], first: number, end: number): Batches {
+function* numberedBatches(pool: readonly RawEntry[][], first: number, end: number): Batches {
   for (let next = first, turn = 0; next < end; turn++) {
     const batch = pool[turn % pool.length] ?? [];
     for (const { key } of batch) key.writeUInt32BE(next++, keyBytes - 4);
@@ -48,7 +48,7 @@ function* numbered(pool: readonly RawEntry[][], first: number, end: number): Bat
   }
 }
 
-function batchOf(kind: EntryKind, entries: number): RawEntry[] {
+function createBatch(kind: EntryKind, entries: number): RawEntry[] {
   const size = entryBytes(kind);
   const bytes = Buffer.alloc(entries * size, "sample.KeyState{count=1,sum=2,last=3}");
   for (let at = 0; at < bytes.length; at += 100) randomFillSync(bytes, at, Math.min(50, bytes.length - at));

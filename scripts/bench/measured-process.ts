@@ -9,7 +9,7 @@ export interface Measured {
   readonly cpuMillis: number;
 }
 
-const lookMillis = 25;
+const sampleIntervalMillis = 25;
 /** Derived from `USER_HZ`, which is the same on every Linux that Node supports. */
 const millisPerTick = 10;
 
@@ -33,16 +33,16 @@ export async function runMeasured(
     });
     started?.(child);
     const timer = setInterval(() => {
-      const seen = usageOf(child.pid);
+      const seen = readProcessUsage(child.pid);
       // Keep only the last sample. Early samples describe the shell before it execs the program.
       if (seen) [peakBytes, cpuMillis] = seen;
-    }, lookMillis);
+    }, sampleIntervalMillis);
   });
   return { output, peakBytes, cpuMillis };
 }
 
 /** Returns undefined if the process has exited. */
-export function usageOf(pid: number | undefined): readonly [peakBytes: number, cpuMillis: number] | undefined {
+export function readProcessUsage(pid: number | undefined): readonly [peakBytes: number, cpuMillis: number] | undefined {
   try {
     const peak = /^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
     // Skip the command name, which may contain spaces. The array starts at the third field.

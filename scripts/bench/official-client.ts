@@ -1,6 +1,6 @@
 import { Client } from "hazelcast-client";
 import Long from "long";
-import { inParallel } from "../../src/archive/parallel.ts";
+import { inParallel } from "../../src/archive/async/parallel.ts";
 import { entryBytes } from "./entries.ts";
 import type { PlainTask } from "./plain-client.ts";
 
@@ -13,7 +13,7 @@ const { signal } = new AbortController();
  * bytes.
  * @returns the elapsed milliseconds
  */
-export async function byOfficialClient(task: PlainTask): Promise<number> {
+export async function runOfficialClient(task: PlainTask): Promise<number> {
   const client = await Client.newHazelcastClient({
     clusterName: task.clusterName,
     network: { clusterMembers: task.members.map((host) => `${host}:5701`) },
@@ -22,7 +22,7 @@ export async function byOfficialClient(task: PlainTask): Promise<number> {
   try {
     const map = await client.getMap<Long, Buffer>(task.map);
     const value = Buffer.alloc(task.valueBytes, "sample.KeyState{count=1,sum=2,last=3}");
-    const batches = batchesOf(task);
+    const batches = keyBatches(task);
     const began = performance.now();
     const steps = batches.map((keys) => async () => {
       if (task.does === "write") return map.putAll(keys.map((key) => [key, value]));
@@ -37,7 +37,7 @@ export async function byOfficialClient(task: PlainTask): Promise<number> {
 }
 
 /** Builds the keys in the engine's type before timing starts. */
-function batchesOf(task: PlainTask): readonly (readonly Long[])[] {
+function keyBatches(task: PlainTask): readonly (readonly Long[])[] {
   const size = Math.max(1, Math.floor(batchBytes / entryBytes(task)));
   const count = Math.ceil((task.end - task.first) / size);
   return Array.from({ length: count }, (_, batch) => {

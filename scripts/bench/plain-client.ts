@@ -1,8 +1,8 @@
 import process from "node:process";
-import { inParallel } from "../../src/archive/parallel.ts";
-import { type ClusterMaps, openClusterMaps } from "../../src/engine/maps.ts";
+import { inParallel } from "../../src/archive/async/parallel.ts";
+import { type ClusterMaps, openClusterMaps } from "../../src/engine/maps/client.ts";
 import { batchSource } from "./entries.ts";
-import { byOfficialClient } from "./official-client.ts";
+import { runOfficialClient } from "./official-client.ts";
 
 /**
  * A read or write workload without file I/O. Like the archive Job, it runs as a separate program. The task is its only
@@ -51,7 +51,7 @@ async function write(maps: ClusterMaps, { map, streams, first, end }: PlainTask,
   return end - first;
 }
 
-async function byRawClient(task: PlainTask): Promise<number> {
+async function runRawClient(task: PlainTask): Promise<number> {
   const members = task.members.map((host) => ({ host, port: 5701 }));
   const maps = await openClusterMaps({ clusterName: task.clusterName, members, signal });
   if (task.does === "write") await maps.makeProxy(task.map);
@@ -66,4 +66,4 @@ async function byRawClient(task: PlainTask): Promise<number> {
 }
 
 const task = JSON.parse(process.argv[2] ?? "") as PlainTask;
-console.log(JSON.stringify(await (task.by === "raw" ? byRawClient(task) : byOfficialClient(task))));
+console.log(JSON.stringify(await (task.by === "raw" ? runRawClient(task) : runOfficialClient(task))));

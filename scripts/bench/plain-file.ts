@@ -23,7 +23,7 @@ export async function writePlainFile(path: string, bytes: number): Promise<numbe
  * @returns the elapsed milliseconds
  */
 export async function readPlainFile(path: string): Promise<number> {
-  forget([path]);
+  evictFromPageCache([path]);
   const began = performance.now();
   const handle = await open(path, "r");
   const into = Buffer.alloc(chunk.length);
@@ -32,6 +32,6 @@ export async function readPlainFile(path: string): Promise<number> {
   return performance.now() - began;
 }
 
-export function forget(paths: readonly string[]): void {
+export function evictFromPageCache(paths: readonly string[]): void {
   for (const path of paths) execFileSync("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
 }

@@ -1,23 +1,23 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { apiVersion, kind } from "../../src/api/names.ts";
-import { createKubeClient } from "../../src/kube/client.ts";
-import { createInformer } from "../../src/kube/informer.ts";
-import { loadKubeConfig } from "../../src/kube/kube-config.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { apiVersion, kind } from "../../src/api/jetcluster/names.ts";
+import { createInformer } from "../../src/kube/cache/informer.ts";
+import { createKubeClient } from "../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../src/kube/client/kube-config.ts";
 import { type KubeObject, resources } from "../../src/kube/objects.ts";
 import { until } from "../../test/cluster/run.ts";
 import type { Latency } from "./scale-figures.ts";
-import { StandInNode } from "./scale-node.ts";
+import { FakeNode } from "./scale-node.ts";
 
 const namespace = "default";
-const nameOf = (index: number) => `bench-${index}`;
+const clusterNameAt = (index: number) => `bench-${index}`;
 const minute = 60_000;
 /** Pause after an edit, so that its side effects do not count toward the next one. */
 const afterEditMillis = 250;
 
 /** The JetClusters of a benchmark run, and the changes that a user makes to them. */
-interface Clusters {
+interface ScaleClusters {
   create(count: number): Promise<void>;
   allReady(count: number, timeoutMillis: number): Promise<void>;
   /**
@@ -31,20 +31,24 @@ interface Clusters {
   check(): void;
 }
 
-export async function clustersOf(kubeconfig: string, jobs: number, signal: AbortSignal): Promise<Clusters> {
+export async function createScaleClusters(
+  kubeconfig: string,
+  jobs: number,
+  signal: AbortSignal,
+): Promise<ScaleClusters> {
   const client = createKubeClient({
     config: loadKubeConfig(kubeconfig),
     userAgent: "bench",
     timeoutMillis: 30 * minute,
   });
-  const node = new StandInNode(client, jobs);
+  const node = new FakeNode(client, jobs);
   const policies = createInformer<V1NetworkPolicy & KubeObject>({
     client,
     resource: resources.networkPolicies,
     onChange: ({ object }) => {
-      const told = JSON.stringify(object?.spec ?? {});
+      const specJson = JSON.stringify(object?.spec ?? {});
       const found = waiting.get(object?.metadata.name ?? "");
-      if (found && told.includes(found.sign)) found.seen();
+      if (found && specJson.includes(found.sign)) found.seen();
     },
   });
   const waiting = new Map<string, { readonly sign: string; seen(): void }>();
@@ -61,17 +65,17 @@ export async function clustersOf(kubeconfig: string, jobs: number, signal: Abort
       .length;
   let edits = 0;
 
-  const follow = async (index: number): Promise<number> => {
-    const name = nameOf(index);
+  const measureEdit = async (index: number): Promise<number> => {
+    const name = clusterNameAt(index);
     edits += 1;
     const sign = `edit-${edits}`;
-    const followed = new Promise<void>((seen) => waiting.set(name, { sign, seen }));
+    const policyUpdated = new Promise<void>((seen) => waiting.set(name, { sign, seen }));
     const clients = [{ podSelector: { matchLabels: { sign } } }];
     const body = { apiVersion, kind, metadata: { name, namespace }, spec: { network: { clients } } };
     const write = { fieldManager: "editor", force: true };
     await client.apply({ resource: resources.jetClusters, namespace, name }, body, write);
     const accepted = performance.now();
-    await followed;
+    await policyUpdated;
     return performance.now() - accepted;
   };
 
@@ -79,7 +83,7 @@ export async function clustersOf(kubeconfig: string, jobs: number, signal: Abort
     check: () => node.check(),
     async create(count) {
       const make = (index: number) => {
-        const body = { apiVersion, kind, metadata: { name: nameOf(index), namespace }, spec: {} };
+        const body = { apiVersion, kind, metadata: { name: clusterNameAt(index), namespace }, spec: {} };
         const ref = { resource: resources.jetClusters, namespace, name: "" };
         return client.create(ref, body, { fieldManager: "person" });
       };
@@ -95,21 +99,22 @@ export async function clustersOf(kubeconfig: string, jobs: number, signal: Abort
     },
     async edit(count, how) {
       const indexes = Array.from({ length: count }, (_, index) => index);
-      const took: number[] = [];
-      if (how === "at once") took.push(...(await Promise.all(indexes.map(follow))));
+      const latencies: number[] = [];
+      if (how === "at once") latencies.push(...(await Promise.all(indexes.map(measureEdit))));
       else {
         for (const index of indexes) {
-          took.push(await follow(index));
+          latencies.push(await measureEdit(index));
           await pause(afterEditMillis);
         }
       }
-      took.sort((a, b) => a - b);
-      const at = (part: number) => took[Math.min(took.length - 1, Math.floor(part * took.length))] ?? Number.NaN;
+      latencies.sort((a, b) => a - b);
+      const at = (part: number) =>
+        latencies[Math.min(latencies.length - 1, Math.floor(part * latencies.length))] ?? Number.NaN;
       return { p50: at(0.5), p99: at(0.99) };
     },
     async loseNode(count) {
       const before = ready();
-      const lost = new Set(Array.from({ length: count }, (_, index) => `${nameOf(index)}-2`));
+      const lost = new Set(Array.from({ length: count }, (_, index) => `${clusterNameAt(index)}-2`));
       await node.lose((pod) => lost.has(pod));
       const noticed = async () => (before - ready() >= count ? true : undefined);
       await until("the lost members to show in status", noticed, { timeoutMillis: 10 * minute, everyMillis: 200 });

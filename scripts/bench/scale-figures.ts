@@ -38,18 +38,18 @@ export const tableHead = `| | s | CPU, s | ms a cluster | requests | writes | re
 
 export function tableLine(phase: Phase, clusters: number): string {
   const { name, seconds, cpuSeconds, requests, writes, residentMB, peakMB, latency } = phase;
-  const asked = Object.values(requests).reduce((all, times) => all + times, 0);
-  const told = latency ? `${Math.round(latency.p50)} / ${Math.round(latency.p99)}` : "";
-  const each = Math.round((1_000 * cpuSeconds) / clusters);
+  const requestCount = Object.values(requests).reduce((all, times) => all + times, 0);
+  const latencyText = latency ? `${Math.round(latency.p50)} / ${Math.round(latency.p99)}` : "";
+  const cpuMillisPerCluster = Math.round((1_000 * cpuSeconds) / clusters);
   const cells = [
     name,
     seconds.toFixed(1),
     cpuSeconds.toFixed(2),
-    each,
-    asked,
+    cpuMillisPerCluster,
+    requestCount,
     writes,
     ...[residentMB, peakMB].map(Math.round),
-    told,
+    latencyText,
   ];
   return `| ${cells.join(" | ")} |`;
 }

@@ -4,10 +4,17 @@ import { join } from "node:path";
 import process from "node:process";
 import { run } from "../../test/cluster/run.ts";
 import { startTestApiServer } from "../../test/integration/api-server.ts";
-import { clustersOf } from "./scale-clusters.ts";
+import { createScaleClusters } from "./scale-clusters.ts";
 import { type Phase, type ScaleTask, tableLine } from "./scale-figures.ts";
 import { podRange } from "./scale-node.ts";
-import { auditPolicy, type Cost, costMeter, operatorIdle, operatorProcess, operatorUser } from "./scale-operator.ts";
+import {
+  auditPolicy,
+  type Cost,
+  costMeter,
+  operatorProcess,
+  operatorUser,
+  waitForInitialReconciles,
+} from "./scale-operator.ts";
 
 /**
  * The part of `npm run bench -- scale` that runs in its own network namespace. Its only argument is the task as JSON,
@@ -18,14 +25,14 @@ const { clusters: count, program, nodeOptions, crd, memoryMiB, profile } = task;
 
 const minute = 60_000;
 /** A phase is over once the operator has sent only Lease requests for this long. */
-const quietMillis = 15_000;
-const restMillis = Number(task.restSeconds) * 1_000;
+const idleThresholdMillis = 15_000;
+const steadyStateMillis = Number(task.restSeconds) * 1_000;
 
 /**
  * A default StorageClass with delayed binding, as in most clouds. Nothing provisions volumes here, and only a stop
  * would use one.
  */
-const bindingLater = `apiVersion: storage.k8s.io/v1
+const delayedBindingStorageClass = `apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: standard, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
 provisioner: example.com/none
@@ -52,24 +59,24 @@ const stopping = new AbortController();
 
 try {
   const storageClass = join(directory, "storage-class.yaml");
-  writeFileSync(storageClass, bindingLater);
+  writeFileSync(storageClass, delayedBindingStorageClass);
   await server.kubectl(["create", "-f", crd, "-f", storageClass]);
-  const clusters = await clustersOf(server.kubeconfig, task.jobs, stopping.signal);
+  const clusters = await createScaleClusters(server.kubeconfig, task.jobs, stopping.signal);
   const phases: Phase[] = [];
   const costNow = costMeter(operator, auditLog);
 
   /** Waits until the operator is idle and returns the cost until then. The audit log lags by one second. */
-  const untilQuiet = async (): Promise<Cost> => {
+  const waitUntilIdle = async (): Promise<Cost> => {
     const all: Cost[] = [];
-    for (let quiet = 0; quiet < quietMillis; quiet += 5_000) {
+    for (let idleMillis = 0; idleMillis < idleThresholdMillis; idleMillis += 5_000) {
       await new Promise((resolve) => setTimeout(resolve, 5_000));
       clusters.check();
       if (operator.pid === undefined) throw new Error(`the operator has ended: ${operator.logTail()}`);
       const cost = costNow();
       all.push(cost);
-      if (Object.keys(cost.requests).length > 0) quiet = 0;
+      if (Object.keys(cost.requests).length > 0) idleMillis = 0;
     }
-    return sum(all);
+    return sumCosts(all);
   };
   const record = (done: Phase) => {
     phases.push(done);
@@ -83,7 +90,7 @@ try {
     const began = Date.now();
     const latency = await work();
     const seconds = (Date.now() - began) / 1_000;
-    const cost = await untilQuiet();
+    const cost = await waitUntilIdle();
     record({ name, seconds, ...cost, ...(latency && { latency }) });
   };
 
@@ -95,16 +102,16 @@ try {
   const [seconds, untilReady] = [(Date.now() - began) / 1_000, costNow()];
   // During this time, the operator still polls new PVCs and opens its pooled connections.
   await new Promise((resolve) => setTimeout(resolve, minute));
-  const settling = sum([costNow(), await untilQuiet()]);
-  record({ name: "coming up", seconds, ...sum([settling, untilReady]), cpuSeconds: untilReady.cpuSeconds });
+  const settling = sumCosts([costNow(), await waitUntilIdle()]);
+  record({ name: "coming up", seconds, ...sumCosts([settling, untilReady]), cpuSeconds: untilReady.cpuSeconds });
   record({ name: "settling", seconds: (Date.now() - began) / 1_000 - seconds, ...settling, requests: {}, writes: 0 });
-  await wait("at rest", restMillis);
+  await wait("at rest", steadyStateMillis);
   await phase("edits", () => clusters.edit(Math.min(count, 50), "one by one"));
   await phase("100 edits at once", () => clusters.edit(Math.min(count, 100), "at once"));
   await phase("restart", async () => {
     await operator.stop();
     operator.start();
-    await operatorIdle(count);
+    await waitForInitialReconciles(count);
     return undefined;
   });
   await phase("a node lost", async () => {
@@ -124,7 +131,7 @@ try {
 // The watches and members of the fake node may keep the process alive.
 process.exit();
 
-function sum(costs: readonly Cost[]): Cost {
+function sumCosts(costs: readonly Cost[]): Cost {
   const requests: Record<string, number> = {};
   for (const cost of costs) {
     for (const [kind, times] of Object.entries(cost.requests)) requests[kind] = (requests[kind] ?? 0) + times;

@@ -2,7 +2,7 @@ import { createServer, type Socket } from "node:net";
 import { longField } from "../../src/engine/protocol/fields.ts";
 import { serveClient } from "../../test/fake-enterprise/client-protocol.ts";
 import { type Job, newFacts } from "../../test/fake-enterprise/facts.ts";
-import { greet } from "../../test/fake-enterprise/listener.ts";
+import { readProtocolHeader } from "../../test/fake-enterprise/listener.ts";
 import { Member } from "../../test/fake-enterprise/member.ts";
 import { createRest } from "../../test/fake-enterprise/rest.ts";
 import type { Reply } from "../../test/unit/engine/fake-member.ts";
@@ -10,21 +10,23 @@ import { metricsBlob } from "../../test/unit/engine/metrics-blob.ts";
 
 /** The fake members of one JetCluster. */
 interface Engine {
-  readonly members: Map<string, Seat>;
+  readonly members: Map<string, MemberEndpoint>;
   readonly clusterId: string;
 }
 
-interface Seat {
+interface MemberEndpoint {
   readonly member: Member;
   readonly sockets: Set<Socket>;
   readonly rest: ReturnType<typeof createRest>;
 }
 
-const measured = metricsBlob([{ prefix: "map", metric: "ownedEntryCount", subject: "__jet.records", value: 1 }]);
+const emptyStateMetrics = metricsBlob([
+  { prefix: "map", metric: "ownedEntryCount", subject: "__jet.records", value: 1 },
+]);
 
 /** The responses of an empty engine to the state size queries: metrics, distributed objects and configuration. */
 const sizeReplies = new Map<number, Reply>([
-  [0x200100, { fixed: [longField(1n)], fields: [[measured], longField(1n)] }],
+  [0x200100, { fixed: [longField(1n)], fields: [[emptyStateMetrics], longField(1n)] }],
   [0x000800, { fields: [[]] }],
   [0x200500, { fields: [Buffer.from("<hazelcast></hazelcast>")] }],
 ]);
@@ -33,9 +35,9 @@ const sizeReplies = new Map<number, Reply>([
  * Serves the fake engines of thousands of clusters from one process. Members agree on membership instantly, so that
  * only the operator takes time.
  */
-export class Engines {
+export class FakeEngines {
   readonly #engines = new Map<string, Engine>();
-  readonly #seats = new Map<string, Seat>();
+  readonly #seats = new Map<string, MemberEndpoint>();
   readonly #jobs: Job[];
 
   /** @param jobs the number of jobs running in each cluster */
@@ -48,22 +50,25 @@ export class Engines {
 
   #serve(socket: Socket): void {
     socket.on("error", () => undefined);
-    const seat = this.#seats.get(socket.localAddress ?? "");
-    if (!seat) {
+    const endpoint = this.#seats.get(socket.localAddress ?? "");
+    if (!endpoint) {
       socket.resetAndDestroy();
       return;
     }
-    seat.sockets.add(socket.on("close", () => seat.sockets.delete(socket)));
-    greet(socket, (greeting) => {
+    endpoint.sockets.add(socket.on("close", () => endpoint.sockets.delete(socket)));
+    readProtocolHeader(socket, (greeting) => {
       socket.unshift(Buffer.from(greeting));
-      if (greeting === "CP2") serveClient(seat.member, socket.setNoDelay(), sizeReplies);
-      else seat.rest.emit("connection", socket);
+      if (greeting === "CP2") serveClient(endpoint.member, socket.setNoDelay(), sizeReplies);
+      else endpoint.rest.emit("connection", socket);
     });
   }
 
   /** Adds a member at this address to the membership view of its cluster. */
   join(cluster: string, host: string): void {
-    const engine = this.#engines.get(cluster) ?? { members: new Map<string, Seat>(), clusterId: crypto.randomUUID() };
+    const engine = this.#engines.get(cluster) ?? {
+      members: new Map<string, MemberEndpoint>(),
+      clusterId: crypto.randomUUID(),
+    };
     this.#engines.set(cluster, engine);
     const member = new Member(
       {
@@ -75,10 +80,10 @@ export class Engines {
     );
     const actions = { shutdown: () => undefined, shutdownAll: async () => undefined };
     const rest = createRest(member, actions, true);
-    const seat = { member, rest, sockets: new Set<Socket>() };
-    engine.members.set(host, seat);
-    this.#seats.set(host, seat);
-    agree(engine, this.#jobs);
+    const endpoint = { member, rest, sockets: new Set<Socket>() };
+    engine.members.set(host, endpoint);
+    this.#seats.set(host, endpoint);
+    syncMembership(engine, this.#jobs);
   }
 
   /** Stops serving this address and removes the member from the view of the other members. */
@@ -86,7 +91,7 @@ export class Engines {
     const engine = this.#engines.get(cluster);
     for (const socket of this.#seats.get(host)?.sockets ?? []) socket.destroy();
     this.#seats.delete(host);
-    if (engine?.members.delete(host)) agree(engine, this.#jobs);
+    if (engine?.members.delete(host)) syncMembership(engine, this.#jobs);
   }
 }
 
@@ -105,7 +110,7 @@ function runningJob(number: number): Job {
   };
 }
 
-function agree({ members, clusterId }: Engine, jobs: Job[]): void {
+function syncMembership({ members, clusterId }: Engine, jobs: Job[]): void {
   const all = [...members.values()].map(({ member }) => member);
   const [first] = all;
   if (!first) return;

@@ -1,15 +1,15 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { label, managedBy } from "../../src/api/names.ts";
-import type { KubeClient } from "../../src/kube/client.ts";
+import { label, managedBy } from "../../src/api/jetcluster/names.ts";
+import { createInformer } from "../../src/kube/cache/informer.ts";
+import type { KubeClient } from "../../src/kube/client/client.ts";
 import { NotFoundError } from "../../src/kube/errors.ts";
-import { createInformer } from "../../src/kube/informer.ts";
 import { type KubeObject, resources } from "../../src/kube/objects.ts";
-import { Engines } from "./scale-members.ts";
+import { FakeEngines } from "./scale-members.ts";
 
 /** The address range of the members. The whole range is routed to this machine. */
 export const podRange = "10.78.0.0/16";
-const addressOf = (index: number) => `10.78.${Math.floor(index / 250)}.${(index % 250) + 1}`;
-const written = { fieldManager: "stand-in-node" };
+const podAddressAt = (index: number) => `10.78.${Math.floor(index / 250)}.${(index % 250) + 1}`;
+const writeOptions = { fieldManager: "stand-in-node" };
 
 type Pod = V1Pod & KubeObject;
 
@@ -17,16 +17,16 @@ type Pod = V1Pod & KubeObject;
  * Replaces the scheduler, the kubelet and the engines. A pod becomes Ready as soon as it is created, and disappears as
  * soon as it is deleted.
  */
-export class StandInNode {
+export class FakeNode {
   readonly #client: KubeClient;
-  readonly #engines: Engines;
+  readonly #engines: FakeEngines;
   readonly #addresses = new Map<string, string>();
   #used = 0;
   #lost: (pod: string) => boolean = () => false;
   #failure: unknown;
 
   constructor(client: KubeClient, jobs: number) {
-    this.#engines = new Engines(jobs);
+    this.#engines = new FakeEngines(jobs);
     this.#client = client;
   }
 
@@ -77,12 +77,12 @@ export class StandInNode {
       return this.#client.delete({ resource: resources.pods, namespace, name }, { gracePeriodSeconds: 0 });
     }
     if (address !== undefined || this.#lost(name)) return;
-    const next = addressOf(this.#used++);
+    const next = podAddressAt(this.#used++);
     this.#addresses.set(uid, next);
     const target = { apiVersion: "v1", kind: "Node", name: "stand-in" };
     const binding = { apiVersion: "v1", kind: "Binding", metadata: { name, namespace }, target };
     await this.#client.create({ resource: resources.pods, namespace, name }, binding, {
-      ...written,
+      ...writeOptions,
       subresource: "binding",
     });
     this.#engines.join(cluster, next);
@@ -92,10 +92,10 @@ export class StandInNode {
   async #tell({ metadata, spec }: Pod, podIP: string, ready: boolean): Promise<void> {
     const { namespace = "", name = "" } = metadata;
     const now = new Date().toISOString();
-    const word = ready ? "True" : "False";
+    const readyStatus = ready ? "True" : "False";
     const conditions = ["Initialized", "ContainersReady", "Ready", "PodScheduled"].map((type) => ({
       type,
-      status: type.endsWith("Ready") ? word : "True",
+      status: type.endsWith("Ready") ? readyStatus : "True",
       lastTransitionTime: now,
     }));
     const containerStatuses = (spec?.containers ?? []).map(({ name: container, image = "" }) => ({
@@ -105,7 +105,7 @@ export class StandInNode {
     const status = { phase: "Running", podIP, podIPs: [{ ip: podIP }], startTime: now, conditions, containerStatuses };
     const body = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, status };
     await this.#client.apply({ resource: resources.pods, namespace, name }, body, {
-      ...written,
+      ...writeOptions,
       force: true,
       subresource: "status",
     });

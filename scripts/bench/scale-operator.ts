@@ -3,7 +3,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { until } from "../../test/cluster/run.ts";
 import { type ManagedProcess, managedProcess } from "../../test/integration/managed-process.ts";
-import { usageOf } from "./measured-process.ts";
+import { readProcessUsage } from "./measured-process.ts";
 
 /** The operator's user name at the API server, which identifies its requests in the audit log. */
 export const operatorUser = "jet-operator";
@@ -17,13 +17,13 @@ rules:
 `;
 
 /** Returns the Node options from the ENTRYPOINT of a Dockerfile. */
-export function nodeOptionsOf(dockerfile: string): string[] {
+export function readNodeOptions(dockerfile: string): string[] {
   const [, words = "[]"] = /^ENTRYPOINT (.*)$/m.exec(readFileSync(dockerfile, "utf8").replaceAll("\\\n", "")) ?? [];
   return (JSON.parse(words) as string[]).filter((word) => word.startsWith("--"));
 }
 
 /** The allocator settings of the chart's container. */
-const allocator = {
+const allocatorEnvironment = {
   ...{ MALLOC_ARENA_MAX: "1", MALLOC_TRIM_THRESHOLD_: "131072", MALLOC_MMAP_THRESHOLD_: "131072" },
 };
 
@@ -46,7 +46,7 @@ export function operatorProcess({
   memoryMiB,
   profile,
 }: OperatorOptions): ManagedProcess {
-  const environment = { ...allocator, NODE_OPTIONS: `--max-old-space-size=${heapMiB(memoryMiB)}` };
+  const environment = { ...allocatorEnvironment, NODE_OPTIONS: `--max-old-space-size=${heapMiB(memoryMiB)}` };
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const flags = [
     `--kubeconfig=${kubeconfig}`,
@@ -64,14 +64,14 @@ export function operatorProcess({
  * Waits until the operator has reconciled each cluster twice, which it needs to learn the jobs. This reads the metrics,
  * because an operator with nothing to write sends no requests.
  */
-export async function operatorIdle(clusters: number): Promise<void> {
+export async function waitForInitialReconciles(clusters: number): Promise<void> {
   const everyMillis = Math.max(5_000, 15 * clusters);
-  const hasLooked = async () => {
+  const hasReconciledAll = async () => {
     const metrics = await (await fetch("http://127.0.0.1:8080/metrics")).text();
-    const looks = Number(/^controller_runtime_reconcile_time_seconds_count\S* (\d+)/m.exec(metrics)?.[1]);
-    return looks >= 2 * clusters ? true : undefined;
+    const reconciles = Number(/^controller_runtime_reconcile_time_seconds_count\S* (\d+)/m.exec(metrics)?.[1]);
+    return reconciles >= 2 * clusters ? true : undefined;
   };
-  await until("the operator to look at all clusters", hasLooked, { timeoutMillis: 1_200_000, everyMillis });
+  await until("the operator to look at all clusters", hasReconciledAll, { timeoutMillis: 1_200_000, everyMillis });
 }
 
 /** The resources that the operator used during an interval. */
@@ -93,7 +93,7 @@ export function costMeter(operator: ManagedProcess, auditLog: string): () => Cos
   let [cpuBefore, bytesBefore, pidBefore] = [0, 0, operator.pid];
   return () => {
     const { pid } = operator;
-    const [peakBytes, cpu] = usageOf(pid) ?? [0, 0];
+    const [peakBytes, cpu] = readProcessUsage(pid) ?? [0, 0];
     if (pid !== pidBefore) [cpuBefore, pidBefore] = [0, pid];
     const added = Buffer.alloc(fstatSync(log).size - bytesBefore);
     readSync(log, added, { position: bytesBefore });

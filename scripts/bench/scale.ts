@@ -6,11 +6,11 @@ import { parseArgs } from "node:util";
 import { ensureBinaries } from "../../test/cluster/binaries.ts";
 import { run } from "../../test/cluster/run.ts";
 import { bundleOperator, operatorBundle } from "../bundle.ts";
-import { isolated } from "../isolated.ts";
+import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
-import { wholeNumber } from "./arguments.ts";
+import { parsePositiveInteger } from "./arguments.ts";
 import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-figures.ts";
-import { nodeOptionsOf } from "./scale-operator.ts";
+import { readNodeOptions } from "./scale-operator.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const crdPath = "crds/jet-operator.io_jetclusters.yaml";
@@ -34,12 +34,12 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
       profile: { type: "string" },
     },
   });
-  const clusters = wholeNumber("clusters", values.clusters);
+  const clusters = parsePositiveInteger("clusters", values.clusters);
   const common = {
     clusters,
-    jobs: values.jobs === undefined ? 0 : wholeNumber("jobs", values.jobs),
-    memoryMiB: wholeNumber("memory", values.memory),
-    restSeconds: wholeNumber("rest", values.rest),
+    jobs: values.jobs === undefined ? 0 : parsePositiveInteger("jobs", values.jobs),
+    memoryMiB: parsePositiveInteger("memory", values.memory),
+    restSeconds: parsePositiveInteger("rest", values.rest),
     ...(values.profile !== undefined && { profile: resolve(values.profile) }),
   };
   await ensureBinaries(["kubernetes", "etcd"], console.error);
@@ -48,15 +48,15 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
   try {
     const versions = [...(values.against === undefined ? [] : [values.against]), "this checkout"];
     for (const version of versions) {
-      const home = version === "this checkout" ? repository : await checkout(version, directory);
+      const sourceRoot = version === "this checkout" ? repository : await checkout(version, directory);
       const dist = join(directory, "dist");
-      await (home === repository ? bundleOperator(dist) : run(["node", "scripts/build.ts"], { cwd: home }));
-      const program = join(home === repository ? dist : join(home, "dist"), operatorBundle.main);
+      await (sourceRoot === repository ? bundleOperator(dist) : run(["node", "scripts/build.ts"], { cwd: sourceRoot }));
+      const program = join(sourceRoot === repository ? dist : join(sourceRoot, "dist"), operatorBundle.main);
       const task: ScaleTask = {
         ...common,
         program,
-        nodeOptions: nodeOptionsOf(join(home, "Dockerfile")),
-        crd: join(home, crdPath),
+        nodeOptions: readNodeOptions(join(sourceRoot, "Dockerfile")),
+        crd: join(sourceRoot, crdPath),
         figures: join(directory, "figures.json"),
       };
       const phases = await measure(task, signal);
@@ -72,17 +72,20 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
 
 /** Extracts the sources of a commit and links them to the node_modules of this checkout. */
 async function checkout(commit: string, directory: string): Promise<string> {
-  const home = join(directory, "against");
-  mkdirSync(home);
+  const sourceRoot = join(directory, "against");
+  mkdirSync(sourceRoot);
   const archive = join(directory, "against.tar");
   await run(["git", "archive", `--output=${archive}`, commit], { cwd: repository });
-  await run(["tar", "-xf", archive, "-C", home]);
-  symlinkSync(join(repository, "node_modules"), join(home, "node_modules"));
-  return home;
+  await run(["tar", "-xf", archive, "-C", sourceRoot]);
+  symlinkSync(join(repository, "node_modules"), join(sourceRoot, "node_modules"));
+  return sourceRoot;
 }
 
 async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly Phase[]> {
   const program = join(import.meta.dirname, "scale-isolated.ts");
-  await command(isolated([process.execPath, program, JSON.stringify(task)]), { signal, timeoutMillis: 14_400_000 });
+  await command(inNetworkNamespace([process.execPath, program, JSON.stringify(task)]), {
+    signal,
+    timeoutMillis: 14_400_000,
+  });
   return JSON.parse(readFileSync(task.figures, "utf8")) as Phase[];
 }

@@ -3,28 +3,28 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { port } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import { up } from "../../test/cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../../test/cluster/network-split.ts";
 import { until } from "../../test/cluster/run.ts";
-import { engineImages, newestEngine } from "../../test/e2e/engines.ts";
-import { condition, type TestedCluster, testedCluster, throwAway } from "../../test/e2e/jet-clusters.ts";
+import { importEngineImage, newestEngine } from "../../test/e2e/engines.ts";
+import { condition, disposableSpec, type TestedCluster, testedCluster } from "../../test/e2e/jet-clusters.ts";
 import { signalMembers } from "../../test/e2e/member-processes.ts";
 import { startOperatorProcess } from "../../test/e2e/operator-process.ts";
 import { applyDefinitions, removeWithClusters, restrictedNamespace } from "../../test/e2e/operator-release.ts";
-import { releasedSources } from "../../test/images/released-operator.ts";
-import { wholeNumber } from "./arguments.ts";
+import { extractReleasedSources } from "../../test/images/released-operator.ts";
+import { parsePositiveInteger } from "./arguments.ts";
 
 const namespace = "jet-bench-status";
 const size = 3;
 /** The engine removes an unresponsive member after this time. The default is one minute. */
 const heartbeatSeconds = 10;
 /** The operator's polling interval for an idle cluster. A fault may occur just after a poll. */
-const phaseMillis = 10_000;
-const atMost = { timeoutMillis: 240_000, everyMillis: 100 };
+const pollIntervalMillis = 10_000;
+const waitOptions = { timeoutMillis: 240_000, everyMillis: 100 };
 
-interface Mishap {
+interface Fault {
   readonly name: string;
   strike(cluster: TestedCluster): Promise<void>;
   isTold(now: JetCluster): boolean;
@@ -33,18 +33,18 @@ interface Mishap {
 
 const isNotReady = (now: JetCluster) => condition(now, "Ready")?.status !== "True";
 
-const mishaps: readonly Mishap[] = [
+const faults: readonly Fault[] = [
   {
     name: "a member is killed",
-    strike: (cluster) => signalLast(cluster, "SIGKILL"),
+    strike: (cluster) => signalLastMember(cluster, "SIGKILL"),
     isTold: isNotReady,
     mend: async () => undefined,
   },
   {
     name: "a member stands still",
-    strike: (cluster) => signalLast(cluster, "SIGSTOP"),
+    strike: (cluster) => signalLastMember(cluster, "SIGSTOP"),
     isTold: isNotReady,
-    mend: (cluster) => signalLast(cluster, "SIGCONT"),
+    mend: (cluster) => signalLastMember(cluster, "SIGCONT"),
   },
   {
     name: "one member is cut off from the others",
@@ -67,16 +67,16 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
     args: [...argv],
     options: { against: { type: "string" }, rounds: { type: "string", default: "5" } },
   });
-  const rounds = wholeNumber("rounds", values.rounds);
+  const rounds = parsePositiveInteger("rounds", values.rounds);
   const directory = mkdtempSync(join(tmpdir(), "bench-status-"));
   try {
     await up({}, console.error);
     await healNetwork();
-    await engineImages(newestEngine);
+    await importEngineImage(newestEngine);
     await applyDefinitions();
     const versions = [...(values.against === undefined ? [] : [values.against]), "this checkout"];
     for (const version of versions) {
-      if (version !== "this checkout") await releasedSources(version, directory);
+      if (version !== "this checkout") await extractReleasedSources(version, directory);
       const program = version === "this checkout" ? undefined : join(directory, "src/main.ts");
       const seconds = await measure(program, rounds, signal);
       console.log(`\n${version}\n\n| | s until status says so: median | longest |\n|---|---|---|`);
@@ -99,10 +99,10 @@ async function measure(program: string | undefined, rounds: number, signal: Abor
     program === undefined ? undefined : { argv: [process.execPath, program] },
   );
   const cluster = testedCluster(namespace, "orders");
-  const seconds = new Map<string, number[]>(mishaps.map(({ name }) => [name, []]));
+  const seconds = new Map<string, number[]>(faults.map(({ name }) => [name, []]));
   try {
     await cluster.apply({
-      ...throwAway,
+      ...disposableSpec,
       ...{ replicas: size, version: newestEngine, network: { policy: "None" }, losslessRestart: { mode: "Disabled" } },
       resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
       config: {
@@ -115,13 +115,13 @@ async function measure(program: string | undefined, rounds: number, signal: Abor
       },
     });
     for (let round = 0; round < rounds; round++) {
-      for (const { name, strike, isTold, mend } of mishaps) {
+      for (const { name, strike, isTold, mend } of faults) {
         signal.throwIfAborted();
         await cluster.ready(size);
-        await pause(phaseMillis + (phaseMillis * round) / rounds);
+        await pause(pollIntervalMillis + (pollIntervalMillis * round) / rounds);
         await strike(cluster);
         const began = performance.now();
-        await until(name, async () => (isTold(await cluster.read()) ? true : undefined), atMost);
+        await until(name, async () => (isTold(await cluster.read()) ? true : undefined), waitOptions);
         const took = (performance.now() - began) / 1_000;
         seconds.get(name)?.push(took);
         console.error(`${name}: ${took.toFixed(1)} s`);
@@ -135,7 +135,7 @@ async function measure(program: string | undefined, rounds: number, signal: Abor
   return seconds;
 }
 
-async function signalLast(cluster: TestedCluster, name: NodeJS.Signals): Promise<void> {
+async function signalLastMember(cluster: TestedCluster, name: NodeJS.Signals): Promise<void> {
   const sent = async () => (signalMembers((await cluster.pods()).slice(-1), name) ? true : undefined);
   await until(`${name} to a member`, sent, { timeoutMillis: 60_000, everyMillis: 500 });
 }

@@ -1,4 +1,4 @@
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { until } from "../../test/cluster/run.ts";
 import type { EngineClient } from "../../test/e2e/clients.ts";
 import { type JobProgress, type SampleJob, waitForCount } from "../../test/e2e/sample-job.ts";
@@ -18,21 +18,21 @@ export const demoJobs = {
 type DemoJob = keyof typeof demoJobs;
 
 /** The progress of each job, by job name. */
-export type Counted = ReadonlyMap<DemoJob, JobProgress>;
+export type ProgressByJob = ReadonlyMap<DemoJob, JobProgress>;
 
-const patienceMillis = 900_000;
+const countTimeoutMillis = 900_000;
 
 /** Waits until each job has counted 300 more numbers, and prints its progress. */
-export async function countOn(
+export async function waitForJobProgress(
   client: EngineClient,
   jobs: readonly DemoJob[],
-  say: (line: string) => void,
-): Promise<Counted> {
+  print: (line: string) => void,
+): Promise<ProgressByJob> {
   const count = async (job: DemoJob) => {
-    const wanted = { map: demoJobs[job].map, keys, timeoutMillis: patienceMillis };
+    const wanted = { map: demoJobs[job].map, keys, timeoutMillis: countTimeoutMillis };
     const first = await waitForCount(client, { ...wanted, count: 1 });
     const now = await waitForCount(client, { ...wanted, count: first.count + 300 });
-    say(`job "${job}" has counted ${now.count} numbers over ${now.keys} keys; lost or repeated updates: ${now.bad}`);
+    print(`job "${job}" has counted ${now.count} numbers over ${now.keys} keys; lost or repeated updates: ${now.bad}`);
     return [job, now] as const;
   };
   return new Map(await Promise.all(jobs.map(count)));
@@ -42,30 +42,33 @@ export async function countOn(
  * Returns a summary of each job's progress between the two readings.
  * @throws Error if a job did not continue from its earlier position with every update applied exactly once
  */
-export function wentOn(before: Counted, after: Counted): string {
+export function verifyProgress(before: ProgressByJob, after: ProgressByJob): string {
   return [...before]
-    .map(([job, was]) => {
-      const is = after.get(job);
-      if (is?.origin !== was.origin || is.bad !== 0 || is.count <= was.count) {
+    .map(([job, earlier]) => {
+      const later = after.get(job);
+      if (later?.origin !== earlier.origin || later.bad !== 0 || later.count <= earlier.count) {
         throw new Error(`job ${job} restarted from nothing or lost an update: this is a bug, please report it`);
       }
-      return `${job} ${was.count} → ${is.count}`;
+      return `${job} ${earlier.count} → ${later.count}`;
     })
     .join(", ");
 }
 
 /** The job statuses once all jobs are submitted and one is suspended. A stop and start must not change them. */
-const states = "count RUNNING, fixed RUNNING, guarded RUNNING, resting SUSPENDED";
+const expectedStatuses = "count RUNNING, fixed RUNNING, guarded RUNNING, resting SUSPENDED";
 
 /**
  * Waits until the cluster's status reports the expected job statuses, and returns them.
  * @throws Error if it does not do so within two minutes
  */
-export async function untilAllStand(read: () => Promise<JetCluster>): Promise<string> {
-  const stand = async () => {
+export async function waitForJobStatuses(read: () => Promise<JetCluster>): Promise<string> {
+  const matchStatuses = async () => {
     const { status } = await read();
     const seen = (status?.jobs ?? []).map(({ name, id, status: state }) => `${name ?? id} ${state}`);
-    return seen.sort().join(", ") === states ? states : undefined;
+    return seen.sort().join(", ") === expectedStatuses ? expectedStatuses : undefined;
   };
-  return await until(`the jobs to be as expected, ${states}`, stand, { timeoutMillis: 120_000, everyMillis: 1_000 });
+  return await until(`the jobs to be as expected, ${expectedStatuses}`, matchStatuses, {
+    timeoutMillis: 120_000,
+    everyMillis: 1_000,
+  });
 }

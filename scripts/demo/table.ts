@@ -1,25 +1,25 @@
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../../test/cluster/cluster.ts";
 import { connect } from "../../test/cluster/kube-watch.ts";
 import { until } from "../../test/cluster/run.ts";
 
-export interface Seen {
+export interface StatusSummary {
   readonly ready: boolean;
   /** Whether the whole cluster has stopped as the spec requests. */
   readonly suspended: boolean;
   readonly replicas: number;
 }
 
-const patience = { timeoutMillis: 900_000, everyMillis: 1_000 };
+const waitOptions = { timeoutMillis: 900_000, everyMillis: 1_000 };
 const header = row("MEMBERS", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITING FOR");
 
 /**
  * Prints a row whenever the cluster's status changes, until the status satisfies `wanted`.
  * @throws after 15 minutes
  */
-export async function showUntil(
+export async function printStatusUntil(
   { namespace, name }: { readonly namespace: string; readonly name: string },
-  wanted: (seen: Seen) => boolean,
+  wanted: (seen: StatusSummary) => boolean,
   print: (row: string) => void,
 ): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
@@ -30,24 +30,24 @@ export async function showUntil(
     `the JetCluster ${name}`,
     async () => {
       const cluster = (await api.request("GET", path)) as JetCluster;
-      const line = lineOf(cluster);
+      const line = statusRow(cluster);
       if (line !== shown) print(line);
       shown = line;
-      return wanted(seenOf(cluster)) ? true : undefined;
+      return wanted(summarizeStatus(cluster)) ? true : undefined;
     },
-    patience,
+    waitOptions,
   );
 }
 
-function seenOf({ metadata, status }: JetCluster): Seen {
-  const holds = (type: string) =>
+function summarizeStatus({ metadata, status }: JetCluster): StatusSummary {
+  const isConditionTrue = (type: string) =>
     status?.conditions?.some(
       (each) => each.type === type && each.status === "True" && each.observedGeneration === metadata.generation,
     ) ?? false;
-  return { ready: holds("Ready"), suspended: holds("Suspended"), replicas: status?.replicas ?? 0 };
+  return { ready: isConditionTrue("Ready"), suspended: isConditionTrue("Suspended"), replicas: status?.replicas ?? 0 };
 }
 
-function lineOf({ status }: JetCluster): string {
+function statusRow({ status }: JetCluster): string {
   const ready = status?.conditions?.find((condition) => condition.type === "Ready");
   return row(
     String(status?.replicas ?? 0),

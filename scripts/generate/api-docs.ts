@@ -1,4 +1,4 @@
-import { childNames, group, kind, memberServiceName, port, version } from "../../src/api/names.ts";
+import { childNames, group, kind, memberServiceName, port, version } from "../../src/api/jetcluster/names.ts";
 import { jetClusterSchema, printerColumns } from "./crd.ts";
 import type { Output } from "./output.ts";
 import type { Structural } from "./structural.ts";
@@ -19,11 +19,11 @@ function fieldsBelow(schema: Structural, path: string): Field[] {
   });
 }
 
-function typeOf(schema: Structural): string {
+function describeType(schema: Structural): string {
   if (schema["x-kubernetes-int-or-string"]) return "quantity";
   if (schema.enum) return schema.enum.map((value) => `\`${value}\``).join(" or ");
-  if (schema.items) return `list of ${typeOf(schema.items)}`;
-  if (schema.additionalProperties) return `map of ${typeOf(schema.additionalProperties)}`;
+  if (schema.items) return `list of ${describeType(schema.items)}`;
+  if (schema.additionalProperties) return `map of ${describeType(schema.additionalProperties)}`;
   if (schema["x-kubernetes-preserve-unknown-fields"]) return "open object";
   return schema.type ?? "any";
 }
@@ -31,7 +31,7 @@ function typeOf(schema: Structural): string {
 /** Longer patterns are omitted from the table. The field's description explains them instead. */
 const longestPattern = 90;
 
-function accepted(schema: Structural): string {
+function describeValidValues(schema: Structural): string {
   if (schema["x-kubernetes-int-or-string"]) return "such as `10Gi`, `1.5Gi`, `500m`, `2`";
   const { minimum, maximum, minLength, maxLength, maxItems, maxProperties, pattern } = schema;
   const parts = [
@@ -43,12 +43,15 @@ function accepted(schema: Structural): string {
     pattern !== undefined && pattern.length <= longestPattern && `\`${pattern}\``,
     schema["x-kubernetes-list-map-keys"] && `each ${schema["x-kubernetes-list-map-keys"].join(" and ")} once`,
     schema["x-kubernetes-list-type"] === "set" && "each item once",
-    schema.items && !schema.items.properties && accepted(schema.items) && `each: ${accepted(schema.items)}`,
+    schema.items &&
+      !schema.items.properties &&
+      describeValidValues(schema.items) &&
+      `each: ${describeValidValues(schema.items)}`,
   ];
   return parts.filter(Boolean).join("; ");
 }
 
-function defaultOf({ schema, required }: Field): string {
+function describeDefault({ schema, required }: Field): string {
   if (schema.default !== undefined) return `\`${JSON.stringify(schema.default)}\``;
   return required ? "required" : "";
 }
@@ -63,29 +66,29 @@ function table(header: readonly string[], rows: readonly (readonly string[])[]):
 function fieldTable(fields: readonly Field[]): string {
   const rows = fields.map((field) => [
     `\`${field.path}\``,
-    typeOf(field.schema),
-    defaultOf(field),
-    accepted(field.schema),
+    describeType(field.schema),
+    describeDefault(field),
+    describeValidValues(field.schema),
     field.schema.description ?? "",
   ]);
   return table(["Field", "Type", "Default", "Valid values", "Description"], rows);
 }
 
-interface PlacedRule {
+interface FieldRule {
   readonly path: string;
   readonly message: string;
 }
 
-function rulesOf(schema: Structural, path: string): PlacedRule[] {
+function collectRules(schema: Structural, path: string): FieldRule[] {
   const own = (schema["x-kubernetes-validations"] ?? []).map(({ message }) => ({ path, message }));
   const properties = Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
-    rulesOf(child, `${path}.${name}`),
+    collectRules(child, `${path}.${name}`),
   );
-  return [...own, ...properties, ...(schema.items ? rulesOf(schema.items, `${path}[]`) : [])];
+  return [...own, ...properties, ...(schema.items ? collectRules(schema.items, `${path}[]`) : [])];
 }
 
 /** Lists each validation message once, with the fields that it applies to. */
-function ruleList(rules: readonly PlacedRule[]): string {
+function ruleList(rules: readonly FieldRule[]): string {
   if (rules.length === 0) return "";
   const paths = Map.groupBy(rules, ({ message }) => message);
   const lines = [...paths].map(
@@ -96,7 +99,7 @@ function ruleList(rules: readonly PlacedRule[]): string {
 
 function section([name, schema]: readonly [string, Structural]): string {
   const inner = schema.items ? fieldsBelow(schema.items, `${name}[]`) : fieldsBelow(schema, name);
-  const parts = [`### spec.${name}`, schema.description ?? "", fieldTable(inner), ruleList(rulesOf(schema, name))];
+  const parts = [`### spec.${name}`, schema.description ?? "", fieldTable(inner), ruleList(collectRules(schema, name))];
   return parts.filter(Boolean).join("\n\n");
 }
 
@@ -108,7 +111,7 @@ function specPart(spec: Structural): string {
   const top = Object.entries(spec.properties ?? {});
   const direct = top.map(([name, schema]) => ({ path: name, schema, required: false }));
   const ownRules = (spec["x-kubernetes-validations"] ?? []).map(({ message }) => ({ path: "spec", message }));
-  const own = top.filter(([, schema]) => !hasFields(schema)).flatMap(([name, schema]) => rulesOf(schema, name));
+  const own = top.filter(([, schema]) => !hasFields(schema)).flatMap(([name, schema]) => collectRules(schema, name));
   return [
     fieldTable(direct),
     ruleList([...ownRules, ...own]),
@@ -116,7 +119,7 @@ function specPart(spec: Structural): string {
   ].join("\n\n");
 }
 
-function children(): string {
+function childObjectsTable(): string {
   const names = childNames("<name>");
   return table(
     ["Object", "Name"],
@@ -147,7 +150,7 @@ function apiDocs(): string {
     `A ${kind} (\`apiVersion: ${group}/${version}\`, short name \`jet\`) is a namespaced resource with the \`status\` and \`scale\` subresources.`,
     "This page lists every field with its default and its validation rules. `kubectl explain jet.spec --recursive` shows the same fields. Fields are optional unless they are marked as required, and an empty `spec` creates three members. The API server rejects an invalid object immediately, with the messages listed here. For complete manifests, see the [examples](../examples/README.md).",
     `\`\`\`yaml\napiVersion: ${group}/${version}\nkind: ${kind}\nmetadata:\n  name: orders\nspec:\n  replicas: 3\n  resources:\n    requests: {cpu: 500m, memory: 2Gi}\n    limits: {cpu: "2", memory: 2Gi}\n\`\`\``,
-    ruleList(rulesOf(root, "metadata.name")),
+    ruleList(collectRules(root, "metadata.name")),
     "## spec",
     specPart(spec),
     "## status",
@@ -160,7 +163,7 @@ function apiDocs(): string {
     ),
     "## Objects of a cluster",
     "The operator creates these objects, and their names never change. They are deleted with the JetCluster, except for the PVCs, which are kept unless `persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. If an object with one of these names already exists and does not belong to this JetCluster, the operator leaves it alone and reports the conflict in status. An object that has no owner but has the operator's labels for this cluster is adopted.",
-    children(),
+    childObjectsTable(),
   ];
   return `${parts.join("\n\n")}\n`;
 }

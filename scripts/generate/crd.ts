@@ -1,13 +1,13 @@
 import { stringify } from "yaml";
 import { z } from "zod";
-import { keysAgreeWithSpec } from "../../src/api/engine-config.ts";
-import { jetClusterSpec, jetClusterStatus } from "../../src/api/jet-cluster.ts";
-import { maxNameLength, namePattern } from "../../src/api/limits.ts";
-import { group, kind, plural, version } from "../../src/api/names.ts";
+import { maxNameLength, namePattern } from "../../src/api/common/limits.ts";
+import { jetClusterSpec, jetClusterStatus } from "../../src/api/jetcluster/jet-cluster.ts";
+import { group, kind, plural, version } from "../../src/api/jetcluster/names.ts";
+import { ownedKeyAgreementRules } from "../../src/api/jetcluster/spec/engine-config.ts";
 import type { Output } from "./output.ts";
 import { type JsonSchema, type Structural, structural } from "./structural.ts";
 
-const schemaOf = (schema: z.ZodType) =>
+const toStructuralSchema = (schema: z.ZodType) =>
   structural(z.toJSONSchema(schema, { target: "openapi-3.0", io: "input" }) as JsonSchema);
 
 /**
@@ -30,12 +30,12 @@ export function jetClusterSchema(): Structural {
       apiVersion: { type: "string", description: `Always ${group}/${version}.` },
       kind: { type: "string", description: `Always ${kind}.` },
       metadata: { type: "object" },
-      spec: schemaOf(jetClusterSpec),
+      spec: toStructuralSchema(jetClusterSpec),
       // The default prevents kstatus (Flux, Helm) from treating a JetCluster as ready before an operator has reconciled
       // it.
-      status: { ...schemaOf(jetClusterStatus), default: { observedGeneration: -1 } },
+      status: { ...toStructuralSchema(jetClusterStatus), default: { observedGeneration: -1 } },
     },
-    "x-kubernetes-validations": [nameRule, ...keysAgreeWithSpec],
+    "x-kubernetes-validations": [nameRule, ...ownedKeyAgreementRules],
   };
 }
 

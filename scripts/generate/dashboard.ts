@@ -21,8 +21,8 @@ export const dashboardOutputs: readonly Output[] = [
 ];
 
 const source = { type: "prometheus", uid: "$datasource" };
-const clusters = 'namespace=~"$namespace",name=~"$cluster"';
-const members = 'namespace=~"$namespace",jet_operator_io_cluster=~"$cluster"';
+const clusterSelector = 'namespace=~"$namespace",name=~"$cluster"';
+const memberSelector = 'namespace=~"$namespace",jet_operator_io_cluster=~"$cluster"';
 
 interface Query {
   readonly expr: string;
@@ -36,51 +36,55 @@ interface Chart {
   readonly unit?: string;
 }
 
-const cluster = "{{namespace}}/{{name}}";
+const clusterLegend = "{{namespace}}/{{name}}";
 
 const overview: readonly Chart[] = [
   {
     title: "Clusters",
     about: "JetClusters that the operator manages.",
-    queries: [{ expr: `count(jetcluster_info{${clusters}})` }],
+    queries: [{ expr: `count(jetcluster_info{${clusterSelector}})` }],
   },
   {
     title: "Not Ready",
     about: "Clusters whose Ready condition is not True. Run kubectl get jetclusters to see the reason.",
-    queries: [{ expr: `count(jetcluster_condition{condition="Ready",status!="True",${clusters}} == 1) or vector(0)` }],
+    queries: [
+      { expr: `count(jetcluster_condition{condition="Ready",status!="True",${clusterSelector}} == 1) or vector(0)` },
+    ],
   },
   {
     title: "Split or without quorum",
     about: "Clusters whose members disagree about the member list, or whose largest group has no quorum.",
     queries: [
-      { expr: `count(jetcluster_views{${clusters}} > 1 or jetcluster_quorum_margin{${clusters}} < 0) or vector(0)` },
+      {
+        expr: `count(jetcluster_views{${clusterSelector}} > 1 or jetcluster_quorum_margin{${clusterSelector}} < 0) or vector(0)`,
+      },
     ],
   },
   {
     title: "Jobs not running",
     about: "Active streaming jobs whose status is not RUNNING.",
-    queries: [{ expr: `sum(jetcluster_jobs{status!="RUNNING",${clusters}}) or vector(0)` }],
+    queries: [{ expr: `sum(jetcluster_jobs{status!="RUNNING",${clusterSelector}}) or vector(0)` }],
   },
 ];
 
-const ofClusters: readonly Chart[] = [
+const clusterCharts: readonly Chart[] = [
   {
     title: "Ready and desired members",
     about: "If the two differ for long, check status.blockedBy.",
     queries: [
-      { expr: `jetcluster_members_ready{${clusters}}`, legend: `${cluster} ready` },
-      { expr: `jetcluster_members_wanted{${clusters}}`, legend: `${cluster} wanted` },
+      { expr: `jetcluster_members_ready{${clusterSelector}}`, legend: `${clusterLegend} ready` },
+      { expr: `jetcluster_members_wanted{${clusterSelector}}`, legend: `${clusterLegend} wanted` },
     ],
   },
   {
     title: "Quorum margin",
     about: "How many members can fail before jobs can no longer be resumed. Below 0, the quorum is lost.",
-    queries: [{ expr: `jetcluster_quorum_margin{${clusters}}`, legend: cluster }],
+    queries: [{ expr: `jetcluster_quorum_margin{${clusterSelector}}`, legend: clusterLegend }],
   },
   {
     title: "Jobs by status",
     about: "Active streaming jobs.",
-    queries: [{ expr: `sum by (status) (jetcluster_jobs{${clusters}})`, legend: "{{status}}" }],
+    queries: [{ expr: `sum by (status) (jetcluster_jobs{${clusterSelector}})`, legend: "{{status}}" }],
   },
   {
     title: "Size of the last snapshots",
@@ -88,7 +92,7 @@ const ofClusters: readonly Chart[] = [
     unit: "bytes",
     queries: [
       {
-        expr: `sum by (namespace, jet_operator_io_cluster) (com_hazelcast_jet_Metrics_snapshotBytes{${members}})`,
+        expr: `sum by (namespace, jet_operator_io_cluster) (com_hazelcast_jet_Metrics_snapshotBytes{${memberSelector}})`,
         legend: "{{namespace}}/{{jet_operator_io_cluster}}",
       },
     ],
@@ -97,7 +101,9 @@ const ofClusters: readonly Chart[] = [
     title: "Age of the newest archive",
     about: "An archive is saved only when all members stop or restart together.",
     unit: "s",
-    queries: [{ expr: `time() - jetcluster_archive_saved_timestamp_seconds{${clusters}}`, legend: cluster }],
+    queries: [
+      { expr: `time() - jetcluster_archive_saved_timestamp_seconds{${clusterSelector}}`, legend: clusterLegend },
+    ],
   },
   {
     title: "Heap used by members",
@@ -105,14 +111,14 @@ const ofClusters: readonly Chart[] = [
     unit: "percentunit",
     queries: [
       {
-        expr: `com_hazelcast_Metrics_usedHeap{${members}} / com_hazelcast_Metrics_maxHeap{${members}}`,
+        expr: `com_hazelcast_Metrics_usedHeap{${memberSelector}} / com_hazelcast_Metrics_maxHeap{${memberSelector}}`,
         legend: "{{pod}}",
       },
     ],
   },
 ];
 
-const ofOperator: readonly Chart[] = [
+const operatorCharts: readonly Chart[] = [
   {
     title: "Reconciles",
     about: "Reconciles by result. The error rate should stay at 0.",
@@ -159,17 +165,17 @@ const ofOperator: readonly Chart[] = [
   },
 ];
 
-const targetOf = ({ expr, legend = "" }: Query) => new DataqueryBuilder().expr(expr).legendFormat(legend);
+const queryTarget = ({ expr, legend = "" }: Query) => new DataqueryBuilder().expr(expr).legendFormat(legend);
 
 function stat({ title, about, queries }: Chart) {
   const panel = new StatBuilder().title(title).description(about).datasource(source).height(4).span(6);
-  for (const query of queries) panel.withTarget(targetOf(query));
+  for (const query of queries) panel.withTarget(queryTarget(query));
   return panel;
 }
 
 function timeSeries({ title, about, queries, unit = "short" }: Chart) {
   const panel = new TimeSeriesBuilder().title(title).description(about).datasource(source).unit(unit).height(8).span(8);
-  for (const query of queries) panel.withTarget(targetOf(query));
+  for (const query of queries) panel.withTarget(queryTarget(query));
   return panel;
 }
 
@@ -179,7 +185,7 @@ function labelValues(name: string, label: string, query: string) {
 }
 
 function dashboard() {
-  const made = new DashboardBuilder("Hazelcast Jet clusters")
+  const builder = new DashboardBuilder("Hazelcast Jet clusters")
     .uid("jet-operator")
     .description("JetClusters, and the operator that manages them.")
     .tags(["hazelcast", "jet-operator"])
@@ -188,10 +194,10 @@ function dashboard() {
     .withVariable(new DatasourceVariableBuilder("datasource").label("Prometheus").type("prometheus"))
     .withVariable(labelValues("namespace", "Namespace", "label_values(jetcluster_info, namespace)"))
     .withVariable(labelValues("cluster", "Cluster", 'label_values(jetcluster_info{namespace=~"$namespace"}, name)'));
-  for (const chart of overview) made.withPanel(stat(chart));
-  made.withRow(new RowBuilder("Clusters"));
-  for (const chart of ofClusters) made.withPanel(timeSeries(chart));
-  made.withRow(new RowBuilder("Operator"));
-  for (const chart of ofOperator) made.withPanel(timeSeries(chart));
-  return made.build();
+  for (const chart of overview) builder.withPanel(stat(chart));
+  builder.withRow(new RowBuilder("Clusters"));
+  for (const chart of clusterCharts) builder.withPanel(timeSeries(chart));
+  builder.withRow(new RowBuilder("Operator"));
+  for (const chart of operatorCharts) builder.withPanel(timeSeries(chart));
+  return builder.build();
 }

@@ -10,33 +10,36 @@ import type { Output } from "./output.ts";
 export const digestsFile = "scripts/generate/digests.json";
 
 /** Whether the file and its inputs are unchanged since the file was generated. */
-export function matchesDigest(output: Output, top: string): boolean {
-  return existsSync(join(top, output.file)) && readDigests(top)[output.file] === digest(output, top);
+export function matchesDigest(output: Output, repositoryRoot: string): boolean {
+  return (
+    existsSync(join(repositoryRoot, output.file)) &&
+    readDigests(repositoryRoot)[output.file] === digest(output, repositoryRoot)
+  );
 }
 
-export function recordDigest(output: Output, top: string): void {
-  const digests = { ...readDigests(top), [output.file]: digest(output, top) };
-  writeFileSync(join(top, digestsFile), `${JSON.stringify(digests, undefined, 2)}\n`);
+export function recordDigest(output: Output, repositoryRoot: string): void {
+  const digests = { ...readDigests(repositoryRoot), [output.file]: digest(output, repositoryRoot) };
+  writeFileSync(join(repositoryRoot, digestsFile), `${JSON.stringify(digests, undefined, 2)}\n`);
 }
 
-function readDigests(top: string): Record<string, string> {
-  return JSON.parse(readFileSync(join(top, digestsFile), "utf8")) as Record<string, string>;
+function readDigests(repositoryRoot: string): Record<string, string> {
+  return JSON.parse(readFileSync(join(repositoryRoot, digestsFile), "utf8")) as Record<string, string>;
 }
 
-function digest({ file, inputs = [] }: Output, top: string): string {
+function digest({ file, inputs = [] }: Output, repositoryRoot: string): string {
   const hash = createHash("sha256");
-  for (const path of [file, ...inputs].flatMap((input) => filesBelow(input, top))) {
+  for (const path of [file, ...inputs].flatMap((input) => filesBelow(input, repositoryRoot))) {
     hash
       .update(`${path}\0`)
-      .update(readFileSync(join(top, path)))
+      .update(readFileSync(join(repositoryRoot, path)))
       .update("\0");
   }
   return hash.digest("hex");
 }
 
 /** Hidden files are left out, because editors and file managers create them. */
-function filesBelow(path: string, top: string): string[] {
-  if (!statSync(join(top, path)).isDirectory()) return [path];
-  const names = readdirSync(join(top, path)).filter((name) => !name.startsWith("."));
-  return names.sort().flatMap((name) => filesBelow(`${path}/${name}`, top));
+function filesBelow(path: string, repositoryRoot: string): string[] {
+  if (!statSync(join(repositoryRoot, path)).isDirectory()) return [path];
+  const names = readdirSync(join(repositoryRoot, path)).filter((name) => !name.startsWith("."));
+  return names.sort().flatMap((name) => filesBelow(`${path}/${name}`, repositoryRoot));
 }

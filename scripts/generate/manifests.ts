@@ -9,11 +9,11 @@ const inputs = ["charts/jet-operator", "scripts/generate/manifests.ts"];
 
 /** The manifests for installing without Helm. Helm renders them from the chart with the values in its `ci/` folder. */
 export const manifestOutputs: readonly Output[] = [
-  { file: "manifests/install.yaml", content: () => rendered("cluster-wide"), inputs },
-  { file: "manifests/install-namespaced.yaml", content: () => rendered("namespaced"), inputs },
+  { file: "manifests/install.yaml", content: () => renderChart("cluster-wide"), inputs },
+  { file: "manifests/install-namespaced.yaml", content: () => renderChart("namespaced"), inputs },
 ];
 
-async function rendered(values: string): Promise<string> {
+async function renderChart(values: string): Promise<string> {
   const yaml = await helm([
     "template",
     "jet-operator",

@@ -9,21 +9,25 @@ import type { Output } from "./output.ts";
 export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.38.0", console.log);
 /** The oldest supported engine. Classes that link against it also link against all newer ones. */
 const engine = "com.hazelcast.jet:hazelcast-jet:4.5.4";
-const top = join(import.meta.dirname, "../..");
+const repositoryRoot = join(import.meta.dirname, "../..");
 
 /** The compiled classes are kept in the repository, so that the operator can be built without Java. */
 export const memberClassesOutputs: readonly Output[] = [
   // Members get these classes from their ConfigMap.
-  classesOutput("src/member/jetoperator", "src/core/desired/member-classes.json"),
+  classesOutput("src/member/jetoperator", "src/jetcluster/core/desired/pod/member-classes.json"),
   // This class is part of an init container's command.
-  classesOutput("src/member/download", "src/core/desired/downloader-class.json"),
+  classesOutput("src/member/download", "src/jetcluster/core/desired/pod/downloader-class.json"),
 ];
 
 function classesOutput(sources: string, file: string): Output {
-  return { file, content: () => compiled(join(top, sources)), inputs: [sources, "scripts/generate/member-classes.ts"] };
+  return {
+    file,
+    content: () => compileClasses(join(repositoryRoot, sources)),
+    inputs: [sources, "scripts/generate/member-classes.ts"],
+  };
 }
 
-async function compiled(sources: string): Promise<string> {
+async function compileClasses(sources: string): Promise<string> {
   const classes = mkdtempSync(join(tmpdir(), "jet-member-classes-"));
   try {
     const [ecj, api] = [await memberCompiler(), await mavenArtifact(engine, console.log)];

@@ -1,5 +1,5 @@
 import { Registry } from "prom-client";
-import { createClusterMetrics } from "../../src/observability/cluster-metrics.ts";
+import { createClusterMetrics } from "../../src/jetcluster/metrics/cluster-metrics.ts";
 import { createMetrics } from "../../src/observability/metrics.ts";
 import type { Output } from "./output.ts";
 

@@ -49,7 +49,7 @@ export interface JsonSchema {
   readonly [keyword: string]: unknown;
 }
 
-const kept: readonly (keyof Structural)[] = [
+const copiedKeywords: readonly (keyof Structural)[] = [
   "type",
   "description",
   "format",
@@ -71,8 +71,8 @@ const kept: readonly (keyof Structural)[] = [
   "x-kubernetes-list-map-keys",
   "x-kubernetes-map-type",
 ];
-const known = new Set<string>([
-  ...kept,
+const knownKeywords = new Set<string>([
+  ...copiedKeywords,
   "properties",
   "additionalProperties",
   "items",
@@ -86,20 +86,20 @@ const known = new Set<string>([
  * @throws NotStructural
  */
 export function structural(schema: JsonSchema, path = "$"): Structural {
-  for (const keyword of Object.keys(schema)) if (!known.has(keyword)) throw new NotStructural(path, keyword);
+  for (const keyword of Object.keys(schema)) if (!knownKeywords.has(keyword)) throw new NotStructural(path, keyword);
   // Only opaque values may be null. Our own fields are omitted instead.
   const intOrString = schema["x-kubernetes-int-or-string"] === true;
   const open = intOrString || schema["x-kubernetes-preserve-unknown-fields"] === true;
   if (schema["nullable"] && !open) throw new NotStructural(path, "nullable");
   if (schema.anyOf !== undefined && !intOrString) throw new NotStructural(path, "anyOf");
   const result: Structural = {};
-  for (const keyword of kept) {
+  for (const keyword of copiedKeywords) {
     if (schema[keyword] !== undefined) Object.assign(result, { [keyword]: schema[keyword] });
   }
   if (intOrString) delete result.type;
-  if (result.type === "integer") integer(result);
-  children(schema, result, path);
-  if (isEmptyObject(result.default)) result.default = defaultsOf(result);
+  if (result.type === "integer") setIntegerFormat(result);
+  convertChildren(schema, result, path);
+  if (isEmptyObject(result.default)) result.default = propertyDefaults(result);
   return result;
 }
 
@@ -111,20 +111,20 @@ function isEmptyObject(value: unknown): boolean {
  * Collects the defaults of an object's properties. The API server validates a default as written, before it applies
  * nested defaults.
  */
-function defaultsOf({ properties = {} }: Structural): Record<string, unknown> {
+function propertyDefaults({ properties = {} }: Structural): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(properties).flatMap(([name, child]) => (child.default === undefined ? [] : [[name, child.default]])),
   );
 }
 
 /** Replaces zod's implicit safe-integer bounds with the integer format that the API server expects. */
-function integer(node: Structural): void {
+function setIntegerFormat(node: Structural): void {
   if (node.minimum === Number.MIN_SAFE_INTEGER) delete node.minimum;
   if (node.maximum === Number.MAX_SAFE_INTEGER) delete node.maximum;
   node.format = node.maximum !== undefined && node.maximum < 2 ** 31 ? "int32" : "int64";
 }
 
-function children(schema: JsonSchema, result: Structural, path: string): void {
+function convertChildren(schema: JsonSchema, result: Structural, path: string): void {
   const properties = Object.entries(schema.properties ?? {});
   if (properties.length > 0) {
     result.properties = Object.fromEntries(

@@ -26,11 +26,11 @@ export async function packageChart({ repository, digest }: Image, output: string
     values.setIn(["image", "repository"], repository);
     values.setIn(["image", "digest"], digest);
     writeFileSync(join(chart, "values.yaml"), String(values));
-    const said = await run(["helm", "package", chart, `--destination=${work}`]);
-    const made = said.slice(said.lastIndexOf(": ") + 2).trim();
+    const helmOutput = await run(["helm", "package", chart, `--destination=${work}`]);
+    const packaged = helmOutput.slice(helmOutput.lastIndexOf(": ") + 2).trim();
     // Rename the archive, because Helm's file name would collide with that of the npm package.
-    const file = join(output, basename(made).replace("jet-operator-", "jet-operator-chart-"));
-    cpSync(made, file);
+    const file = join(output, basename(packaged).replace("jet-operator-", "jet-operator-chart-"));
+    cpSync(packaged, file);
     const rendered = await run([
       "helm",
       "template",

@@ -5,7 +5,7 @@ import { command } from "../stages.ts";
 
 const repositoryRoot = join(import.meta.dirname, "../..");
 
-export interface Wanted {
+export interface ImageBuild {
   /** The image reference, including its tag. */
   readonly image: string;
   /** A comma-separated list such as `linux/amd64,linux/arm64`. */
@@ -15,7 +15,7 @@ export interface Wanted {
 
 /** A program that builds the Dockerfile for several platforms and pushes one image index. */
 export interface Builder {
-  commands(wanted: Wanted, digestFile: string): readonly (readonly string[])[];
+  commands(imageBuild: ImageBuild, digestFile: string): readonly (readonly string[])[];
   digestIn(text: string): string;
 }
 
@@ -51,11 +51,11 @@ export const builders: Readonly<Record<string, Builder>> = { docker, buildah };
  * @returns the digest of the image in the registry
  * @throws StageFailed if a command fails; its output has already been printed
  */
-export async function pushImage(builder: Builder, wanted: Wanted): Promise<string> {
+export async function pushImage(builder: Builder, imageBuild: ImageBuild): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "release-"));
   const digestFile = join(folder, "digest");
   try {
-    for (const argv of builder.commands(wanted, digestFile)) await command(argv);
+    for (const argv of builder.commands(imageBuild, digestFile)) await command(argv);
     return builder.digestIn(readFileSync(digestFile, "utf8"));
   } finally {
     rmSync(folder, { recursive: true, force: true });

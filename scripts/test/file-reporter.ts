@@ -3,7 +3,7 @@ import type { Reporter, TestCase, TestModule } from "vitest/node";
 import type { FileResult, RunReport } from "./results.ts";
 
 /** The part of a test file's result that is used here. */
-export interface EndedFile {
+export interface FinishedFile {
   readonly relativeModuleId: string;
   readonly children: { allTests(): Iterable<Pick<TestCase, "fullName" | "result" | "diagnostic">> };
   diagnostic(): { readonly duration: number };
@@ -48,7 +48,7 @@ export class FileReporter implements Reporter {
  * Converts the result of a test file. A file that failed as a whole counts as one failed test. A test that did not run
  * also counts as failed, because skipping tests is not allowed.
  */
-export function fileResult(ended: EndedFile): FileResult {
+export function fileResult(ended: FinishedFile): FileResult {
   const tests = [...ended.children.allTests()].map((test) => ({
     name: test.fullName.replaceAll(" > ", " "),
     passed: test.result().state === "passed",

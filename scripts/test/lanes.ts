@@ -7,7 +7,7 @@ const { JET_CLUSTER: onlyCluster, JET_TEST_LANES: laneCount = "2" } = process.en
 const allLanes = onlyCluster === undefined ? ["a", "c", "e"].slice(0, Number(laneCount)) : [onlyCluster];
 
 /** Returns the lane's spare cluster, which is used by tests that damage or stop a cluster. */
-const spareOf = (lane: string) => ({ c: "d", d: "d", e: "f", f: "f" })[lane] ?? "b";
+const spareClusterFor = (lane: string) => ({ c: "d", d: "d", e: "f", f: "f" })[lane] ?? "b";
 
 /**
  * Runs `work` with an empty Kubernetes cluster for each lane that has a file to run, and stops the clusters afterwards.
@@ -15,7 +15,7 @@ const spareOf = (lane: string) => ({ c: "d", d: "d", e: "f", f: "f" })[lane] ?? 
  */
 export async function withLanes(fileCount: number, signal: AbortSignal, work: () => Promise<void>): Promise<void> {
   const lanes = allLanes.slice(0, fileCount);
-  const clusters = [...new Set([...lanes, ...lanes.map(spareOf)])];
+  const clusters = [...new Set([...lanes, ...lanes.map(spareClusterFor)])];
   try {
     await forEachCluster(clusters, ["down", "--purge"], signal);
     await forEachCluster(lanes, ["up"], signal);

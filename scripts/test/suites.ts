@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isolated } from "../isolated.ts";
+import { inNetworkNamespace } from "../isolated.ts";
 import { command, StageFailed } from "../stages.ts";
 import { countTests, type FileResult, readReport } from "./results.ts";
 import type { Suite } from "./tiers.ts";
@@ -44,10 +44,11 @@ async function runVitest(suite: Suite, options: SuiteOptions): Promise<SuiteRun>
   const argv = ["vitest", "run", "--project", suite, ...options.files];
   const env = { ...options.env, JET_TEST_REPORT: report };
   try {
-    const failure = await command(options.isolated ? isolated(argv) : argv, { ...options, env, name: suite }).then(
-      () => undefined,
-      asStageFailure,
-    );
+    const failure = await command(options.isolated ? inNetworkNamespace(argv) : argv, {
+      ...options,
+      env,
+      name: suite,
+    }).then(() => undefined, asStageFailure);
     const { ended, files } = readReport(report);
     if (!ended) return { files, failure: failure ?? new StageFailed(`${suite}: the tests did not run to their end`) };
     // The caller reports failed tests. Vitest also fails for errors that belong to no test, such as an unhandled rejection.

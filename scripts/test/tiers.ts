@@ -11,7 +11,7 @@ import { join } from "node:path";
 export type Tier = "quick" | "cluster" | "full";
 export type Suite = "unit" | "sim" | "integration" | "e2e";
 
-const top = join(import.meta.dirname, "../..");
+const repositoryRoot = join(import.meta.dirname, "../..");
 
 const paths = (suite: Suite, names: readonly string[]) => names.map((name) => `test/${suite}/${name}.test.ts`);
 
@@ -63,7 +63,7 @@ export function tierOf(file: string): Tier {
 
 /** Returns all test files of a suite, as paths relative to the repository root. */
 export function testFiles(suite: Suite): string[] {
-  return readdirSync(join(top, "test", suite), { recursive: true, encoding: "utf8" })
+  return readdirSync(join(repositoryRoot, "test", suite), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".test.ts"))
     .map((name) => `test/${suite}/${name}`)
     .sort();
@@ -71,5 +71,5 @@ export function testFiles(suite: Suite): string[] {
 
 /** Whether an end-to-end file uses the engine that `JET_TEST_ENGINES` names. The others need to run only once. */
 export function dependsOnEngine(file: string): boolean {
-  return readFileSync(join(top, file), "utf8").includes("testedEngines");
+  return readFileSync(join(repositoryRoot, file), "utf8").includes("testedEngines");
 }

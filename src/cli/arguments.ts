@@ -1,9 +1,9 @@
 import { parseArgs } from "node:util";
-import { maxNameLength, namePattern } from "../api/limits.ts";
+import { maxNameLength, namePattern } from "../api/common/limits.ts";
 import type { Command, Option, Options } from "./command.ts";
 import { UsageError } from "./errors.ts";
 
-const target = {
+const targetOptions = {
   namespace: { type: "string", short: "n", value: "NAMESPACE", about: "namespace; default: that of the context" },
   context: { type: "string", value: "CONTEXT", about: "context of the kubeconfig" },
   kubeconfig: { type: "string", value: "FILE", about: "kubeconfig; default: as kubectl" },
@@ -13,20 +13,20 @@ const output = { type: "string", short: "o", value: "json", about: "JSON, for pr
 const help = { type: "boolean", short: "h", about: "this text" } as const satisfies Option;
 
 /** Options that may also precede the command name, provided that the command accepts them. */
-const everywhere = { ...target, "all-namespaces": allNamespaces, output, help };
+const globalOptions = { ...targetOptions, "all-namespaces": allNamespaces, output, help };
 
 /** Returns all options that a command accepts, in the order in which its help lists them. */
-export function optionsOf({ options, takes }: Command): Options {
+export function commandOptions({ options, takes }: Command): Options {
   return {
     ...options,
-    ...(takes.target !== false && target),
+    ...(takes.target !== false && targetOptions),
     ...(takes.allNamespaces && { "all-namespaces": allNamespaces }),
     ...(takes.json && { output }),
     help,
   };
 }
 
-export interface Parsed {
+export interface ParsedArguments {
   /** Undefined if no command was given, with or without `--help`. */
   readonly command: Command | undefined;
   readonly words: readonly string[];
@@ -37,14 +37,14 @@ export interface Parsed {
  * Parses the command line.
  * @throws UsageError that names the invalid argument and the valid alternatives
  */
-export function parseCall(argv: readonly string[], commands: readonly Command[]): Parsed {
-  const positionals = tokensOf(argv, everywhere).filter((token) => token.kind === "positional");
+export function parseArguments(argv: readonly string[], commands: readonly Command[]): ParsedArguments {
+  const positionals = tokenize(argv, globalOptions).filter((token) => token.kind === "positional");
   const [first] = positionals;
-  if (!first) return { command: undefined, words: [], given: givenOf(argv, everywhere).given };
-  const subcommands = subcommandsOf(first.value, commands);
+  if (!first) return { command: undefined, words: [], given: parseTokens(argv, globalOptions).given };
+  const subcommands = findSubcommands(first.value, commands);
   const last = subcommands.length > 0 ? positionals[1] : first;
   if (!last) {
-    const { given } = givenOf(argv, everywhere);
+    const { given } = parseTokens(argv, globalOptions);
     if (given["help"]) return { command: undefined, words: [], given };
     throw new UsageError(`${first.value}: a subcommand is missing; accepted are ${commandNames(subcommands)}`);
   }
@@ -53,41 +53,41 @@ export function parseCall(argv: readonly string[], commands: readonly Command[])
   if (!command) {
     throw new UsageError(`command "${name}": accepted are ${commandNames(last === first ? commands : subcommands)}`);
   }
-  const before = givenOf(argv.slice(0, last.index), optionsOf(command)).given;
-  const { given, words } = givenOf(argv.slice(last.index + 1), optionsOf(command));
-  const twice = Object.keys(before).find((each) => given[each] !== undefined);
-  if (twice !== undefined) throw new UsageError(`--${twice}: given twice; once is accepted`);
+  const before = parseTokens(argv.slice(0, last.index), commandOptions(command)).given;
+  const { given, words } = parseTokens(argv.slice(last.index + 1), commandOptions(command));
+  const duplicate = Object.keys(before).find((each) => given[each] !== undefined);
+  if (duplicate !== undefined) throw new UsageError(`--${duplicate}: given twice; once is accepted`);
   const all = { ...before, ...given };
   // Show the help even if the positional arguments are invalid.
-  if (all["help"] !== true) checkWords(command, words);
+  if (all["help"] !== true) checkPositionals(command, words);
   return { command, words, given: all };
 }
 
 /** Returns the two-word commands whose first word is `group`, such as `backup list`. */
-export function subcommandsOf(group: string, commands: readonly Command[]): Command[] {
+export function findSubcommands(group: string, commands: readonly Command[]): Command[] {
   return commands.filter(({ name }) => name.startsWith(`${group} `));
 }
 
 const commandNames = (commands: readonly Command[]) => commands.map(({ name }) => name).join(", ");
 
-function tokensOf(argv: readonly string[], options: Options) {
+function tokenize(argv: readonly string[], options: Options) {
   const known = Object.fromEntries(
     Object.entries(options).map(([name, { type, short }]) => [name, { type, ...(short !== undefined && { short }) }]),
   );
   return parseArgs({ args: [...argv], options: known, strict: false, allowPositionals: true, tokens: true }).tokens;
 }
 
-function givenOf(argv: readonly string[], options: Options): Pick<Parsed, "words" | "given"> {
+function parseTokens(argv: readonly string[], options: Options): Pick<ParsedArguments, "words" | "given"> {
   const words: string[] = [];
   const given: Record<string, string | true> = {};
-  for (const token of tokensOf(argv, options)) {
+  for (const token of tokenize(argv, options)) {
     if (token.kind === "positional") words.push(token.value);
     if (token.kind !== "option") continue;
     const { name, rawName } = token;
     const option = Object.hasOwn(options, name) ? options[name] : undefined;
-    if (!option) throw new UsageError(`${rawName}: unknown; accepted are ${namesOf(options)}`);
+    if (!option) throw new UsageError(`${rawName}: unknown; accepted are ${formatOptionNames(options)}`);
     if (given[name] !== undefined) throw new UsageError(`${rawName}: given twice; once is accepted`);
-    given[name] = givenValue(option, token);
+    given[name] = parseOptionValue(option, token);
   }
   return { words, given };
 }
@@ -98,7 +98,10 @@ interface OptionToken {
   readonly inlineValue?: boolean | undefined;
 }
 
-function givenValue({ type, value: wanted }: Option, { rawName, value, inlineValue }: OptionToken): string | true {
+function parseOptionValue(
+  { type, value: wanted }: Option,
+  { rawName, value, inlineValue }: OptionToken,
+): string | true {
   if (type === "boolean") {
     if (value !== undefined) throw new UsageError(`${rawName}=${value}: ${rawName} without a value is accepted`);
     return true;
@@ -110,13 +113,13 @@ function givenValue({ type, value: wanted }: Option, { rawName, value, inlineVal
   return text;
 }
 
-function namesOf(options: Options): string {
+function formatOptionNames(options: Options): string {
   return Object.entries(options)
     .map(([name, { short }]) => (short === undefined ? `--${name}` : `-${short}, --${name}`))
     .join("; ");
 }
 
-function checkWords({ name, words: wanted }: Command, words: readonly string[]): void {
+function checkPositionals({ name, words: wanted }: Command, words: readonly string[]): void {
   const missing = wanted.find((word, index) => word.needed && words[index] === undefined);
   if (missing) throw new UsageError(`${name}: ${missing.name} is missing`);
   const extra = wanted.at(-1)?.many ? undefined : words[wanted.length];
@@ -130,7 +133,7 @@ function checkWords({ name, words: wanted }: Command, words: readonly string[]):
  * `jetcluster.jet-operator.io/orders`.
  * @throws UsageError
  */
-export function clusterName(word: string): string {
+export function parseClusterName(word: string): string {
   const name = word.replace(/^(jet|jetclusters?(\.jet-operator\.io)?)\//, "");
   if (name.length <= maxNameLength && new RegExp(namePattern).test(name)) return name;
   throw new UsageError(
@@ -150,8 +153,8 @@ export function checkOutput(given: string | undefined): void {
 }
 
 /** @throws UsageError */
-export function wholeNumber(flag: string, text: string, least: number, most: number): number {
+export function parseIntegerFlag(flag: string, text: string, min: number, max: number): number {
   const number = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
-  if (number >= least && number <= most) return number;
-  throw new UsageError(`--${flag} "${text}": a whole number from ${least} to ${most} is accepted`);
+  if (number >= min && number <= max) return number;
+  throw new UsageError(`--${flag} "${text}": a whole number from ${min} to ${max} is accepted`);
 }

@@ -1,7 +1,7 @@
-import type { Condition, JetCluster } from "../api/jet-cluster.ts";
+import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { ApiError, NotFoundError } from "../kube/errors.ts";
 import { resources } from "../kube/objects.ts";
-import { clusterName } from "./arguments.ts";
+import { parseClusterName } from "./arguments.ts";
 import { Refused } from "./errors.ts";
 import type { Session } from "./session.ts";
 
@@ -10,7 +10,7 @@ const resource = resources.jetClusters;
 /** Returns `namespace/name`. Kubernetes validates both parts, so the result is safe to print. */
 export const namespacedName = ({ metadata }: JetCluster) => `${metadata.namespace}/${metadata.name}`;
 
-export function conditionOf({ status }: JetCluster, type: string): Condition | undefined {
+export function findCondition({ status }: JetCluster, type: string): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
@@ -19,17 +19,17 @@ export function conditionOf({ status }: JetCluster, type: string): Condition | u
  * @throws UsageError if the name is invalid, Refused if the JetCluster does not exist, or an error of the API server
  */
 export async function readCluster({ client, namespace }: Session, word: string): Promise<JetCluster> {
-  const name = clusterName(word);
+  const name = parseClusterName(word);
   try {
     return await client.get<JetCluster>({ resource, namespace, name });
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
-    const others = await namesIn(client, namespace);
+    const others = await describeExistingClusters(client, namespace);
     throw new Refused(`JetCluster "${name}" not found in namespace ${namespace}${others}`);
   }
 }
 
-async function namesIn(client: Session["client"], namespace: string): Promise<string> {
+async function describeExistingClusters(client: Session["client"], namespace: string): Promise<string> {
   const { items } = await client.list<JetCluster>(resource, { namespace });
   const names = items.slice(0, 20).map(({ metadata }) => metadata.name);
   return `: there ${names.length === 0 ? "is none" : `${items.length === 1 ? "is" : "are"} ${names.join(", ")}`}${items.length > names.length ? ", …" : ""}`;
@@ -39,7 +39,7 @@ async function namesIn(client: Session["client"], namespace: string): Promise<st
  * Returns the named JetCluster. Without a name, returns all JetClusters of the namespace or of all namespaces.
  * @throws the same errors as `readCluster`
  */
-export async function clustersOf(
+export async function selectClusters(
   session: Session,
   { words: [word], allNamespaces }: { readonly words: readonly string[]; readonly allNamespaces: boolean },
 ): Promise<JetCluster[]> {
@@ -52,15 +52,15 @@ export async function clustersOf(
  * Returns the message for a failed API request, or undefined if the error is not an API error and so indicates a bug in
  * this program.
  */
-export function failureText(error: unknown): string | undefined {
+export function apiErrorMessage(error: unknown): string | undefined {
   if (!(error instanceof ApiError)) return undefined;
   // A 404 response without a Status object means that the API server does not serve this path.
-  if (error.status === 404 && error.reason === "") return missingText(error.request);
+  if (error.status === 404 && error.reason === "") return missingResourceMessage(error.request);
   return `the API server refused it: ${error.said === "" ? error.message : error.said}`;
 }
 
 /** @param request the method and path of a request for a resource that the API server does not serve */
-function missingText(request: string): string {
+function missingResourceMessage(request: string): string {
   const [, version = "", kind = ""] = /\/apis\/([^/]+\/[^/]+)\/(?:namespaces\/[^/]+\/)?([a-z]+)/.exec(request) ?? [];
   return kind === "" || kind === resource.plural
     ? "this Kubernetes cluster has no JetClusters: the operator's CustomResourceDefinition is not installed"

@@ -11,7 +11,7 @@ export interface Option {
 
 export type Options = Readonly<Record<string, Option>>;
 
-type Given<O extends Options> = {
+type OptionValues<O extends Options> = {
   readonly [Name in keyof O]?: O[Name]["type"] extends "boolean"
     ? true
     : "boolean" extends O[Name]["type"]
@@ -20,7 +20,7 @@ type Given<O extends Options> = {
 };
 
 /** A positional argument. */
-export interface Word {
+export interface Positional {
   readonly name: string;
   readonly needed: boolean;
   /** The argument may be repeated. Only valid for the last argument. */
@@ -28,9 +28,9 @@ export interface Word {
 }
 
 /** One invocation of a command, validated as far as is possible without the API server. */
-export interface Call<O extends Options = Options> {
+export interface Invocation<O extends Options = Options> {
   readonly words: readonly string[];
-  readonly given: Given<O>;
+  readonly given: OptionValues<O>;
   readonly allNamespaces: boolean;
   /** True for `-o json`. */
   readonly json: boolean;
@@ -50,13 +50,13 @@ export interface Command<O extends Options = Options> {
   readonly about: string;
   /** Additional lines of help text. */
   readonly details?: string;
-  readonly words: readonly Word[];
+  readonly words: readonly Positional[];
   readonly options: O;
   readonly examples: readonly string[];
   /** Which of the shared options the command accepts. */
   readonly takes: { readonly allNamespaces?: true; readonly json?: true; readonly target?: false };
   /** @returns the exit code */
-  run(call: Call<O>): Promise<number>;
+  run(invocation: Invocation<O>): Promise<number>;
 }
 
 /** Erases the command's option types, so that all commands fit into one list. */

@@ -1,5 +1,5 @@
-import { optionsOf } from "./arguments.ts";
-import type { Command, Option, Word } from "./command.ts";
+import { commandOptions } from "./arguments.ts";
+import type { Command, Option, Positional } from "./command.ts";
 
 /** Shown at the end of the plugin's help and of docs/kubectl-jet.md. */
 export const exitCodes = [
@@ -9,7 +9,7 @@ export const exitCodes = [
   [3, "`why`, `plan`: something stands in the way"],
 ] as const;
 
-export function overview(commands: readonly Command[]): string {
+export function formatOverviewHelp(commands: readonly Command[]): string {
   const width = Math.max(...commands.map(({ name }) => name.length));
   return `Usage: kubectl jet COMMAND [NAME] [options]
 
@@ -22,13 +22,13 @@ Exit codes:
 ${exitCodes.map(([code, meaning]) => `  ${code}  ${meaning}\n`).join("")}`;
 }
 
-export function helpOf(command: Command): string {
+export function formatCommandHelp(command: Command): string {
   const { name, about, details, words, examples } = command;
-  const options = Object.entries(optionsOf(command)).map(
-    ([long, option]) => [flagOf(long, option), option.about] as const,
+  const options = Object.entries(commandOptions(command)).map(
+    ([long, option]) => [formatFlag(long, option), option.about] as const,
   );
   const width = Math.max(...options.map(([flag]) => flag.length));
-  return `Usage: ${["kubectl jet", name, ...words.map(wordText), "[options]"].join(" ")}
+  return `Usage: ${["kubectl jet", name, ...words.map(formatPositional), "[options]"].join(" ")}
 
 ${about[0]?.toUpperCase()}${about.slice(1)}.
 ${details === undefined ? "" : `\n${details}\n`}
@@ -38,11 +38,11 @@ Examples:
 ${examples.map((example) => `  ${example}\n`).join("")}`;
 }
 
-function wordText({ name, needed, many }: Word): string {
+function formatPositional({ name, needed, many }: Positional): string {
   return `${needed ? name : `[${name}]`}${many ? " …" : ""}`;
 }
 
-function flagOf(long: string, { short, value }: Option): string {
+function formatFlag(long: string, { short, value }: Option): string {
   const flag = `${short === undefined ? "    " : `-${short}, `}--${long}`;
   return value === undefined ? flag : `${flag} ${value}`;
 }

@@ -6,7 +6,7 @@ import { UsageError } from "./errors.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-const podToken = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+const serviceAccountTokenPath = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
  * Loads the configuration that kubectl would use. In order of precedence, that is the named file, the files in
@@ -18,7 +18,7 @@ export function readKubeConfig(
   { kubeconfig, context }: { readonly kubeconfig?: string | undefined; readonly context?: string | undefined },
   environment: Environment,
 ): KubeConfig {
-  const config = kubeconfig === undefined ? defaultConfig(environment) : fileConfig(kubeconfig, "--kubeconfig");
+  const config = kubeconfig === undefined ? loadDefaultConfig(environment) : loadConfigFile(kubeconfig, "--kubeconfig");
   const names = config.getContexts().map(({ name }) => `"${name}"`);
   const accepted = names.length === 0 ? "the kubeconfig has none" : `accepted are ${names.join(", ")}`;
   if (context !== undefined) {
@@ -33,21 +33,21 @@ export function readKubeConfig(
   return config;
 }
 
-function defaultConfig({ KUBECONFIG: given = "" }: Environment): KubeConfig {
+function loadDefaultConfig({ KUBECONFIG: given = "" }: Environment): KubeConfig {
   const named = given.split(delimiter).filter((file) => file !== "");
   const files = named.length > 0 ? named : [join(homedir(), ".kube", "config")];
   // Like kubectl, treat a missing file as an empty one.
-  const [first, ...others] = files.filter((file) => existsSync(file)).map((file) => fileConfig(file, "kubeconfig"));
-  if (first) return others.reduce(merged, first);
+  const [first, ...others] = files.filter((file) => existsSync(file)).map((file) => loadConfigFile(file, "kubeconfig"));
+  if (first) return others.reduce(mergeKubeConfigs, first);
   const config = new KubeConfig();
-  if (named.length === 0 && existsSync(podToken)) {
+  if (named.length === 0 && existsSync(serviceAccountTokenPath)) {
     config.loadFromCluster();
     return config;
   }
   throw new UsageError(`no kubeconfig: ${files.join(", ")} not found; name one with --kubeconfig or KUBECONFIG`);
 }
 
-function merged(first: KubeConfig, next: KubeConfig): KubeConfig {
+function mergeKubeConfigs(first: KubeConfig, next: KubeConfig): KubeConfig {
   const without = <T extends { readonly name: string }>(known: readonly T[], more: readonly T[]) =>
     more.filter(({ name }) => !known.some((each) => each.name === name));
   const all = new KubeConfig();
@@ -60,7 +60,7 @@ function merged(first: KubeConfig, next: KubeConfig): KubeConfig {
   return all;
 }
 
-function fileConfig(file: string, source: string): KubeConfig {
+function loadConfigFile(file: string, source: string): KubeConfig {
   const config = new KubeConfig();
   try {
     config.loadFromFile(file);

@@ -1,18 +1,18 @@
 import { operatorVersion } from "../config/version.ts";
 import { ApiError, TransportError } from "../kube/errors.ts";
 import { printableText } from "../terminal/printable.ts";
-import { checkNamespace, checkOutput, type Parsed, parseCall } from "./arguments.ts";
-import { failureText } from "./clusters.ts";
+import { checkNamespace, checkOutput, type ParsedArguments, parseArguments } from "./arguments.ts";
+import { apiErrorMessage } from "./clusters.ts";
 import type { Command } from "./command.ts";
-import { commands } from "./commands.ts";
-import { completionFor, completionText } from "./complete.ts";
+import { commands } from "./command-list.ts";
 import { Refused, UsageError } from "./errors.ts";
-import { helpOf, overview } from "./help.ts";
+import { formatCommandHelp, formatOverviewHelp } from "./help.ts";
 import { type Environment, readKubeConfig } from "./kubeconfig.ts";
 import { openSession, type Session, type Target } from "./session.ts";
+import { completeArguments, formatCompletion } from "./shell-completion.ts";
 import type { Terminal } from "./terminal.ts";
 
-export interface Surroundings {
+export interface CliContext {
   readonly terminal: Terminal;
   readonly environment: Environment;
   /** Milliseconds since the epoch. */
@@ -26,21 +26,21 @@ export interface Surroundings {
  * @param argv the arguments after the program name
  * @returns the exit code; see `exitCodes`
  */
-export async function runPlugin(argv: readonly string[], surroundings: Surroundings): Promise<number> {
-  const { terminal } = surroundings;
-  const connections = connectionsOf(surroundings);
+export async function runPlugin(argv: readonly string[], cliContext: CliContext): Promise<number> {
+  const { terminal } = cliContext;
+  const connections = createConnections(cliContext);
   try {
     if (argv[0] === "__complete") {
-      await terminal.print(completionText(await completionFor(argv.slice(1), commands, connections)));
+      await terminal.print(formatCompletion(await completeArguments(argv.slice(1), commands, connections)));
       return 0;
     }
-    return await runCommand(argv, surroundings, connections.connect);
+    return await runCommand(argv, cliContext, connections.connect);
   } catch (error) {
     if (error instanceof UsageError) {
       terminal.complain(`${printableText(error.message)}\nkubectl jet --help shows what is accepted.\n`);
       return 2;
     }
-    const text = textOf(error);
+    const text = expectedErrorMessage(error);
     if (text === undefined) throw error;
     terminal.complain(`${printableText(text)}\n`);
     return 1;
@@ -51,42 +51,42 @@ export async function runPlugin(argv: readonly string[], surroundings: Surroundi
 
 async function runCommand(
   argv: readonly string[],
-  { terminal, now }: Surroundings,
+  { terminal, now }: CliContext,
   connect: (target: Target) => Session,
 ): Promise<number> {
   if (argv.length === 1 && argv[0] === "--version") {
     await terminal.print(`${operatorVersion}\n`);
     return 0;
   }
-  const parsed = parseCall(argv, commands);
+  const parsed = parseArguments(argv, commands);
   const { command, given, words } = parsed;
   if (given["help"]) {
-    await terminal.print(command ? helpOf(command) : overview(commands));
+    await terminal.print(command ? formatCommandHelp(command) : formatOverviewHelp(commands));
     return 0;
   }
   if (!command)
     throw new UsageError(`a command is missing; accepted are ${commands.map(({ name }) => name).join(", ")}`);
-  const target = targetOf(parsed);
+  const target = parseTarget(parsed);
   const [allNamespaces, json] = [given["all-namespaces"] === true, given["output"] === "json"];
-  refuseNameInAll(command, words, allNamespaces);
+  rejectNameWithAllNamespaces(command, words, allNamespaces);
   return command.run({ words, given, allNamespaces, json, terminal, now, connect: () => connect(target) });
 }
 
 /** @throws UsageError */
-function targetOf({ given }: Parsed): Target {
+function parseTarget({ given }: ParsedArguments): Target {
   const text = (name: string) => (typeof given[name] === "string" ? given[name] : undefined);
   checkNamespace("namespace", text("namespace"));
   checkOutput(text("output"));
   return { namespace: text("namespace"), context: text("context"), kubeconfig: text("kubeconfig") };
 }
 
-function refuseNameInAll({ name }: Command, [word]: readonly string[], allNamespaces: boolean): void {
+function rejectNameWithAllNamespaces({ name }: Command, [word]: readonly string[], allNamespaces: boolean): void {
   if (allNamespaces && word !== undefined) {
     throw new UsageError(`${name}: a name and --all-namespaces: one of them is accepted`);
   }
 }
 
-function connectionsOf({ environment, pause }: Surroundings) {
+function createConnections({ environment, pause }: CliContext) {
   const sessions: Session[] = [];
   return {
     contexts: ({ kubeconfig }: Target) =>
@@ -105,8 +105,8 @@ function connectionsOf({ environment, pause }: Surroundings) {
 }
 
 /** Returns the message for an expected error, or undefined if the error indicates a bug in this program. */
-function textOf(error: unknown): string | undefined {
+function expectedErrorMessage(error: unknown): string | undefined {
   if (error instanceof Refused) return error.message;
   if (error instanceof TransportError) return `the API server does not answer: ${error.message}`;
-  return error instanceof ApiError ? failureText(error) : undefined;
+  return error instanceof ApiError ? apiErrorMessage(error) : undefined;
 }

@@ -1,45 +1,45 @@
-import type { JetCluster } from "../api/jet-cluster.ts";
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { printableLine, printableText } from "../terminal/printable.ts";
 import { wrap } from "../terminal/wrap.ts";
 import { namespacedName } from "./clusters.ts";
-import type { Obstacle } from "./obstacles.ts";
-import { offerCommand, offersOf } from "./offers.ts";
 import type { Session } from "./session.ts";
-import { agoText, painted, type Terminal } from "./terminal.ts";
+import { colorize, formatAge, type Terminal } from "./terminal.ts";
+import { acceptanceCommand, offeredAcceptances } from "./views/acceptances.ts";
+import type { Obstacle } from "./views/obstacles.ts";
 
 /**
  * Returns a function that adds the user's connection flags to the kubectl commands in a message. Messages also contain
  * job names, which can be any text and are left unchanged.
  */
-export function commandsIn({ kubectl }: Session, { status }: JetCluster): (text: string) => string {
+export function createCommandRewriter({ kubectl }: Session, { status }: JetCluster): (text: string) => string {
   const names = (status?.jobs ?? []).flatMap(({ name = "" }) => (name.includes("kubectl ") ? [name] : []));
-  const beside = (text: string, [name, ...others]: readonly string[]): string =>
+  const rewriteOutsideNames = (text: string, [name, ...others]: readonly string[]): string =>
     name === undefined
       ? kubectl(text)
       : text
           .split(name)
-          .map((part) => beside(part, others))
+          .map((part) => rewriteOutsideNames(part, others))
           .join(name);
   const longestFirst = names.toSorted((a, b) => b.length - a.length);
-  return (text) => beside(text, longestFirst);
+  return (text) => rewriteOutsideNames(text, longestFirst);
 }
 
 /** Replaces each long `kubectl annotate` command that accepts something with the plugin's own command. */
 export function withAcceptCommands(session: Session, cluster: JetCluster, obstacle: Obstacle): Obstacle {
   const { name, namespace } = cluster.metadata;
   const shorten = (text: string) =>
-    offersOf(cluster).reduce((shortened, offer) => {
+    offeredAcceptances(cluster).reduce((shortened, offer) => {
       const short = session.plugin(`accept ${name} ${offer.action} -n ${namespace}`);
-      return shortened.replaceAll(session.kubectl(offerCommand(cluster, offer)), () => short);
+      return shortened.replaceAll(session.kubectl(acceptanceCommand(cluster, offer)), () => short);
     }, text);
-  return withTexts(obstacle, shorten);
+  return mapObstacleTexts(obstacle, shorten);
 }
 
-export function withOptions(session: Session, cluster: JetCluster, obstacle: Obstacle): Obstacle {
-  return withTexts(obstacle, commandsIn(session, cluster));
+export function withConnectionFlags(session: Session, cluster: JetCluster, obstacle: Obstacle): Obstacle {
+  return mapObstacleTexts(obstacle, createCommandRewriter(session, cluster));
 }
 
-function withTexts(
+function mapObstacleTexts(
   { command, otherCommands, remedy, ...obstacle }: Obstacle,
   change: (text: string) => string,
 ): Obstacle {
@@ -52,16 +52,16 @@ function withTexts(
   };
 }
 
-export function obstacleText(terminal: Terminal, cluster: JetCluster, obstacle: Obstacle, now: number): string {
+export function formatObstacle(terminal: Terminal, cluster: JetCluster, obstacle: Obstacle, now: number): string {
   const { check, observed, needed, remedy, command, otherCommands = [], since } = obstacle;
-  const head = `${namespacedName(cluster)}: ${painted(terminal, "yellow", check)}${since === undefined ? "" : `, for ${agoText(since, now)}`}\n`;
+  const head = `${namespacedName(cluster)}: ${colorize(terminal, "yellow", check)}${since === undefined ? "" : `, for ${formatAge(since, now)}`}\n`;
   const texts = [["Seen", observed] as const, ["Needed", needed] as const, ["Helps", remedy] as const];
-  const said = texts.flatMap(([label, text]) => (text === undefined ? [] : paragraph(terminal, label, text)));
+  const paragraphs = texts.flatMap(([label, text]) => (text === undefined ? [] : paragraph(terminal, label, text)));
   // Never wrap a command, because the user will copy it.
   const line = (label: string, text: string) =>
-    `  ${label.padEnd(labelWidth)}${painted(terminal, "bold", printableLine(text))}\n`;
+    `  ${label.padEnd(labelWidth)}${colorize(terminal, "bold", printableLine(text))}\n`;
   const run = command === undefined ? "" : line("Run", command);
-  return [head, ...said, run, ...otherCommands.map((other) => line("Or", other))].join("");
+  return [head, ...paragraphs, run, ...otherCommands.map((other) => line("Or", other))].join("");
 }
 
 const labelWidth = 8;

@@ -1,4 +1,4 @@
-import { engineContainerName, label } from "../api/names.ts";
+import { engineContainerName, label } from "../api/jetcluster/names.ts";
 import { type KubeObject, resources } from "../kube/objects.ts";
 import type { Session } from "./session.ts";
 
@@ -13,15 +13,15 @@ export interface Pod extends KubeObject {
  * Lists the cluster's pods: first the members, then the pods that save or restore an archive, each group sorted by
  * ordinal.
  */
-export async function podsOf({ client }: Session, namespace: string, cluster: string): Promise<Pod[]> {
+export async function listClusterPods({ client }: Session, namespace: string, cluster: string): Promise<Pod[]> {
   const selectors = [`${label.cluster}=${cluster}`, `${label.archiveOf}=${cluster}`];
   const lists = await Promise.all(
     selectors.map((labelSelector) => client.list<Pod>(resources.pods, { namespace, labelSelector })),
   );
-  return lists.flatMap(({ items }) => items.toSorted((a, b) => ordinalOf(a) - ordinalOf(b)));
+  return lists.flatMap(({ items }) => items.toSorted((a, b) => podOrdinal(a) - podOrdinal(b)));
 }
 
-const ordinalOf = ({ metadata }: Pod) => Number(/-(\d+)$/.exec(metadata.name)?.[1] ?? 0);
+const podOrdinal = ({ metadata }: Pod) => Number(/-(\d+)$/.exec(metadata.name)?.[1] ?? 0);
 
 const ownContainers = [engineContainerName, "archive", "operator"];
 
@@ -30,6 +30,6 @@ export function mainContainer({ spec: { containers } }: Pod): string | undefined
   return (containers.find(({ name }) => ownContainers.includes(name)) ?? containers[0])?.name;
 }
 
-export function restartsOf({ status }: Pod, container: string | undefined): number {
+export function containerRestartCount({ status }: Pod, container: string | undefined): number {
   return status?.containerStatuses?.find(({ name }) => name === container)?.restartCount ?? 0;
 }

@@ -15,10 +15,10 @@ export function processTerminal(): Terminal {
   return {
     columns: stdout.isTTY ? stdout.columns : undefined,
     colours: stdout.isTTY && stdout.hasColors(),
-    async print(said) {
-      if (!stdout.write(said)) await once(stdout, "drain");
+    async print(text) {
+      if (!stdout.write(text)) await once(stdout, "drain");
     },
-    complain: (said) => void stderr.write(said),
+    complain: (text) => void stderr.write(text),
     input: () => process.stdin,
   };
 }

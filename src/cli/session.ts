@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { operatorVersion } from "../config/version.ts";
-import { createKubeClient, type KubeClient } from "../kube/client.ts";
-import { createPodLogs, type PodLogs } from "../kube/pod-logs.ts";
+import { createKubeClient, type KubeClient } from "../kube/client/client.ts";
+import { createPodLogs, type PodLogs } from "../kube/client/pod-logs.ts";
 
 /** The options that select the API server and the namespace. */
 export interface Target {
@@ -36,7 +36,7 @@ export function openSession(config: KubeConfig, target: Target, pause: Session["
   const userAgent = `kubectl-jet/${operatorVersion}`;
   const client = createKubeClient({ config, userAgent });
   const logs = createPodLogs({ config, userAgent });
-  const flags = flagsOf(target);
+  const flags = connectionFlags(target);
   return {
     ...{ client, logs, pause },
     namespace: target.namespace ?? config.getContextObject(config.getCurrentContext())?.namespace ?? "default",
@@ -48,12 +48,12 @@ export function openSession(config: KubeConfig, target: Target, pause: Session["
   };
 }
 
-function flagsOf({ context, kubeconfig }: Target): string {
+function connectionFlags({ context, kubeconfig }: Target): string {
   const given = [["--kubeconfig", kubeconfig] as const, ["--context", context] as const];
-  return given.map(([flag, value]) => (value === undefined ? "" : ` ${flag}=${quoted(value)}`)).join("");
+  return given.map(([flag, value]) => (value === undefined ? "" : ` ${flag}=${shellQuote(value)}`)).join("");
 }
 
 /** Quotes a word for a POSIX shell. */
-function quoted(word: string): string {
+function shellQuote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

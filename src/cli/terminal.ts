@@ -1,6 +1,6 @@
 import { styleText } from "node:util";
 import { printableJson } from "../terminal/printable.ts";
-import { type Cell, table, textOf } from "../terminal/table.ts";
+import { type Cell, cellText, table } from "../terminal/table.ts";
 
 /** The plugin's input and output streams. */
 export interface Terminal {
@@ -18,35 +18,38 @@ export interface Terminal {
   input(): AsyncIterable<Uint8Array>;
 }
 
-type Colour = "green" | "yellow" | "red" | "bold" | "dim";
+type Color = "green" | "yellow" | "red" | "bold" | "dim";
 
-export function coloured({ colours }: Terminal, colour: Colour, text: string): Cell {
-  return colours ? { text, paint: (part) => styleText(colour, part, { validateStream: false }) } : text;
+export function coloredCell({ colours }: Terminal, color: Color, text: string): Cell {
+  return colours ? { text, paint: (part) => styleText(color, part, { validateStream: false }) } : text;
 }
 
-export function painted(terminal: Terminal, colour: Colour, text: string): string {
-  return terminal.colours ? styleText(colour, text, { validateStream: false }) : text;
+export function colorize(terminal: Terminal, color: Color, text: string): string {
+  return terminal.colours ? styleText(color, text, { validateStream: false }) : text;
 }
 
-export const paintedCell = (cell: Cell) => (typeof cell === "string" ? cell : cell.paint(cell.text));
+export const renderCell = (cell: Cell) => (typeof cell === "string" ? cell : cell.paint(cell.text));
 
 /**
  * Formats rows as an aligned table on a terminal, and otherwise as tab-separated lines. The first row is the header.
  */
-export function rowsText(terminal: Terminal, [head = [], ...rows]: readonly (readonly Cell[])[]): string {
+export function formatTable(terminal: Terminal, [head = [], ...rows]: readonly (readonly Cell[])[]): string {
   if (terminal.columns === undefined) {
-    return [head, ...rows].map((row) => `${row.map(textOf).join("\t")}\n`).join("");
+    return [head, ...rows].map((row) => `${row.map(cellText).join("\t")}\n`).join("");
   }
-  return table([head.map((cell) => coloured(terminal, "bold", textOf(cell))), ...rows], terminal.columns);
+  return table([head.map((cell) => coloredCell(terminal, "bold", cellText(cell))), ...rows], terminal.columns);
 }
 
 /** Formats name-value pairs, one per line. */
-export function factsText(terminal: Terminal, facts: readonly (readonly [name: string, value: string])[]): string {
+export function formatKeyValues(
+  terminal: Terminal,
+  facts: readonly (readonly [name: string, value: string])[],
+): string {
   if (terminal.columns === undefined) return facts.map(([name, value]) => `${name}\t${value}\n`).join("");
   return table(facts, terminal.columns);
 }
 
-export const jsonText = (value: unknown) => `${printableJson(value)}\n`;
+export const formatJson = (value: unknown) => `${printableJson(value)}\n`;
 
 const units = [
   ["d", 86_400_000],
@@ -62,4 +65,4 @@ export function durationText(millis: number): string {
 }
 
 /** Formats the age of a timestamp from the status. The timestamp may be ahead of the local clock. */
-export const agoText = (time: string, now: number) => durationText(now - Date.parse(time));
+export const formatAge = (time: string, now: number) => durationText(now - Date.parse(time));

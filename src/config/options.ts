@@ -29,19 +29,19 @@ const labelKey = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]
 const labelValue = /^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/;
 
 const name = z.string().regex(dnsSubdomain);
-const items = (text: string) => text.split(",").flatMap((item) => (item.trim() === "" ? [] : [item.trim()]));
+const splitCommaList = (text: string) => text.split(",").flatMap((item) => (item.trim() === "" ? [] : [item.trim()]));
 
 const namespaces = z
   .string()
-  .transform(items)
+  .transform(splitCommaList)
   .pipe(z.array(z.string().regex(dnsLabel)).transform((list) => [...new Set(list)].sort()));
 
-const unit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
+const millisPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
 /** Parses a duration such as `15s` into milliseconds. */
 const duration = z
   .string()
   .regex(/^\d{1,6}(ms|s|m)$/)
-  .transform((text) => Number.parseInt(text, 10) * (unit[text.replace(/^\d+/, "")] ?? Number.NaN))
+  .transform((text) => Number.parseInt(text, 10) * (millisPerUnit[text.replace(/^\d+/, "")] ?? Number.NaN))
   .pipe(z.number().positive());
 
 export interface ListenAddress {
@@ -73,7 +73,7 @@ const oneOf = <const T extends readonly string[]>(values: T) => z.string().pipe(
 const labels = z
   .string()
   .transform((text) =>
-    items(text).map((item) => [item.split("=")[0] ?? "", item.split("=").slice(1).join("=")] as const),
+    splitCommaList(text).map((item) => [item.split("=")[0] ?? "", item.split("=").slice(1).join("=")] as const),
   )
   .pipe(
     z
@@ -127,7 +127,7 @@ const image = (engine: string, fallback: string) =>
   );
 
 /** An image reference as the kubelet accepts it, with an optional tag or digest. */
-const reference =
+const imageReference =
   /^([a-zA-Z0-9.-]+(:\d{1,5})?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[\w][\w.-]{0,127})?(@sha256:[0-9a-f]{64})?$/;
 
 /** All operator settings, by flag name. */
@@ -202,7 +202,7 @@ export const options = {
     "this operator's own image, whose archive command saves and restores; without it no cluster in mode Archive can be stopped",
     "an image with tag or digest, or nothing",
     "",
-    z.union([z.literal("").transform(() => undefined), z.string().regex(reference)]),
+    z.union([z.literal("").transform(() => undefined), z.string().regex(imageReference)]),
   ),
   "archive-image-pull-policy": option(
     "when a node pulls that image",
@@ -220,7 +220,7 @@ export const options = {
 } as const;
 
 export type OptionName = keyof typeof options;
-export type Values = { readonly [Name in OptionName]: z.output<(typeof options)[Name]["schema"]> };
+export type OptionValues = { readonly [Name in OptionName]: z.output<(typeof options)[Name]["schema"]> };
 
 /** Returns the environment variable for a flag, such as `JET_OPERATOR_WATCH_NAMESPACES` for `watch-namespaces`. */
 export const environmentName = (flag: string) => `JET_OPERATOR_${flag.replaceAll("-", "_").toUpperCase()}`;

@@ -18,20 +18,20 @@ export interface AddressPolicy {
  * metadata service.
  */
 export function podAddressPolicy(): AddressPolicy {
-  return policy([loopback, ...special]);
+  return createPolicy([loopback, ...specialRanges]);
 }
 
 /** Like `podAddressPolicy`, but also allows loopback addresses. For tests and development. */
 export function podOrLoopbackAddresses(): AddressPolicy {
-  return policy(special);
+  return createPolicy(specialRanges);
 }
 
-interface Range {
+interface BlockedRange {
   readonly name: string;
   readonly ranges: readonly (readonly [address: string, prefix: number, family: "ipv4" | "ipv6"])[];
 }
 
-const loopback: Range = {
+const loopback: BlockedRange = {
   name: "a loopback address",
   ranges: [
     ["127.0.0.0", 8, "ipv4"],
@@ -39,7 +39,7 @@ const loopback: Range = {
   ],
 };
 
-const special: readonly Range[] = [
+const specialRanges: readonly BlockedRange[] = [
   {
     name: "an unspecified address",
     ranges: [
@@ -82,12 +82,12 @@ const special: readonly Range[] = [
   },
 ];
 
-function policy(refused: readonly Range[]): AddressPolicy {
+function createPolicy(blocked: readonly BlockedRange[]): AddressPolicy {
   // Use separate lists for each family. A combined list would match every IPv4 address against the rules for IPv4
   // written as IPv6.
-  const listsOf = (family: "ipv4" | "ipv6") =>
-    refused.map(({ name, ranges }) => ({ name, list: listOf(ranges, family) }));
-  const lists = { ipv4: listsOf("ipv4"), ipv6: listsOf("ipv6") };
+  const blockListsFor = (family: "ipv4" | "ipv6") =>
+    blocked.map(({ name, ranges }) => ({ name, list: toBlockList(ranges, family) }));
+  const lists = { ipv4: blockListsFor("ipv4"), ipv6: blockListsFor("ipv6") };
   return {
     refusal({ host, port }) {
       const version = isIP(host);
@@ -100,7 +100,7 @@ function policy(refused: readonly Range[]): AddressPolicy {
   };
 }
 
-function listOf(ranges: Range["ranges"], family: "ipv4" | "ipv6"): BlockList {
+function toBlockList(ranges: BlockedRange["ranges"], family: "ipv4" | "ipv6"): BlockList {
   const list = new BlockList();
   for (const [address, prefix, of] of ranges) if (of === family) list.addSubnet(address, prefix, of);
   return list;

@@ -1,4 +1,4 @@
-import { withoutSecrets } from "../text/secrets.ts";
+import { withoutSecrets } from "../lib/secrets.ts";
 
 /**
  * The result of a request to a member: either its response, or the fact that no usable response arrived. An unknown
@@ -11,7 +11,7 @@ interface Unknown {
   readonly known: false;
   /** A human-readable explanation. */
   readonly reason: string;
-  readonly why: Why;
+  readonly why: UnknownCause;
   /** The simple class name of the engine's exception, if it returned one. */
   readonly exception?: string;
 }
@@ -23,13 +23,13 @@ interface Unknown {
  * - Malformed: the response is not a valid engine response.
  * - Refused: the engine or the address policy rejected the request.
  */
-export type Why = "NoAnswer" | "NotEnabled" | "Malformed" | "Refused";
+export type UnknownCause = "NoAnswer" | "NotEnabled" | "Malformed" | "Refused";
 
 export function known<T>(value: T): Answer<T> {
   return { known: true, value };
 }
 
-export function unknown(why: Why, detail: string): Unknown {
+export function unknown(why: UnknownCause, detail: string): Unknown {
   return { known: false, reason: `${why}: ${detail}`, why };
 }
 

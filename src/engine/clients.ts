@@ -1,12 +1,12 @@
 import * as z from "zod";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "./addresses.ts";
 import { type Answer, known, unknown } from "./answer.ts";
-import { exchange } from "./http-exchange.ts";
-import { type Asked, asker } from "./jobs.ts";
-import { admitClients } from "./protocol/client-filter.ts";
-import { clientName } from "./protocol/messages.ts";
-import { defaultLimits } from "./rest.ts";
-import { parseStrictJson } from "./strict-json.ts";
+import { type MemberTarget, requester } from "./jobs/client.ts";
+import { admitClients } from "./protocol/messages/client-filter.ts";
+import { clientName } from "./protocol/messages/cluster-and-jobs.ts";
+import { defaultLimits } from "./rest/client.ts";
+import { exchange } from "./rest/http-exchange.ts";
+import { parseStrictJson } from "./rest/strict-json.ts";
 
 /** Counts and closes the client connections of a member. No method throws. */
 export interface EngineClients {
@@ -19,37 +19,37 @@ export interface EngineClients {
    * Closes the connections of all clients except the operator's. They may reconnect at once unless something else
    * blocks them.
    */
-  disconnect(asked: Asked, signal: AbortSignal): Promise<Answer<"Done">>;
+  disconnect(target: MemberTarget, signal: AbortSignal): Promise<Answer<"Done">>;
 }
 
 const clusterSchema = z.object({ connectionCount: z.int().positive() });
 
 export function createEngineClients(addresses: AddressPolicy = podAddressPolicy()): EngineClients {
-  const ask = asker(addresses, { connectMillis: 3_000, totalMillis: 10_000, receivedBytes: 64 * 1024 });
+  const ask = requester(addresses, { connectMillis: 3_000, totalMillis: 10_000, receivedBytes: 64 * 1024 });
   return {
     async connected(address, signal) {
       const refusal = addresses.refusal(address);
       if (refusal) return unknown("Refused", `${refusal} is never asked`);
       const reply = await exchange(address, { method: "GET", path: "/hazelcast/rest/cluster" }, defaultLimits, signal);
       if (!reply.known) return reply;
-      const told = clusterSchema.safeParse(read(reply.value.body));
-      return told.success ? known(told.data.connectionCount - 1) : unknown("Malformed", "no number of connections");
+      const parsed = clusterSchema.safeParse(tryParseJson(reply.value.body));
+      return parsed.success ? known(parsed.data.connectionCount - 1) : unknown("Malformed", "no number of connections");
     },
-    async disconnect(asked, signal) {
-      const cut = await ask(asked, signal, async (talk) => {
-        await talk.ask(admitClients([clientName]));
-        await talk.ask(admitClients(undefined));
+    async disconnect(target, signal) {
+      const disconnected = await ask(target, signal, async (session) => {
+        await session.ask(admitClients([clientName]));
+        await session.ask(admitClients(undefined));
       });
-      if (cut.known) return known("Done");
+      if (disconnected.known) return known("Done");
       // The filter must not stay in place. A client that the filter rejects does not retry, unlike one that the network
       // blocks.
-      const undone = await ask(asked, signal, (talk) => talk.ask(admitClients(undefined)));
-      return undone.known ? cut : undone;
+      const filterRemoved = await ask(target, signal, (session) => session.ask(admitClients(undefined)));
+      return filterRemoved.known ? disconnected : filterRemoved;
     },
   };
 }
 
-function read(body: Uint8Array): unknown {
+function tryParseJson(body: Uint8Array): unknown {
   try {
     return parseStrictJson(body);
   } catch {

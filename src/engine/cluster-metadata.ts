@@ -1,10 +1,10 @@
 import type { MemberAddress } from "./addresses.ts";
+import { clusterStateFromOrdinal } from "./cluster-state.ts";
 import { EngineError, NoAnswerError } from "./protocol/errors.ts";
 import type { Message } from "./protocol/message.ts";
-import { type Authenticated, clusterMetadata } from "./protocol/messages.ts";
-import { type ClusterState, healthOf } from "./rest.ts";
+import { type Authenticated, clusterMetadata } from "./protocol/messages/cluster-and-jobs.ts";
+import { type ClusterState, fetchHealth } from "./rest/client.ts";
 import { isPlatform } from "./server-version.ts";
-import { clusterStateOf } from "./states.ts";
 
 interface ClusterMetadata {
   readonly state: ClusterState;
@@ -26,13 +26,13 @@ interface Connection {
  * the authentication response.
  * @throws EngineError, MalformedError, NoAnswerError
  */
-export async function metadataOf({ address, peer, ask }: Connection): Promise<ClusterMetadata> {
+export async function readClusterMetadata({ address, peer, ask }: Connection): Promise<ClusterMetadata> {
   try {
     const { state, memberVersion, jetVersion } = await ask(clusterMetadata);
-    return { state: clusterStateOf(state), memberVersion, jetVersion };
+    return { state: clusterStateFromOrdinal(state), memberVersion, jetVersion };
   } catch (error) {
     if (!isNotTrusted(error) || !isPlatform(peer.serverVersion)) throw error;
-    const health = await healthOf(address);
+    const health = await fetchHealth(address);
     if (!health.known) throw new NoAnswerError(`no word of the cluster's state: ${health.reason}`);
     return { state: health.value.clusterState, memberVersion: peer.serverVersion, jetVersion: undefined };
   }

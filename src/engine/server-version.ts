@@ -5,11 +5,11 @@ import { MalformedError } from "./protocol/errors.ts";
  * during authentication.
  */
 export function isPlatform(serverVersion: string): boolean {
-  return atLeast(serverVersion, 5, 0);
+  return isVersionAtLeast(serverVersion, 5, 0);
 }
 
 /** @throws MalformedError if the version is invalid */
-export function atLeast(serverVersion: string, major: number, minor: number): boolean {
+export function isVersionAtLeast(serverVersion: string, major: number, minor: number): boolean {
   const found = /^(\d{1,3})\.(\d{1,3})(\.|-|$)/.exec(serverVersion);
   if (!found) throw new MalformedError("a server version that is none");
   const [foundMajor, foundMinor] = [Number(found[1]), Number(found[2])];
@@ -20,8 +20,8 @@ export function atLeast(serverVersion: string, major: number, minor: number): bo
  * Returns the minor version, such as `5.7` for `5.7.0`. Job records are tied to the minor version.
  * @throws MalformedError if the version is invalid
  */
-export function engineLine(version: string): string {
-  const [, line] = /^(\d{1,3}\.\d{1,3})(\.|-|$)/.exec(version) ?? [];
-  if (line === undefined) throw new MalformedError("a version that is none");
-  return line;
+export function engineMinorVersion(version: string): string {
+  const [, minorVersion] = /^(\d{1,3}\.\d{1,3})(\.|-|$)/.exec(version) ?? [];
+  if (minorVersion === undefined) throw new MalformedError("a version that is none");
+  return minorVersion;
 }

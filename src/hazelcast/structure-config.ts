@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { appliedName } from "./config-pattern.ts";
+import { matchingConfigName } from "./config-pattern.ts";
 
 export const indexDefinition = z.strictObject({
   /** Absent if Hazelcast generates the name. */
@@ -22,26 +22,32 @@ export const structureConfig = z.strictObject({
 /** The configuration of a data structure as a member reports it, whether it came from a file or from a client. */
 export type StructureConfig = z.output<typeof structureConfig>;
 
-const common = ["statistics-enabled", "merge-policy", "merge-policy@batch-size"];
+const commonSettings = ["statistics-enabled", "merge-policy", "merge-policy@batch-size"];
 /** Members accept this setting from a client for every kind of data structure, but apply it only to maps and queues. */
-const protection = "split-brain-protection-ref";
-const partitioned = [...common, "backup-count", "async-backup-count"];
+const splitBrainProtectionSetting = "split-brain-protection-ref";
+const partitionedSettings = [...commonSettings, "backup-count", "async-backup-count"];
 
-/** The settings that a restore can send back to the members. See `src/engine/protocol/config-messages.ts`. */
+/** The settings that a restore can send back to the members. See `src/engine/protocol/messages/config.ts`. */
 const restorableSettings = {
   map: [
-    ...[...partitioned, protection],
+    ...[...partitionedSettings, splitBrainProtectionSetting],
     ...["in-memory-format", "per-entry-stats-enabled", "cache-deserialized-values", "read-backup-data"],
     ...["time-to-live-seconds", "max-idle-seconds", "metadata-policy"],
     ...["eviction@size", "eviction@max-size-policy", "eviction@eviction-policy"],
     ...["event-journal@enabled", "event-journal/capacity", "event-journal/time-to-live-seconds"],
   ],
-  queue: [...partitioned, protection, "max-size", "empty-queue-ttl", "priority-comparator-class-name"],
-  list: [...partitioned, "max-size"],
-  set: [...partitioned, "max-size"],
-  multimap: [...partitioned, "binary", "value-collection-type"],
-  replicatedmap: [...common, "in-memory-format", "async-fillup"],
-  ringbuffer: [...partitioned, "capacity", "time-to-live-seconds", "in-memory-format"],
+  queue: [
+    ...partitionedSettings,
+    splitBrainProtectionSetting,
+    "max-size",
+    "empty-queue-ttl",
+    "priority-comparator-class-name",
+  ],
+  list: [...partitionedSettings, "max-size"],
+  set: [...partitionedSettings, "max-size"],
+  multimap: [...partitionedSettings, "binary", "value-collection-type"],
+  replicatedmap: [...commonSettings, "in-memory-format", "async-fillup"],
+  ringbuffer: [...partitionedSettings, "capacity", "time-to-live-seconds", "in-memory-format"],
 } as const satisfies Record<string, readonly string[]>;
 
 export type RestorableSection = keyof typeof restorableSettings;
@@ -71,7 +77,7 @@ export const declaredNames = z.record(z.string(), z.array(z.string()));
 /** Finds the configuration that Hazelcast applies to a data structure. Undefined means that the built-in defaults apply. */
 export type ConfigLookup = (section: string, name: string) => StructureConfig | undefined;
 
-export function lookupIn(configs: readonly StructureConfig[]): ConfigLookup {
+export function createConfigLookup(configs: readonly StructureConfig[]): ConfigLookup {
   const sections = new Map<string, Map<string, StructureConfig>>();
   for (const config of configs) {
     sections.set(config.section, (sections.get(config.section) ?? new Map()).set(config.name, config));
@@ -80,7 +86,7 @@ export function lookupIn(configs: readonly StructureConfig[]): ConfigLookup {
   return (section, name) => {
     const byName = sections.get(section);
     const candidates = patterns.filter((each) => each.section === section).map((each) => each.name);
-    return byName?.get(appliedName(name, (exact) => byName.has(exact), candidates));
+    return byName?.get(matchingConfigName(name, (exact) => byName.has(exact), candidates));
   };
 }
 
@@ -90,13 +96,15 @@ export function lookupIn(configs: readonly StructureConfig[]): ConfigLookup {
  */
 export function addedAtRunTime(configs: readonly StructureConfig[], declared: DeclaredNames): StructureConfig[] {
   const general = configs.filter(({ name }) => name === "default" || name.includes("*"));
-  const inheritedByName = lookupIn(general);
+  const inheritedByName = createConfigLookup(general);
   const inFile = new Set(Object.entries(declared).flatMap(([section, all]) => all.map((name) => `${section} ${name}`)));
   return configs.filter((config) => {
     const { section, name } = config;
     if (name === "default" || isInternal(name) || inFile.has(`${section} ${name}`)) return false;
-    const lookup = name.includes("*") ? lookupIn(general.filter((other) => other !== config)) : inheritedByName;
-    return contentOf(config) !== contentOf(lookup(section, name));
+    const lookup = name.includes("*")
+      ? createConfigLookup(general.filter((other) => other !== config))
+      : inheritedByName;
+    return serializeSettings(config) !== serializeSettings(lookup(section, name));
   });
 }
 
@@ -104,11 +112,11 @@ export function isInternal(name: string): boolean {
   return name.startsWith("__") || name.startsWith("hz:");
 }
 
-function contentOf(config: StructureConfig | undefined): string {
+function serializeSettings(config: StructureConfig | undefined): string {
   return JSON.stringify([config?.settings, config?.indexes]);
 }
 
 /** Converts a kind as users see it, such as `replicated map`, to its configuration section. */
-export function sectionOf(kind: string): string {
+export function configSectionForKind(kind: string): string {
   return kind.replace(" ", "");
 }

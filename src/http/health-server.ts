@@ -1,6 +1,6 @@
 import type { RequestHandler } from "express";
 import { application } from "./application.ts";
-import type { Check, HealthChecks } from "./health.ts";
+import type { HealthCheck, HealthChecks } from "./health.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
 /**
@@ -11,14 +11,14 @@ import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 export function startHealthServer(
   address: ListenAddress,
   checks: HealthChecks,
-  onFault: (error: unknown) => void,
+  onError: (error: unknown) => void,
 ): Promise<HttpListener> {
-  const app = application({ "/healthz": answer(checks.live), "/readyz": answer(checks.ready) }, onFault);
+  const app = application({ "/healthz": healthHandler(checks.live), "/readyz": healthHandler(checks.ready) }, onError);
   return listen("/healthz", address, app);
 }
 
-const answer =
-  (checks: Readonly<Record<string, Check>>): RequestHandler =>
+const healthHandler =
+  (checks: Readonly<Record<string, HealthCheck>>): RequestHandler =>
   (_request, response) => {
     const results = Object.entries(checks).map(([name, check]) => ({ name, failure: check() }));
     const failed = results.some(({ failure }) => failure !== undefined);

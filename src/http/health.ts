@@ -2,7 +2,7 @@
  * Returns the reason for a failure, or undefined if the check succeeds. It must return immediately, using only
  * in-memory state.
  */
-export type Check = () => string | undefined;
+export type HealthCheck = () => string | undefined;
 
 export interface HealthFacts {
   /** Whether every informer cache has completed its initial sync. */
@@ -13,9 +13,9 @@ export interface HealthFacts {
 
 export interface HealthChecks {
   /** If one of these checks fails, the process should be restarted. */
-  readonly live: Readonly<Record<string, Check>>;
+  readonly live: Readonly<Record<string, HealthCheck>>;
   /** If one of these checks fails, the process is not ready to work. */
-  readonly ready: Readonly<Record<string, Check>>;
+  readonly ready: Readonly<Record<string, HealthCheck>>;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { RequestHandler } from "express";
-import type { WideRegistry } from "../observability/wide-gauge.ts";
+import type { StreamingRegistry } from "../observability/high-cardinality-gauge.ts";
 import { application } from "./application.ts";
 import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
 
@@ -10,10 +10,10 @@ import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
  */
 export function startMetricsServer(
   address: ListenAddress,
-  registry: WideRegistry,
-  onFault: (error: unknown) => void,
+  registry: StreamingRegistry,
+  onError: (error: unknown) => void,
 ): Promise<HttpListener> {
-  const render = shared(() => registry.parts());
+  const render = singleFlight(() => registry.parts());
   const scrape: RequestHandler = async (_request, response) => {
     const parts = await render();
     // The parts are written one by one, because joining them would double the memory that a large scrape needs.
@@ -22,10 +22,10 @@ export function startMetricsServer(
     for (const part of parts) response.write(part);
     response.end();
   };
-  return listen("/metrics", address, application({ "/metrics": scrape }, onFault));
+  return listen("/metrics", address, application({ "/metrics": scrape }, onError));
 }
 
-function shared<T>(produce: () => Promise<T>): () => Promise<T> {
+function singleFlight<T>(produce: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | undefined;
   return () => {
     running ??= produce().finally(() => {

@@ -13,16 +13,16 @@ export interface Deadline {
 export function createDeadline(clock: Clock, millis: number, what: string, parent?: AbortSignal): Deadline {
   const controller = new AbortController();
   const end = clock.monotonic() + millis;
-  const follow = () => controller.abort(parent?.reason);
-  if (parent?.aborted) follow();
-  parent?.addEventListener("abort", follow, { once: true });
+  const abortWithParent = () => controller.abort(parent?.reason);
+  if (parent?.aborted) abortWithParent();
+  parent?.addEventListener("abort", abortWithParent, { once: true });
   const cancel = clock.after(millis, () => controller.abort(new DeadlineError(what, millis)));
   return {
     signal: controller.signal,
     remaining: () => end - clock.monotonic(),
     clear() {
       cancel();
-      parent?.removeEventListener("abort", follow);
+      parent?.removeEventListener("abort", abortWithParent);
     },
   };
 }

@@ -74,10 +74,10 @@ export class TooManyRequestsError extends ApiError {}
  * respond. Conflicts, requests to retry later and failed patch `test`s (on 1.34, a 422 whose details name no kind) are
  * not rejections.
  */
-export function isRefusal(error: unknown): error is ApiError {
+export function isWriteRejection(error: unknown): error is ApiError {
   if (!(error instanceof ApiError) || error instanceof ConflictError) return false;
   if (error instanceof InvalidError) return error.details?.kind !== undefined;
-  if (error.status === 500) return said500.some((part) => error.said.includes(part));
+  if (error.status === 500) return rejectionMessagesOn500.some((part) => error.said.includes(part));
   return [400, 403, 413].includes(error.status);
 }
 
@@ -85,7 +85,7 @@ export function isRefusal(error: unknown): error is ApiError {
  * Messages of 500 responses that are rejections, observed on 1.34. The second is caused by applying a field that the
  * installed CustomResourceDefinition does not have.
  */
-const said500 = ["failed calling webhook", "field not declared in schema"];
+const rejectionMessagesOn500 = ["failed calling webhook", "field not declared in schema"];
 
 /** There was no response, or only part of one. It is unknown whether a write was executed. */
 export class TransportError extends Error {
@@ -95,7 +95,7 @@ export class TransportError extends Error {
   readonly notSent: boolean;
 
   constructor(request: string, cause: unknown) {
-    const code = codeOf(cause);
+    const code = findErrorCode(cause);
     const said = cause instanceof Error ? cause.message : String(cause);
     super(`${request}: ${code === "" || said.includes(code) ? said : `${code} ${said}`}`, { cause });
     this.name = "TransportError";
@@ -124,14 +124,14 @@ export class NotLeaderError extends Error {
  * Matches the response to a patch with an unknown field or a wrong type. It looks like a failed `test`, and the message
  * has the whole object before the cause. A create with the same mistake gets a 400 Bad Request.
  */
-const ofDecoding = /^ ?"" is invalid: patch: Invalid value: "(?:[^"\\]|\\.)*": (.+)$/s;
+const patchDecodingErrorPattern = /^ ?"" is invalid: patch: Invalid value: "(?:[^"\\]|\\.)*": (.+)$/s;
 
 /** Creates the ApiError subclass that matches a response. */
 export function apiError(request: string, status: number, body: Status, options: ErrorOptions = {}): ApiError {
-  const undecodable = status === 422 ? ofDecoding.exec(body.message ?? "")?.[1] : undefined;
+  const undecodable = status === 422 ? patchDecodingErrorPattern.exec(body.message ?? "")?.[1] : undefined;
   if (undecodable) return new ApiError(request, 400, { reason: "BadRequest", message: undecodable }, options);
-  const Meaning = isAboutAnotherObject(status, body) ? ConflictError : meaningOf(status, body.reason ?? "");
-  return new Meaning(request, status, body, options);
+  const ErrorClass = isUidMismatch(status, body) ? ConflictError : errorClassForStatus(status, body.reason ?? "");
+  return new ErrorClass(request, status, body, options);
 }
 
 /**
@@ -139,12 +139,12 @@ export function apiError(request: string, status: number, body: Status, options:
  * is immutable", or with 409 if the object does not exist. Both mean that it is not the object that the request was
  * based on.
  */
-function isAboutAnotherObject(status: number, { details }: Status): boolean {
+function isUidMismatch(status: number, { details }: Status): boolean {
   const causes = details?.causes ?? [];
   return status === 422 && causes.length > 0 && causes.every((cause) => cause.field === "metadata.uid");
 }
 
-function meaningOf(status: number, reason: string): typeof ApiError {
+function errorClassForStatus(status: number, reason: string): typeof ApiError {
   switch (status) {
     case 401:
       return UnauthorizedError;
@@ -165,7 +165,7 @@ function meaningOf(status: number, reason: string): typeof ApiError {
   }
 }
 
-function codeOf(cause: unknown): string {
+function findErrorCode(cause: unknown): string {
   for (let error = cause; error instanceof Error; error = error.cause) {
     const { code } = error as { code?: unknown };
     if (typeof code === "string" && code !== "") return code;

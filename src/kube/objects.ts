@@ -110,8 +110,9 @@ export function apiVersionOf(resource: Resource): string {
  */
 export function resourcePath(resource: Resource, namespace?: string, name?: string, subresource?: string): string {
   const root = resource.group === "" ? `/api/${resource.version}` : `/apis/${resource.group}/${resource.version}`;
-  const inside = resource.namespaced && namespace !== undefined ? `/namespaces/${segment("namespace", namespace)}` : "";
-  const object = name === undefined ? "" : `/${segment("name", name)}`;
+  const inside =
+    resource.namespaced && namespace !== undefined ? `/namespaces/${encodePathSegment("namespace", namespace)}` : "";
+  const object = name === undefined ? "" : `/${encodePathSegment("name", name)}`;
   return `${root}${inside}/${resource.plural}${object}${subresource ? `/${subresource}` : ""}`;
 }
 
@@ -119,7 +120,7 @@ export function resourcePath(resource: Resource, namespace?: string, name?: stri
  * Encodes a path segment. It rejects values that Kubernetes forbids in names, because the path would address another
  * object.
  */
-function segment(field: string, value: string): string {
+function encodePathSegment(field: string, value: string): string {
   if (value === "" || value === "." || value === ".." || /[/%?#]/.test(value)) {
     throw new RangeError(`${field} "${value}": accepted is a non-empty name without / % ? #`);
   }

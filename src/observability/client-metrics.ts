@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import type { RequestObserver } from "../kube/client.ts";
-import type { ReflectorObserver } from "../kube/reflector.ts";
+import type { ReflectorObserver } from "../kube/cache/reflector.ts";
+import type { RequestObserver } from "../kube/client/client.ts";
 
 /**
  * Registers the metrics for API server requests under client-go's names. The code is `<error>` if there was no

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import type { ControllerObserver } from "../kube/controller.ts";
-import { createWorkqueueMetrics, type Unfinished } from "./workqueue-metrics.ts";
+import type { ControllerObserver } from "../kube/queue/controller.ts";
+import { createWorkqueueMetrics, type UnfinishedWork } from "./workqueue-metrics.ts";
 
 const results = ["success", "requeue_after", "error", "conflict"] as const;
 
@@ -8,7 +8,7 @@ export interface ControllerMetricsOptions {
   /** The value of the `controller` label, and of the `name` label of the controller's workqueue. */
   readonly controller: string;
   readonly workers: number;
-  readonly unfinished: Unfinished;
+  readonly unfinished: UnfinishedWork;
 }
 
 /**
@@ -39,7 +39,7 @@ export function createControllerMetrics(registry: Registry): (options: Controlle
     help: "Number of reconciles in progress.",
     ...common,
   });
-  const most = new Gauge({
+  const maxConcurrent = new Gauge({
     name: "controller_runtime_max_concurrent_reconciles",
     help: "Maximum number of concurrent reconciles.",
     ...common,
@@ -47,7 +47,7 @@ export function createControllerMetrics(registry: Registry): (options: Controlle
   const forQueue = createWorkqueueMetrics(registry);
   return ({ controller, workers, unfinished }) => {
     active.set({ controller }, 0);
-    most.set({ controller }, workers);
+    maxConcurrent.set({ controller }, workers);
     errors.inc({ controller }, 0);
     for (const result of results) total.inc({ controller, result }, 0);
     return {

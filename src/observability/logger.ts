@@ -45,7 +45,7 @@ export function forReconcile(logger: Logger, controller: string, key: string): L
 function wrap(winston: Winston, bound: Fields): Logger {
   const log = (level: Level) => (message: string, fields?: Fields) => {
     if (!winston.isLevelEnabled(level)) return;
-    winston.log({ level, message: redactText(message), fields: safely({ ...bound, ...fields }) });
+    winston.log({ level, message: redactText(message), fields: redactSafely({ ...bound, ...fields }) });
   };
   return {
     error: log("error"),
@@ -57,7 +57,7 @@ function wrap(winston: Winston, bound: Fields): Logger {
 }
 
 /** A getter of a logged object may throw. The line must still be logged. */
-function safely(fields: Fields): Fields {
+function redactSafely(fields: Fields): Fields {
   try {
     return redact(fields) as Fields;
   } catch (error) {
@@ -65,19 +65,19 @@ function safely(fields: Fields): Fields {
   }
 }
 
-interface Line {
+interface LogEntry {
   readonly level: string;
   readonly message: unknown;
   readonly fields?: Fields;
 }
 
 const jsonLine = format.printf((info) => {
-  const { level, message, fields } = info as unknown as Line;
+  const { level, message, fields } = info as unknown as LogEntry;
   return escapeControlCharacters(JSON.stringify({ ...fields, time: new Date().toISOString(), level, message }));
 });
 
 const textLine = format.printf((info) => {
-  const { level, message, fields = {} } = info as unknown as Line;
+  const { level, message, fields = {} } = info as unknown as LogEntry;
   const pairs = Object.entries(fields).flatMap(([name, value]) =>
     value === undefined
       ? []

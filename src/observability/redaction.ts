@@ -1,4 +1,4 @@
-import { isSecretName, redacted, withoutSecrets } from "../text/secrets.ts";
+import { isSecretName, redacted, withoutSecrets } from "../lib/secrets.ts";
 
 const limits = { text: 8_192, depth: 6, entries: 100 };
 
@@ -32,7 +32,7 @@ export function redact(value: unknown, depth = 0): unknown {
  * identifies the problem.
  */
 function errorFields(error: Error, depth: number): Record<string, unknown> {
-  const own = Object.fromEntries(
+  const customFields = Object.fromEntries(
     Object.entries(error).filter(([name]) => !["name", "message", "stack"].includes(name)),
   );
   return {
@@ -40,7 +40,7 @@ function errorFields(error: Error, depth: number): Record<string, unknown> {
     message: redactText(error.message),
     ...(isUnexpected(error) && { stack: redactText(error.stack ?? "") }),
     ...(error.cause !== undefined && { cause: redact(error.cause, depth + 1) }),
-    ...(redact(own, depth + 1) as Record<string, unknown>),
+    ...(redact(customFields, depth + 1) as Record<string, unknown>),
   };
 }
 

@@ -1,5 +1,5 @@
+import type { ReflectorObserver } from "../kube/cache/reflector.ts";
 import { ApiError, ForbiddenError, NotFoundError } from "../kube/errors.ts";
-import type { ReflectorObserver } from "../kube/reflector.ts";
 import type { Logger } from "./logger.ts";
 
 /**
@@ -14,7 +14,7 @@ export function logReflectors(logger: Logger): Required<Pick<ReflectorObserver, 
       const kind = error instanceof ApiError ? String(error.status) : errorName(error);
       if (failing.get(key) === kind) return;
       failing.set(key, kind);
-      logger.warn("cannot read; it is tried again", { resource, namespace, error, ...remedyOf(resource, error) });
+      logger.warn("cannot read; it is tried again", { resource, namespace, error, ...suggestRemedy(resource, error) });
     },
     watchStarted(resource, namespace = "") {
       if (failing.delete(`${namespace}/${resource}`)) logger.info("can be read again", { resource, namespace });
@@ -26,7 +26,7 @@ function errorName(error: unknown): string {
   return error instanceof Error ? error.name : typeof error;
 }
 
-function remedyOf(resource: string, error: unknown): { readonly remedy?: string } {
+function suggestRemedy(resource: string, error: unknown): { readonly remedy?: string } {
   if (error instanceof NotFoundError) {
     return { remedy: `install the CustomResourceDefinition of ${resource}: Helm does, or kubectl apply -f crds/` };
   }

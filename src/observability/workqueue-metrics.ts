@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import type { WorkqueueObserver } from "../kube/workqueue.ts";
+import type { WorkqueueObserver } from "../kube/queue/workqueue.ts";
 
 /**
  * From 1 ms to about 17 minutes, each about four times the previous one. This covers client-go's range with fewer
@@ -8,7 +8,7 @@ import type { WorkqueueObserver } from "../kube/workqueue.ts";
 const buckets = [0.001, 0.004, 0.016, 0.064, 0.25, 1, 4, 16, 64, 256, 1_024];
 
 /** Returns how long the items in progress have been running, in seconds: the sum and the longest time. */
-export type Unfinished = () => { readonly sum: number; readonly longest: number };
+export type UnfinishedWork = () => { readonly sum: number; readonly longest: number };
 
 /**
  * Registers the work queue metrics under client-go's names, so that existing dashboards and alerts work.
@@ -16,11 +16,11 @@ export type Unfinished = () => { readonly sum: number; readonly longest: number 
  */
 export function createWorkqueueMetrics(
   registry: Registry,
-): (name: string, unfinished: Unfinished) => WorkqueueObserver {
+): (name: string, unfinished: UnfinishedWork) => WorkqueueObserver {
   const common = { labelNames: ["name"] as const, registers: [registry] };
-  const queues = new Map<string, Unfinished>();
+  const queues = new Map<string, UnfinishedWork>();
   const histogram = (name: string, help: string) => new Histogram({ name, help, buckets, ...common });
-  const unfinishedGauge = (name: string, help: string, value: keyof ReturnType<Unfinished>) =>
+  const unfinishedGauge = (name: string, help: string, value: keyof ReturnType<UnfinishedWork>) =>
     new Gauge({
       name,
       help,

@@ -1,5 +1,5 @@
-import { createInformer, type Informer, type InformerOptions } from "../kube/informer.ts";
-import type { StoreChange } from "../kube/store.ts";
+import { createInformer, type Informer, type InformerOptions } from "../kube/cache/informer.ts";
+import type { StoreChange } from "../kube/cache/store.ts";
 
 type Connection = Pick<InformerOptions<unknown>, "client" | "namespaces" | "observer">;
 

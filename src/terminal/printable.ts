@@ -3,19 +3,21 @@
  * escaped JSON string.
  */
 export function printableName(name: string): string {
-  return /^[^\p{C}\p{Z}]([^\p{C}\u2028\u2029]*[^\p{C}\p{Z}])?$/u.test(name) ? name : escaped(JSON.stringify(name));
+  return /^[^\p{C}\p{Z}]([^\p{C}\u2028\u2029]*[^\p{C}\p{Z}])?$/u.test(name)
+    ? name
+    : escapeControlCharacters(JSON.stringify(name));
 }
 
 /**
  * Makes text that contains user input safe to print. It joins the text into one line and escapes control characters.
  */
 export function printableText(text: string): string {
-  return escaped(text.replace(/\s+/g, " ").trim());
+  return escapeControlCharacters(text.replace(/\s+/g, " ").trim());
 }
 
 /** Escapes the control characters in a log line, except for tabs. */
 export function printableLine(line: string): string {
-  return line.replace(/[^\P{C}\t]|[\u2028\u2029]/gu, escapeOf);
+  return line.replace(/[^\P{C}\t]|[\u2028\u2029]/gu, escapeCodePoint);
 }
 
 /**
@@ -29,10 +31,10 @@ export function printableJson(value: unknown): string {
   );
 }
 
-function escaped(text: string): string {
-  return text.replace(/[\p{C}\u2028\u2029]/gu, escapeOf);
+function escapeControlCharacters(text: string): string {
+  return text.replace(/[\p{C}\u2028\u2029]/gu, escapeCodePoint);
 }
 
-function escapeOf(character: string): string {
+function escapeCodePoint(character: string): string {
   return `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
 }

@@ -6,7 +6,7 @@ export type Cell = string | { readonly text: string; paint(text: string): string
 
 const gap = "  ";
 /** A column is never shrunk below this width. */
-const narrowest = 8;
+const minColumnWidth = 8;
 
 /**
  * Renders a table whose columns are as wide as their content.
@@ -14,38 +14,38 @@ const narrowest = 8;
  * If it is omitted, nothing wraps.
  */
 export function table(rows: readonly (readonly Cell[])[], width = Number.POSITIVE_INFINITY): string {
-  const widths = fitted(naturalWidths(rows), width);
-  return rows.flatMap((row) => linesOf(row, widths)).join("");
+  const widths = fitWidths(naturalWidths(rows), width);
+  return rows.flatMap((row) => renderRow(row, widths)).join("");
 }
 
-export const textOf = (cell: Cell): string => (typeof cell === "string" ? cell : cell.text);
+export const cellText = (cell: Cell): string => (typeof cell === "string" ? cell : cell.text);
 
 function naturalWidths(rows: readonly (readonly Cell[])[]): number[] {
   const widths: number[] = [];
   for (const row of rows) {
     for (const [column, cell] of row.entries())
-      widths[column] = Math.max(widths[column] ?? 0, stringWidth(textOf(cell)));
+      widths[column] = Math.max(widths[column] ?? 0, stringWidth(cellText(cell)));
   }
   return widths;
 }
 
-function fitted(natural: readonly number[], width: number): number[] {
+function fitWidths(natural: readonly number[], width: number): number[] {
   const widths = [...natural];
-  const excessOf = () => widths.reduce((sum, each) => sum + each, gap.length * (widths.length - 1)) - width;
-  for (let excess = excessOf(); excess > 0; excess = excessOf()) {
+  const excessWidth = () => widths.reduce((sum, each) => sum + each, gap.length * (widths.length - 1)) - width;
+  for (let excess = excessWidth(); excess > 0; excess = excessWidth()) {
     const widest = Math.max(...widths);
-    if (widest <= narrowest) break;
+    if (widest <= minColumnWidth) break;
     // Shrink to the next widest column in one step, so that a very long cell does not need many iterations. Columns of
     // equal width shrink in turn.
     const next = Math.max(0, ...widths.filter((each) => each < widest));
     const isAlone = widths.filter((each) => each === widest).length === 1;
-    widths[widths.indexOf(widest)] = Math.max(narrowest, isAlone ? Math.max(next, widest - excess) : widest - 1);
+    widths[widths.indexOf(widest)] = Math.max(minColumnWidth, isAlone ? Math.max(next, widest - excess) : widest - 1);
   }
   return widths;
 }
 
-function linesOf(row: readonly Cell[], widths: readonly number[]): string[] {
-  const cells = row.map((cell, column) => wrap(textOf(cell), widths[column] ?? 0));
+function renderRow(row: readonly Cell[], widths: readonly number[]): string[] {
+  const cells = row.map((cell, column) => wrap(cellText(cell), widths[column] ?? 0));
   const height = Math.max(1, ...cells.map((lines) => lines.length));
   return Array.from({ length: height }, (_, line) => {
     const texts = cells.map((lines) => lines[line] ?? "");

@@ -7,7 +7,7 @@ import stringWidth from "string-width";
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = "";
-  for (const word of text.split(" ").flatMap((each) => pieces(each, width))) {
+  for (const word of text.split(" ").flatMap((each) => splitLongWord(each, width))) {
     const longer = line === "" ? word : `${line} ${word}`;
     if (stringWidth(longer) <= width) {
       line = longer;
@@ -19,7 +19,7 @@ export function wrap(text: string, width: number): string[] {
   return [...lines, line];
 }
 
-function pieces(word: string, width: number): string[] {
+function splitLongWord(word: string, width: number): string[] {
   if (stringWidth(word) <= width) return [word];
   const all: string[] = [];
   let piece = "";

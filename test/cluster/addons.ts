@@ -24,11 +24,11 @@ const coreDnsBinding = {
 
 /** Creates the objects that the cluster's own components need. The provisioner creates the StorageClass. */
 export async function applyAddons(api: KubeApi): Promise<void> {
-  await createOnce(api, `${rbac}/clusterroles`, coreDnsRole);
-  await createOnce(api, `${rbac}/clusterrolebindings`, coreDnsBinding);
+  await createIfMissing(api, `${rbac}/clusterroles`, coreDnsRole);
+  await createIfMissing(api, `${rbac}/clusterrolebindings`, coreDnsBinding);
 }
 
-async function createOnce(api: KubeApi, path: string, body: object): Promise<void> {
+async function createIfMissing(api: KubeApi, path: string, body: object): Promise<void> {
   try {
     await api.request("POST", path, body);
   } catch (error) {

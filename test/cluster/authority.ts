@@ -11,7 +11,7 @@ export interface Identity {
 }
 
 /** A CA for tests, stored in its own directory. Existing keys and certificates are reused. */
-export interface Authority {
+export interface CertificateAuthority {
   /**
    * Returns the path of one of the CA's files: `ca.crt`, `<identity>.crt`, `<identity>.key` or `service-accounts.key`.
    */
@@ -21,7 +21,7 @@ export interface Authority {
   kubeconfig(identity: string, server: string): string;
 }
 
-export async function createAuthority(directory: string): Promise<Authority> {
+export async function createCertificateAuthority(directory: string): Promise<CertificateAuthority> {
   const path = (file: string) => join(directory, file);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   if (!existsSync(path("ca.crt"))) {
@@ -37,14 +37,14 @@ export async function createAuthority(directory: string): Promise<Authority> {
   }
   return {
     path,
-    kubeconfig: (identity, server) => kubeconfigOf(path, identity, server),
+    kubeconfig: (identity, server) => renderKubeconfig(path, identity, server),
     async issue(identity) {
       if (!existsSync(path(`${identity.name}.crt`))) await issue(path, identity);
     },
   };
 }
 
-async function issue(path: Authority["path"], { name, subject, alternatives }: Identity): Promise<void> {
+async function issue(path: CertificateAuthority["path"], { name, subject, alternatives }: Identity): Promise<void> {
   const extensions = path(`${name}.ext`);
   writeFileSync(
     extensions,
@@ -62,7 +62,7 @@ async function issue(path: Authority["path"], { name, subject, alternatives }: I
 }
 
 /** Returns the content of a kubeconfig that refers to the credential files located by `path`. */
-export function kubeconfigOf(path: Authority["path"], identity: string, server: string): string {
+export function renderKubeconfig(path: CertificateAuthority["path"], identity: string, server: string): string {
   return `apiVersion: v1
 kind: Config
 clusters:

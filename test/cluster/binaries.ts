@@ -12,7 +12,7 @@ import {
 import { dirname, join } from "node:path";
 import { withLock } from "./lock.ts";
 import { canInstallPackages, installedPackages } from "./packages.ts";
-import { binaryDirectoryOf, cacheDirectory, kubernetesVersion, usualKubernetes } from "./paths.ts";
+import { binaryDirectoryFor, cacheDirectory, defaultKubernetes, kubernetesVersion } from "./paths.ts";
 import { run } from "./run.ts";
 
 export type Progress = (line: string) => void;
@@ -28,17 +28,17 @@ interface Program {
   readonly minutes: string;
 }
 
-const [kubernetesMajor, kubernetesMinor] = usualKubernetes.split(".");
+const [kubernetesMajor, kubernetesMinor] = defaultKubernetes.split(".");
 const versionPackage = "k8s.io/component-base/version";
 
 const programs = {
   kubernetes: {
     directory: "kubernetes",
     target: ".",
-    version: usualKubernetes,
+    version: defaultKubernetes,
     links: ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"],
     // Without these flags, the binary reports a placeholder version, which the kubelet rejects.
-    linkerFlags: `-X ${versionPackage}.gitVersion=v${usualKubernetes} -X ${versionPackage}.gitMajor=${kubernetesMajor} -X ${versionPackage}.gitMinor=${kubernetesMinor}`,
+    linkerFlags: `-X ${versionPackage}.gitVersion=v${defaultKubernetes} -X ${versionPackage}.gitMajor=${kubernetesMajor} -X ${versionPackage}.gitMinor=${kubernetesMinor}`,
     minutes: "8 to 20",
   },
   etcd: {
@@ -69,36 +69,36 @@ export async function ensureBinaries(
   progress: Progress,
   kubernetes = kubernetesVersion,
 ): Promise<void> {
-  const links = binaryDirectoryOf(kubernetes);
+  const links = binaryDirectoryFor(kubernetes);
   mkdirSync(links, { recursive: true });
   for (const name of names) {
-    const fileOf =
+    const locate =
       name === "kubernetes" ? await kubernetesFiles(kubernetes, progress) : await toolFiles(name, progress);
-    for (const link of programs[name].links) linkTo(fileOf(link), join(links, link));
+    for (const link of programs[name].links) linkTo(locate(link), join(links, link));
   }
 }
 
 /** Maps a program name to the path of its executable. */
-type FileOf = (link: string) => string;
+type ExecutableLocator = (link: string) => string;
 
-async function kubernetesFiles(version: string, progress: Progress): Promise<FileOf> {
+async function kubernetesFiles(version: string, progress: Progress): Promise<ExecutableLocator> {
   if (await canInstallPackages()) {
     const packages = ["server", "node", "client"].map((part) => `kubernetes-${part}=${version}`);
     const directory = await installedPackages(`kubernetes-${version}`, packages, progress);
     return (link) => join(directory, link);
   }
-  if (version === usualKubernetes) return built("kubernetes", progress);
+  if (version === defaultKubernetes) return buildOnce("kubernetes", progress);
   throw new Error(`Kubernetes ${version} comes from conda-forge by micromamba, which this machine does not have`);
 }
 
-async function toolFiles(name: ProgramName, progress: Progress): Promise<FileOf> {
-  if (!(await canInstallPackages())) return built(name, progress);
+async function toolFiles(name: ProgramName, progress: Progress): Promise<ExecutableLocator> {
+  if (!(await canInstallPackages())) return buildOnce(name, progress);
   const directory = await installedPackages(toolPackages.join("_").replaceAll("=", "-"), toolPackages, progress);
   return (link) => join(directory, link);
 }
 
 /** The build produces a single file, which selects its function by the name of the link. */
-async function built(name: ProgramName, progress: Progress): Promise<FileOf> {
+async function buildOnce(name: ProgramName, progress: Progress): Promise<ExecutableLocator> {
   const program = programs[name];
   const file = join(cacheDirectory, "binaries", `${program.directory}-${program.version}-${sourceHash(program)}`);
   if (!existsSync(file)) {

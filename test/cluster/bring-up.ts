@@ -4,9 +4,9 @@ import { ensureImage } from "../images/images.ts";
 import { applyAddons } from "./addons.ts";
 import { ensureBinaries, type Progress } from "./binaries.ts";
 import { makeCertificates } from "./certificates.ts";
-import { claimNames, machineRestarted } from "./claim.ts";
-import { componentsOf, restartComponent, startComponents, type Waiting, waitFor } from "./components.ts";
-import { askRuntimeVersion } from "./container-runtime.ts";
+import { machineRestarted, reserveNames } from "./claim.ts";
+import { type ComponentWait, componentNames, restartComponent, startComponents, waitFor } from "./components.ts";
+import { queryRuntimeVersion } from "./container-runtime.ts";
 import { writeControlPlaneFiles } from "./control-plane.ts";
 import { makeCgroups, mountsAreComplete, nodeProcesses, startHolder } from "./holder.ts";
 import { type IpFamily, ipFamilies, recordIpFamilies } from "./ip-families.ts";
@@ -16,7 +16,7 @@ import { writeNodeFiles } from "./node.ts";
 import { importImageInto } from "./node-images.ts";
 import { addresses, adminKubeconfig, type NodePlan, nodePlans, stateDirectory } from "./paths.ts";
 import { ensurePackages, requirePrerequisites } from "./prerequisites.ts";
-import { clearAway } from "./tear-down.ts";
+import { removeClusterResources } from "./tear-down.ts";
 import { className } from "./volumes.ts";
 
 const [firstNode] = nodePlans;
@@ -33,23 +33,23 @@ export async function bringUp(
   await requirePrerequisites();
   await Promise.all([ensurePackages(progress), ensureBinaries(["kubernetes", "etcd", "coredns"], progress)]);
   const pause = await ensureImage("pause", progress);
-  await claimNames();
-  await clearRemains(progress);
+  await reserveNames();
+  await cleanUpPreviousRun(progress);
   recordIpFamilies(families);
   await makeCertificates();
   writeControlPlaneFiles();
   for (const node of nodes) writeNodeFiles(node);
-  await makeBase(firstNode);
+  await createNodeSandbox(firstNode);
   const api = await startApi(progress);
   for (const node of nodes) await startNode(node, pause.tar, api, progress);
-  await forgetOtherNodes(nodes, api);
+  await deleteOtherNodes(nodes, api);
   await waitForServices(api, progress);
 }
 
 /**
  * Deletes the Node objects of an earlier run that are no longer needed, so that their pods move to the remaining nodes.
  */
-async function forgetOtherNodes(nodes: readonly NodePlan[], api: KubeApi): Promise<void> {
+async function deleteOtherNodes(nodes: readonly NodePlan[], api: KubeApi): Promise<void> {
   const { items } = (await api.request("GET", "/api/v1/nodes")) as { items: { metadata: { name: string } }[] };
   for (const { metadata } of items) {
     if (!nodes.some(({ name }) => name === metadata.name))
@@ -58,19 +58,19 @@ async function forgetOtherNodes(nodes: readonly NodePlan[], api: KubeApi): Promi
 }
 
 /** Removes what an unclean shutdown left behind, unless all of it is still usable. */
-async function clearRemains(progress: Progress): Promise<void> {
+async function cleanUpPreviousRun(progress: Progress): Promise<void> {
   if (machineRestarted()) {
     progress("the machine was restarted while the cluster ran: starting from nothing");
-    await clearAway(progress);
+    await removeClusterResources(progress);
     rmSync(stateDirectory, { recursive: true, force: true });
     return;
   }
   for (const node of nodePlans) {
     const processes = nodeProcesses(node);
-    if (await baseIsWhole(node)) continue;
+    if (await isNodeSandboxIntact(node)) continue;
     if (processes.names().length === 0 && !(await hasNetwork(node))) continue;
     progress(`${node.name} ended uncleanly: clearing what is left of it`);
-    await clearAway(progress);
+    await removeClusterResources(progress);
     return;
   }
 }
@@ -78,13 +78,13 @@ async function clearRemains(progress: Progress): Promise<void> {
 /**
  * Whether the node's holder process has all its mounts and runs in the network namespace that is named after the node.
  */
-async function baseIsWhole(node: NodePlan): Promise<boolean> {
+async function isNodeSandboxIntact(node: NodePlan): Promise<boolean> {
   const holder = nodeProcesses(node).running("holder");
   if (!holder || !mountsAreComplete(holder) || !(await hasNetwork(node))) return false;
   return statSync(`/proc/${holder.pid}/ns/net`).ino === statSync(`/run/netns/${node.id}`).ino;
 }
 
-async function makeBase(node: NodePlan): Promise<void> {
+async function createNodeSandbox(node: NodePlan): Promise<void> {
   await makeNetwork(node);
   makeCgroups(node);
   await startHolder(node);
@@ -106,13 +106,18 @@ async function startApi(progress: Progress): Promise<KubeApi> {
 }
 
 async function startNode(node: NodePlan, pauseTar: string, api: KubeApi, progress: Progress): Promise<void> {
-  if (node.index > 1) await makeBase(node);
+  if (node.index > 1) await createNodeSandbox(node);
   startComponents(node, ["containerd"]);
   await waitForRuntime(node, progress);
   await importImageInto(node, pauseTar);
   const began = nodeProcesses(node).running("kubelet") ? 0 : Date.now();
-  startComponents(node, componentsOf(node));
-  const waiting: Waiting = { what: `node ${node.name} to be Ready`, node, components: componentsOf(node), progress };
+  startComponents(node, componentNames(node));
+  const waiting: ComponentWait = {
+    what: `node ${node.name} to be Ready`,
+    node,
+    components: componentNames(node),
+    progress,
+  };
   await waitFor(waiting, () => nodeReady(api, node, began));
   if (began > 0) progress(`node ${node.name} is Ready`);
 }
@@ -135,7 +140,7 @@ export async function restartDaemons(node: NodePlan = firstNode, progress: Progr
 async function waitForRuntime(node: NodePlan, progress: Progress): Promise<void> {
   const holder = nodeProcesses(node).running("holder");
   if (!holder) throw new Error(`${node.name} has no holder process`);
-  await waitFor({ what: "containerd", node, components: ["containerd"], progress }, () => askRuntimeVersion(holder));
+  await waitFor({ what: "containerd", node, components: ["containerd"], progress }, () => queryRuntimeVersion(holder));
 }
 
 interface NodeObject {
@@ -159,7 +164,7 @@ async function waitForServices(api: KubeApi, progress: Progress): Promise<void> 
   const resolver = new Resolver({ timeout: 1_000, tries: 1 });
   resolver.setServers([addresses.master]);
   const wait = (what: string, probe: () => Promise<unknown>) =>
-    waitFor({ what, node: firstNode, components: componentsOf(firstNode), progress }, probe);
+    waitFor({ what, node: firstNode, components: componentNames(firstNode), progress }, probe);
   const record = ipFamilies()[0] === "IPv6" ? "AAAA" : "A";
   await wait("cluster DNS", () => resolver.resolve("kubernetes.default.svc.cluster.local", record));
   await wait("storage", () => api.request("GET", `/apis/storage.k8s.io/v1/storageclasses/${className}`));

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { createAuthority, type Identity, kubeconfigOf } from "./authority.ts";
+import { createCertificateAuthority, type Identity, renderKubeconfig } from "./authority.ts";
 import { writeIfChanged } from "./files.ts";
 import { ipv6 } from "./ip-families.ts";
 import { addresses, apiServer, nodePlans, stateDirectory } from "./paths.ts";
@@ -37,8 +37,8 @@ const identities: readonly Identity[] = [
 
 /** Creates the CA, a certificate for each component, and the key that signs ServiceAccount tokens. */
 export async function makeCertificates(): Promise<void> {
-  const authority = await createAuthority(certificateDirectory);
-  for (const identity of identities) await authority.issue(identity);
+  const ca = await createCertificateAuthority(certificateDirectory);
+  for (const identity of identities) await ca.issue(identity);
 }
 
 /**
@@ -53,13 +53,13 @@ export async function userKubeconfig(user: string, groups: readonly string[] = [
     }
   }
   const name = `user-${[user, ...groups].join("+")}`;
-  const authority = await createAuthority(certificateDirectory);
-  await authority.issue({ name, subject: [...groups.map((group) => `/O=${group}`), `/CN=${user}`].join("") });
-  const file = path(`${name}.kubeconfig`);
-  writeIfChanged(file, authority.kubeconfig(name, apiServer));
+  const ca = await createCertificateAuthority(certificateDirectory);
+  await ca.issue({ name, subject: [...groups.map((group) => `/O=${group}`), `/CN=${user}`].join("") });
+  const file = pkiPath(`${name}.kubeconfig`);
+  writeIfChanged(file, ca.kubeconfig(name, apiServer));
   return file;
 }
 
-export const path = (file: string) => join(certificateDirectory, file);
+export const pkiPath = (file: string) => join(certificateDirectory, file);
 
-export const kubeconfig = (identity: string, server: string) => kubeconfigOf(path, identity, server);
+export const kubeconfig = (identity: string, server: string) => renderKubeconfig(pkiPath, identity, server);

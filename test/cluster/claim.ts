@@ -12,7 +12,7 @@ const directory = "/run/jet-operator";
 const file = join(directory, clusterId);
 
 /** Returns the state directory of the cluster that owns the machine-wide names, or undefined if there is none. */
-function claimant(): string | undefined {
+function currentOwner(): string | undefined {
   return existsSync(file) ? readFileSync(file, "utf8").trim() : undefined;
 }
 
@@ -21,10 +21,10 @@ function claimant(): string | undefined {
  * names.
  * @throws Error if another cluster or program uses them
  */
-export async function claimNames(): Promise<void> {
-  const other = claimant();
+export async function reserveNames(): Promise<void> {
+  const other = currentOwner();
   if (other === stateDirectory) return;
-  const inUse = !namesAreOurs() && (await Promise.all(nodePlans.map(hasNetwork))).includes(true);
+  const inUse = !ownsNames() && (await Promise.all(nodePlans.map(hasNetwork))).includes(true);
   if (other !== undefined && inUse) {
     throw new Error(
       `a cluster with its state in ${other} runs on this machine: end it first, with \`npm run cluster -- down\` as the user and with the XDG_CACHE_HOME that started it`,
@@ -37,8 +37,10 @@ export async function claimNames(): Promise<void> {
 }
 
 /** Whether this cluster owns the machine-wide names, and may therefore remove the resources that have them. */
-export function namesAreOurs(): boolean {
-  return claimant() === stateDirectory || nodePlans.some((node) => nodeProcesses(node).running("holder") !== undefined);
+export function ownsNames(): boolean {
+  return (
+    currentOwner() === stateDirectory || nodePlans.some((node) => nodeProcesses(node).running("holder") !== undefined)
+  );
 }
 
 export function releaseNames(): void {

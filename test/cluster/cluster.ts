@@ -2,9 +2,9 @@ import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Progress } from "./binaries.ts";
 import { bringUp } from "./bring-up.ts";
-import { componentsOf } from "./components.ts";
+import { componentNames } from "./components.ts";
 import { binary } from "./control-plane.ts";
-import { enter, nodeProcesses } from "./holder.ts";
+import { enterNamespaces, nodeProcesses } from "./holder.ts";
 import { type IpFamily, ipFamilies } from "./ip-families.ts";
 import { withLock } from "./lock.ts";
 import { importImageInto } from "./node-images.ts";
@@ -67,7 +67,7 @@ export interface ComponentStatus {
 export function status(): ComponentStatus[] {
   const nodes = nodePlans.filter((node) => node.index === 1 || wasStarted(node));
   return nodes.flatMap((node) =>
-    ["holder", ...componentsOf(node)].map((component) => ({
+    ["holder", ...componentNames(node)].map((component) => ({
       node: node.name,
       component,
       pid: nodeProcesses(node).running(component)?.pid,
@@ -112,6 +112,6 @@ export const clusterHost = {
   enter(argv: readonly string[], node: NodePlan = nodePlans[0]): string[] {
     const holder = nodeProcesses(node).running("holder");
     if (!holder) throw new Error(`${node.name} does not run`);
-    return enter(holder, ...argv);
+    return enterNamespaces(holder, ...argv);
   },
 } as const;

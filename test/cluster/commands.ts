@@ -57,7 +57,7 @@ function kubectl(args: readonly string[]): Promise<number> {
   });
 }
 
-function secondsSinceNow(): Progress {
+function timestampedProgress(): Progress {
   const began = Date.now();
   return (line) => console.log(`${((Date.now() - began) / 1000).toFixed(1).padStart(6)} s  ${line}`);
 }
@@ -71,5 +71,5 @@ export async function runCommand([name = "", ...args]: readonly string[]): Promi
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (!command)
     throw new UsageError(`${name === "" ? "a command is missing" : `"${name}" is not a command`}\n${usage}`);
-  return command(args, secondsSinceNow());
+  return command(args, timestampedProgress());
 }

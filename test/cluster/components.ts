@@ -1,11 +1,11 @@
 import { controlPlane } from "./control-plane.ts";
-import { enter, nodeProcesses } from "./holder.ts";
+import { enterNamespaces, nodeProcesses } from "./holder.ts";
 import { nodeComponents, provisioner } from "./node.ts";
 import { type NodePlan, nodePlans } from "./paths.ts";
-import { Hopeless, until } from "./run.ts";
+import { PermanentFailure, until } from "./run.ts";
 
 /** Returns the names of a node's components. The first node also runs the control plane. */
-export function componentsOf(node: NodePlan): string[] {
+export function componentNames(node: NodePlan): string[] {
   const own = Object.keys(nodeComponents);
   return node.index === 1 ? [...Object.keys(controlPlane), "provisioner", ...own] : own;
 }
@@ -19,7 +19,7 @@ export function startComponents(node: NodePlan, names: readonly string[]): void 
   const holder = processes.running("holder");
   if (!holder) throw new Error(`${node.name} has no holder process`);
   for (const name of names) {
-    if (!processes.running(name)) processes.start(name, enter(holder, ...commandLine(node, name)));
+    if (!processes.running(name)) processes.start(name, enterNamespaces(holder, ...commandLine(node, name)));
   }
 }
 
@@ -36,7 +36,7 @@ export async function restartComponent(name: string, node: NodePlan = nodePlans[
   startComponents(node, [name]);
 }
 
-export interface Waiting {
+export interface ComponentWait {
   /** Describes what is awaited, for error and progress messages. */
   readonly what: string;
   readonly node: NodePlan;
@@ -45,13 +45,13 @@ export interface Waiting {
   readonly progress: (line: string) => void;
 }
 
-const limitMillis = 300_000;
+const waitTimeoutMillis = 300_000;
 
 /**
  * Polls until `probe` returns a value.
  * @throws Error with the end of the log of a component that exited in the meantime
  */
-export async function waitFor<T>(waiting: Waiting, probe: () => Promise<T | undefined>): Promise<T> {
+export async function waitFor<T>(waiting: ComponentWait, probe: () => Promise<T | undefined>): Promise<T> {
   const { what, node, components, progress } = waiting;
   const processes = nodeProcesses(node);
   const ticker = setInterval(() => progress(`still waiting for ${what}`), 10_000);
@@ -60,10 +60,10 @@ export async function waitFor<T>(waiting: Waiting, probe: () => Promise<T | unde
       what,
       async () => {
         const ended = components.find((name) => !processes.running(name));
-        if (ended) throw new Hopeless(`${what}: ${ended} ended:\n${processes.lastWords(ended)}`);
+        if (ended) throw new PermanentFailure(`${what}: ${ended} ended:\n${processes.lastWords(ended)}`);
         return probe();
       },
-      { timeoutMillis: limitMillis, everyMillis: 100 },
+      { timeoutMillis: waitTimeoutMillis, everyMillis: 100 },
     );
   } finally {
     clearInterval(ticker);

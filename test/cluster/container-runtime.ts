@@ -2,7 +2,7 @@ import { connect } from "node:http2";
 import { createConnection } from "node:net";
 import type { ProcessRecord } from "./processes.ts";
 
-const answerMillis = 5_000;
+const responseTimeoutMillis = 5_000;
 /** An empty gRPC message: uncompressed, with a length of 0. */
 const emptyMessage = Buffer.alloc(5);
 
@@ -13,7 +13,7 @@ const emptyMessage = Buffer.alloc(5);
  * @param holder the process whose mount namespace contains containerd's socket
  * @throws Error if containerd returns an error or does not respond
  */
-export function askRuntimeVersion(holder: ProcessRecord): Promise<true> {
+export function queryRuntimeVersion(holder: ProcessRecord): Promise<true> {
   const socket = `/proc/${holder.pid}/root/run/containerd/containerd.sock`;
   const session = connect("http://localhost", { createConnection: () => createConnection(socket) });
   const { promise, resolve, reject } = Promise.withResolvers<true>();
@@ -34,7 +34,7 @@ export function askRuntimeVersion(holder: ProcessRecord): Promise<true> {
   stream.on("trailers", onStatus);
   stream.on("error", reject);
   stream.on("close", () => reject(new Error("containerd gave no status")));
-  stream.setTimeout(answerMillis, () => stream.close());
+  stream.setTimeout(responseTimeoutMillis, () => stream.close());
   stream.resume();
   stream.end(emptyMessage);
   return promise.finally(() => session.destroy());

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { kubeconfig, path } from "./certificates.ts";
+import { kubeconfig, pkiPath } from "./certificates.ts";
 import { writeIfChanged } from "./files.ts";
 import { controlPlaneAddress, hasIpv6, ipv6, perFamily } from "./ip-families.ts";
 import { addresses, adminKubeconfig, apiServer, auditLog, binaryDirectory, stateDirectory } from "./paths.ts";
@@ -76,16 +76,16 @@ export const controlPlane: Record<string, () => string[]> = {
     "--authorization-mode=Node,RBAC",
     "--enable-admission-plugins=NodeRestriction",
     "--allow-privileged=true",
-    `--client-ca-file=${path("ca.crt")}`,
-    `--tls-cert-file=${path("apiserver.crt")}`,
-    `--tls-private-key-file=${path("apiserver.key")}`,
-    `--kubelet-client-certificate=${path("apiserver-kubelet.crt")}`,
-    `--kubelet-client-key=${path("apiserver-kubelet.key")}`,
-    `--kubelet-certificate-authority=${path("ca.crt")}`,
+    `--client-ca-file=${pkiPath("ca.crt")}`,
+    `--tls-cert-file=${pkiPath("apiserver.crt")}`,
+    `--tls-private-key-file=${pkiPath("apiserver.key")}`,
+    `--kubelet-client-certificate=${pkiPath("apiserver-kubelet.crt")}`,
+    `--kubelet-client-key=${pkiPath("apiserver-kubelet.key")}`,
+    `--kubelet-certificate-authority=${pkiPath("ca.crt")}`,
     "--kubelet-preferred-address-types=InternalIP",
     "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
-    `--service-account-key-file=${path("service-accounts.key")}`,
-    `--service-account-signing-key-file=${path("service-accounts.key")}`,
+    `--service-account-key-file=${pkiPath("service-accounts.key")}`,
+    `--service-account-signing-key-file=${pkiPath("service-accounts.key")}`,
     `--audit-policy-file=${join(stateDirectory, "audit-policy.yaml")}`,
     `--audit-log-path=${auditLog}`,
     "--audit-log-mode=blocking",
@@ -97,10 +97,10 @@ export const controlPlane: Record<string, () => string[]> = {
     `--kubeconfig=${join(stateDirectory, "controller-manager.kubeconfig")}`,
     "--leader-elect=false",
     "--use-service-account-credentials=true",
-    `--root-ca-file=${path("ca.crt")}`,
-    `--service-account-private-key-file=${path("service-accounts.key")}`,
-    `--cluster-signing-cert-file=${path("ca.crt")}`,
-    `--cluster-signing-key-file=${path("ca.key")}`,
+    `--root-ca-file=${pkiPath("ca.crt")}`,
+    `--service-account-private-key-file=${pkiPath("service-accounts.key")}`,
+    `--cluster-signing-cert-file=${pkiPath("ca.crt")}`,
+    `--cluster-signing-key-file=${pkiPath("ca.key")}`,
     `--flex-volume-plugin-dir=${join(stateDirectory, "flex-volumes")}`,
     "--bind-address=127.0.0.1",
   ],

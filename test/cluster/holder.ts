@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type NodePlan, nodeState } from "./paths.ts";
-import { type Processes, type ProcessRecord, processesIn } from "./processes.ts";
+import { type NodePlan, nodeStateDirectory } from "./paths.ts";
+import { createProcessManager, type Processes, type ProcessRecord } from "./processes.ts";
 import { run, succeeds, until } from "./run.ts";
 
 /**
@@ -23,7 +23,7 @@ export async function startHolder(node: NodePlan): Promise<ProcessRecord> {
     "sleep",
     "infinity",
   ]);
-  await until("the holder's mount namespace", async () => ((await ownMounts(holder)) ? true : undefined), {
+  await until("the holder's mount namespace", async () => ((await hasOwnMountNamespace(holder)) ? true : undefined), {
     timeoutMillis: 10_000,
     everyMillis: 20,
   });
@@ -33,36 +33,36 @@ export async function startHolder(node: NodePlan): Promise<ProcessRecord> {
 
 /** Returns the process records of a node's components. Those of the first node include the control plane. */
 export function nodeProcesses(node: NodePlan): Processes {
-  return processesIn(nodeState(node), nodeState(node));
+  return createProcessManager(nodeStateDirectory(node), nodeStateDirectory(node));
 }
 
 /** Returns a command line that runs a program in the holder's mount and network namespaces. */
-export function enter(holder: ProcessRecord, ...argv: string[]): string[] {
+export function enterNamespaces(holder: ProcessRecord, ...argv: string[]): string[] {
   return ["nsenter", "-t", String(holder.pid), "-m", "-n", "--", ...argv];
 }
 
-async function ownMounts(holder: ProcessRecord): Promise<boolean> {
+async function hasOwnMountNamespace(holder: ProcessRecord): Promise<boolean> {
   const mounts = (pid: number | "self") => run(["readlink", `/proc/${pid}/ns/mnt`]);
   const command = readFileSync(`/proc/${holder.pid}/comm`, "utf8").trim();
   return command === "sleep" && (await mounts(holder.pid)) !== (await mounts("self"));
 }
 
 /** A marker file that is created last, inside the holder's mounts. It is missing if `up` was killed halfway. */
-const mountsComplete = "/run/containerd/mounts-complete";
+const mountsCompleteMarker = "/run/containerd/mounts-complete";
 
 /** Whether the holder has all the mounts that the node's components need. */
 export function mountsAreComplete(holder: ProcessRecord): boolean {
-  return existsSync(`/proc/${holder.pid}/root${mountsComplete}`);
+  return existsSync(`/proc/${holder.pid}/root${mountsCompleteMarker}`);
 }
 
-const bound = ["/var/lib/kubelet", "/var/lib/containerd", "/var/log/pods", "/etc/cni/net.d"];
-const empty = ["/run/containerd", "/run/netns", "/var/log/containers", "/var/lib/cni"];
+const bindMountPaths = ["/var/lib/kubelet", "/var/lib/containerd", "/var/log/pods", "/etc/cni/net.d"];
+const tmpfsPaths = ["/run/containerd", "/run/netns", "/var/log/containers", "/var/lib/cni"];
 
 /**
  * The sysctl values that the kubelet expects. They are bind-mounted over /proc/sys, because the kubelet would otherwise
  * set them for the whole machine.
  */
-const wanted: Record<string, string> = {
+const kubeletSysctls: Record<string, string> = {
   "vm/overcommit_memory": "1",
   "vm/panic_on_oom": "0",
   "kernel/panic": "10",
@@ -72,7 +72,7 @@ const wanted: Record<string, string> = {
 };
 
 async function mountAll(node: NodePlan, holder: ProcessRecord): Promise<void> {
-  const state = nodeState(node);
+  const state = nodeStateDirectory(node);
   const volumes = join(state, "..", "volumes");
   mkdirSync(volumes, { recursive: true });
   // Unmount inherited network namespace mounts. A copy here would keep that namespace alive after it is removed.
@@ -80,30 +80,30 @@ async function mountAll(node: NodePlan, holder: ProcessRecord): Promise<void> {
     "mount --make-rshared /",
     "grep -E ' (/var)?/run/netns' /proc/self/mounts | cut -d' ' -f2 | sort -r | while read -r at; do umount -l \"$at\"; done",
   ];
-  for (const path of [...bound, ...empty]) mkdirSync(path, { recursive: true });
-  for (const path of bound) {
+  for (const path of [...bindMountPaths, ...tmpfsPaths]) mkdirSync(path, { recursive: true });
+  for (const path of bindMountPaths) {
     const own = join(state, "root", path);
     mkdirSync(own, { recursive: true });
     lines.push(`mount --bind '${own}' '${path}'`);
   }
-  for (const path of empty) lines.push(`mount -t tmpfs tmpfs '${path}'`);
+  for (const path of tmpfsPaths) lines.push(`mount -t tmpfs tmpfs '${path}'`);
   const settings = join(state, "sysctl");
   mkdirSync(settings, { recursive: true });
-  for (const [name, value] of Object.entries(wanted)) {
+  for (const [name, value] of Object.entries(kubeletSysctls)) {
     const path = `/proc/sys/${name}`;
     if (!existsSync(path)) continue;
     const file = join(settings, name.replaceAll("/", "."));
     writeFileSync(file, `${value}\n`);
     lines.push(`mount --bind '${file}' '${path}'`);
   }
-  lines.push(`touch ${mountsComplete}`);
-  await run(enter(holder, "sh", "-ec", lines.join("\n")));
+  lines.push(`touch ${mountsCompleteMarker}`);
+  await run(enterNamespaces(holder, "sh", "-ec", lines.join("\n")));
 }
 
-const controllersV1 = "/sys/fs/cgroup";
+const cgroupRoot = "/sys/fs/cgroup";
 
 function isCgroupV2(): boolean {
-  return existsSync(join(controllersV1, "cgroup.controllers"));
+  return existsSync(join(cgroupRoot, "cgroup.controllers"));
 }
 
 /** Creates the node's own cgroup root in every hierarchy. Only the node's pods run in it. */
@@ -134,9 +134,9 @@ function cgroupParents(): string[] {
 }
 
 function cgroupHierarchies(): string[] {
-  if (isCgroupV2()) return [controllersV1];
-  return readdirSync(controllersV1)
-    .map((name) => join(controllersV1, name))
+  if (isCgroupV2()) return [cgroupRoot];
+  return readdirSync(cgroupRoot)
+    .map((name) => join(cgroupRoot, name))
     .filter((path) => existsSync(join(path, "cgroup.procs")));
 }
 

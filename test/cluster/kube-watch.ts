@@ -22,8 +22,8 @@ export interface KubeObject {
 export class ApiError extends Error {
   readonly status: number;
 
-  constructor(method: string, path: string, status: number, answer: string) {
-    super(`${method} ${path}: ${status} ${answer.slice(0, 500)}`);
+  constructor(method: string, path: string, status: number, response: string) {
+    super(`${method} ${path}: ${status} ${response.slice(0, 500)}`);
     this.name = "ApiError";
     this.status = status;
   }
@@ -68,19 +68,19 @@ export function connect(kubeconfigPath: string): KubeApi {
       const headers = { accept: "application/json", ...(body !== undefined && { "content-type": contentType }) };
       const sent = typeof body === "string" ? body : JSON.stringify(body);
       for (let tries = 1; ; tries += 1) {
-        const answer = await send({ ...target, method, path, headers, timeout: 30_000 }, sent);
-        const text = await readAll(answer);
-        if (isOk(answer))
-          return answer.headers["content-type"]?.startsWith("application/json") ? JSON.parse(text) : text;
-        if (tries === beginningTries || !isBeginning(answer, text))
-          throw new ApiError(method, path, answer.statusCode ?? 0, text);
+        const response = await send({ ...target, method, path, headers, timeout: 30_000 }, sent);
+        const text = await readAll(response);
+        if (isOk(response))
+          return response.headers["content-type"]?.startsWith("application/json") ? JSON.parse(text) : text;
+        if (tries === storageInitAttempts || !isStorageInitializing(response, text))
+          throw new ApiError(method, path, response.statusCode ?? 0, text);
         await new Promise((resolve) => setTimeout(resolve, 1_000));
       }
     },
     async stream(path) {
-      const answer = await send({ ...target, method: "GET", path, timeout: (watchSeconds + 30) * 1000 }, undefined);
-      if (!isOk(answer)) throw new ApiError("GET", path, answer.statusCode ?? 0, await readAll(answer));
-      return answer;
+      const response = await send({ ...target, method: "GET", path, timeout: (watchSeconds + 30) * 1000 }, undefined);
+      if (!isOk(response)) throw new ApiError("GET", path, response.statusCode ?? 0, await readAll(response));
+      return response;
     },
   };
 }
@@ -97,16 +97,16 @@ function required(section: Section, name: string): string {
   return value;
 }
 
-const beginningTries = 30;
+const storageInitAttempts = 30;
 
 /**
  * The first requests for a resource can arrive before its storage is initialized, even after its CRD is Established.
  */
-function isBeginning({ statusCode }: IncomingMessage, text: string): boolean {
+function isStorageInitializing({ statusCode }: IncomingMessage, text: string): boolean {
   return statusCode === 429 && text.includes("storage is (re)initializing");
 }
 
-const isOk = (answer: IncomingMessage) => answer.statusCode !== undefined && answer.statusCode < 300;
+const isOk = (response: IncomingMessage) => response.statusCode !== undefined && response.statusCode < 300;
 
 function send(options: RequestOptions, body: string | undefined): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
@@ -117,9 +117,9 @@ function send(options: RequestOptions, body: string | undefined): Promise<Incomi
   });
 }
 
-async function readAll(answer: IncomingMessage): Promise<string> {
+async function readAll(response: IncomingMessage): Promise<string> {
   let text = "";
-  for await (const chunk of answer.setEncoding("utf8")) text += String(chunk);
+  for await (const chunk of response.setEncoding("utf8")) text += String(chunk);
   return text;
 }
 
@@ -149,15 +149,15 @@ export function watch<T extends KubeObject>(api: KubeApi, path: string, onChange
   let open: IncomingMessage | undefined;
 
   async function list(): Promise<string> {
-    const answer = (await api.request("GET", path)) as { items: T[]; metadata: { resourceVersion: string } };
+    const response = (await api.request("GET", path)) as { items: T[]; metadata: { resourceVersion: string } };
     objects.clear();
-    for (const item of answer.items) objects.set(item.metadata.uid, item);
+    for (const item of response.items) objects.set(item.metadata.uid, item);
     synced = true;
     onChange();
-    return answer.metadata.resourceVersion;
+    return response.metadata.resourceVersion;
   }
 
-  async function follow(from: string): Promise<string> {
+  async function watchFrom(from: string): Promise<string> {
     let version = from;
     const query = `watch=1&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}&resourceVersion=${version}`;
     const stream = await api.stream(`${path}?${query}`);
@@ -185,7 +185,7 @@ export function watch<T extends KubeObject>(api: KubeApi, path: string, onChange
     while (!stopped) {
       try {
         version ??= await list();
-        version = await follow(version);
+        version = await watchFrom(version);
         failures = 0;
       } catch (error) {
         version = undefined;

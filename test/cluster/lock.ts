@@ -12,7 +12,7 @@ import { cacheDirectory } from "./paths.ts";
 export async function withLock<T>(name: string, work: () => Promise<T>): Promise<T> {
   const directory = join(cacheDirectory, "locks");
   mkdirSync(directory, { recursive: true });
-  const release = await hold(join(directory, name));
+  const release = await acquire(join(directory, name));
   try {
     return await work();
   } finally {
@@ -20,20 +20,20 @@ export async function withLock<T>(name: string, work: () => Promise<T>): Promise
   }
 }
 
-const limitSeconds = 3_600;
+const lockTimeoutSeconds = 3_600;
 
 /**
  * A child process holds the lock for as long as its stdin is open, that is, until the lock is released or this process
  * exits.
  */
-async function hold(file: string): Promise<() => Promise<void>> {
+async function acquire(file: string): Promise<() => Promise<void>> {
   const script = "echo held; exec cat > /dev/null";
-  const child = spawn("flock", ["--timeout", String(limitSeconds), file, "sh", "-c", script], {
+  const child = spawn("flock", ["--timeout", String(lockTimeoutSeconds), file, "sh", "-c", script], {
     stdio: ["pipe", "pipe", "inherit"],
     // Keep Ctrl-C from reaching the child, so that this process still holds the lock while it cleans up.
     detached: true,
   });
-  await held(child, file);
+  await waitUntilAcquired(child, file);
   return async () => {
     const ended = child.exitCode === null ? once(child, "exit") : undefined;
     child.stdin.end();
@@ -41,10 +41,12 @@ async function hold(file: string): Promise<() => Promise<void>> {
   };
 }
 
-function held(child: ChildProcess, file: string): Promise<void> {
+function waitUntilAcquired(child: ChildProcess, file: string): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once("error", (error) => reject(new Error(`the lock ${file}: flock could not be started`, { cause: error })));
-    child.once("exit", (code) => reject(new Error(`the lock ${file}: not free within ${limitSeconds} s (${code})`)));
+    child.once("exit", (code) =>
+      reject(new Error(`the lock ${file}: not free within ${lockTimeoutSeconds} s (${code})`)),
+    );
     child.stdout?.once("data", () => resolve());
   });
 }

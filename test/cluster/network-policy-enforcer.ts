@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { connect, debounced, type KubeObject, requiredOption, watch } from "./kube-watch.ts";
-import { families, type NetworkPolicy, type Pod, removalOf, rulesetFor } from "./network-policy-rules.ts";
+import { deleteTableRuleset, families, type NetworkPolicy, type Pod, rulesetFor } from "./network-policy-rules.ts";
 import { run } from "./run.ts";
 
 const bridgeSetting = "/proc/sys/net/bridge/bridge-nf-call-iptables";
@@ -50,7 +50,7 @@ function enforce(kubeconfigPath: string, dnsAddress: string): void {
 }
 
 function removeTable(): void {
-  execFileSync("nft", ["-f", "-"], { input: families.map(removalOf).join("") });
+  execFileSync("nft", ["-f", "-"], { input: families.map(deleteTableRuleset).join("") });
 }
 
 requireBridgeFiltering();

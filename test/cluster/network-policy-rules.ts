@@ -44,7 +44,7 @@ export interface NetworkPolicy extends KubeObject {
   };
 }
 
-export interface PolicyWorld {
+export interface PolicyInputs {
   readonly policies: readonly NetworkPolicy[];
   readonly pods: readonly Pod[];
   readonly namespaces: readonly KubeObject[];
@@ -70,10 +70,11 @@ type Direction = "ingress" | "egress";
 export const families = ["ip", "ip6"] as const;
 type Family = (typeof families)[number];
 
-const familyOf = (address: string): Family => (address.includes(":") ? "ip6" : "ip");
+const addressFamily = (address: string): Family => (address.includes(":") ? "ip6" : "ip");
 const peerMatch = (family: Family, direction: Direction) => `${family} ${direction === "ingress" ? "saddr" : "daddr"}`;
 
-export const removalOf = (family: Family) => `table ${family} ${tableName}\ndelete table ${family} ${tableName}\n`;
+export const deleteTableRuleset = (family: Family) =>
+  `table ${family} ${tableName}\ndelete table ${family} ${tableName}\n`;
 
 interface Cluster {
   readonly endpoints: readonly Endpoint[];
@@ -85,37 +86,37 @@ interface Cluster {
  * the table. Both hooks check every packet in a connection's original direction, so a new policy also cuts open
  * connections.
  */
-export function rulesetFor(world: PolicyWorld, family: Family = "ip"): string {
-  const endpoints = endpointsOf(world).filter(({ address }) => familyOf(address) === family);
-  const cluster = { endpoints, namespaces: world.namespaces };
+export function rulesetFor(inputs: PolicyInputs, family: Family = "ip"): string {
+  const endpoints = listEndpoints(inputs).filter(({ address }) => addressFamily(address) === family);
+  const cluster = { endpoints, namespaces: inputs.namespaces };
   const chains: string[] = [];
   const isolated: Record<Direction, string[]> = { ingress: [], egress: [] };
   for (const endpoint of cluster.endpoints.filter(({ onlyPort }) => onlyPort === undefined)) {
     for (const direction of ["ingress", "egress"] as const) {
-      const policies = world.policies.filter((policy) => isolates(policy, endpoint, direction));
+      const policies = inputs.policies.filter((policy) => isolates(policy, endpoint, direction));
       if (policies.length === 0) continue;
       const chain = `${direction}_${endpoint.address.replaceAll(/[.:]/g, "_")}`;
       isolated[direction].push(`${endpoint.address} : jump ${chain}`);
-      chains.push(chainOf(chain, endpoint, direction, policies, cluster));
+      chains.push(podChain(chain, endpoint, direction, policies, cluster));
     }
   }
-  const removal = removalOf(family);
+  const removal = deleteTableRuleset(family);
   if (chains.length === 0) return removal;
-  return `${removal}table ${family} ${tableName} {\n${chains.join("")}${judge(isolated, family)}${hook("forward")}${hook("input")}}\n`;
+  return `${removal}table ${family} ${tableName} {\n${chains.join("")}${dispatchChain(isolated, family)}${hookChain("forward")}${hookChain("input")}}\n`;
 }
 
 /**
  * Connections from the node pass through the output hook, which is not filtered. Probes, logs, exec and port-forward
  * therefore always work.
  */
-const hook = (name: string) => `  chain on_${name} {
+const hookChain = (name: string) => `  chain on_${name} {
     type filter hook ${name} priority -5; policy accept;
     ct direction reply return
     jump judge
   }
 `;
 
-function judge({ ingress, egress }: Record<Direction, string[]>, family: Family): string {
+function dispatchChain({ ingress, egress }: Record<Direction, string[]>, family: Family): string {
   const lines = [
     // Neighbor discovery is the IPv6 equivalent of ARP, which policies do not filter either.
     ...(family === "ip6" ? ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } return"] : []),
@@ -125,12 +126,12 @@ function judge({ ingress, egress }: Record<Direction, string[]>, family: Family)
   return `  chain judge {\n${lines.map((line) => `    ${line}\n`).join("")}  }\n`;
 }
 
-function endpointsOf({ pods, dnsAddress }: PolicyWorld): Endpoint[] {
+function listEndpoints({ pods, dnsAddress }: PolicyInputs): Endpoint[] {
   const byAddress = new Map<string, Endpoint>();
   for (const pod of pods) {
     const address = pod.status?.podIP;
-    const over = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
-    if (!address || over || pod.spec.hostNetwork) continue;
+    const isTerminated = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
+    if (!address || isTerminated || pod.spec.hostNetwork) continue;
     for (const { ip } of pod.status?.podIPs ?? [{ ip: address }])
       byAddress.set(ip, { address: ip, namespace: pod.metadata.namespace ?? "", pod });
   }
@@ -152,22 +153,22 @@ function endpointsOf({ pods, dnsAddress }: PolicyWorld): Endpoint[] {
 
 function isolates({ metadata, spec }: NetworkPolicy, endpoint: Endpoint, direction: Direction): boolean {
   const types = spec.policyTypes ?? (spec.egress ? ["Ingress", "Egress"] : ["Ingress"]);
-  const judged = types.includes(direction === "ingress" ? "Ingress" : "Egress");
-  const here = metadata.namespace === endpoint.namespace;
-  return judged && here && selects(spec.podSelector ?? {}, endpoint.pod.metadata.labels);
+  const coversDirection = types.includes(direction === "ingress" ? "Ingress" : "Egress");
+  const isSameNamespace = metadata.namespace === endpoint.namespace;
+  return coversDirection && isSameNamespace && selects(spec.podSelector ?? {}, endpoint.pod.metadata.labels);
 }
 
-function chainOf(
+function podChain(
   name: string,
   subject: Endpoint,
   direction: Direction,
   policies: readonly NetworkPolicy[],
   cluster: Cluster,
 ): string {
-  const other = peerMatch(familyOf(subject.address), direction);
+  const other = peerMatch(addressFamily(subject.address), direction);
   const rules = policies.flatMap((policy) => [
     `# ${policy.metadata.namespace}/${policy.metadata.name}`,
-    ...allowed(policy, direction).flatMap(({ peers, ports }) => {
+    ...allowRules(policy, direction).flatMap(({ peers, ports }) => {
       if (!peers || peers.length === 0) return portMatches(ports, subject.pod).map((port) => `${port} return`);
       return peers.flatMap((peer) => peerRules(peer, ports, { policy, subject, direction, cluster }));
     }),
@@ -177,14 +178,14 @@ function chainOf(
   return `  chain ${name} {\n${lines.map((line) => `    ${line.trim()}\n`).join("")}  }\n`;
 }
 
-function allowed({ spec }: NetworkPolicy, direction: Direction) {
+function allowRules({ spec }: NetworkPolicy, direction: Direction) {
   if (direction === "ingress")
-    return (spec.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports: some(ports) }));
-  return (spec.egress ?? []).map(({ to, ports }) => ({ peers: to, ports: some(ports) }));
+    return (spec.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports: undefinedIfEmpty(ports) }));
+  return (spec.egress ?? []).map(({ to, ports }) => ({ peers: to, ports: undefinedIfEmpty(ports) }));
 }
 
 /** In a policy, an empty port list means all ports. This module represents that as undefined. */
-const some = (ports: readonly PolicyPort[] = []) => (ports.length > 0 ? ports : undefined);
+const undefinedIfEmpty = (ports: readonly PolicyPort[] = []) => (ports.length > 0 ? ports : undefined);
 
 interface Context {
   readonly policy: NetworkPolicy;
@@ -195,10 +196,10 @@ interface Context {
 
 function peerRules(peer: Peer, ports: readonly PolicyPort[] | undefined, context: Context): string[] {
   const { direction, subject } = context;
-  const other = peerMatch(familyOf(subject.address), direction);
+  const other = peerMatch(addressFamily(subject.address), direction);
   if (peer.ipBlock) {
     const { cidr, except = [] } = peer.ipBlock;
-    if (familyOf(cidr) !== familyOf(subject.address)) return [];
+    if (addressFamily(cidr) !== addressFamily(subject.address)) return [];
     const without = except.length > 0 ? ` ${other} != { ${except.join(", ")} }` : "";
     const target = direction === "ingress" ? subject.pod : undefined;
     return portMatches(ports, target).map((port) => `${other} ${cidr}${without} ${port} return`);
@@ -211,7 +212,9 @@ function peerRules(peer: Peer, ports: readonly PolicyPort[] | undefined, context
   }
   // A named port refers to the receiving pod, so it can have a different number for each peer.
   return peers.flatMap((endpoint) =>
-    portMatches(within(ports, endpoint), endpoint.pod).map((port) => `${other} ${endpoint.address} ${port} return`),
+    portMatches(restrictPorts(ports, endpoint), endpoint.pod).map(
+      (port) => `${other} ${endpoint.address} ${port} return`,
+    ),
   );
 }
 
@@ -223,7 +226,10 @@ function isPeer(peer: Peer, endpoint: Endpoint, { policy, cluster }: Context): b
 }
 
 /** Restricts a rule's ports to the endpoint's `onlyPort`, if it has one. */
-function within(ports: readonly PolicyPort[] | undefined, { onlyPort }: Endpoint): readonly PolicyPort[] | undefined {
+function restrictPorts(
+  ports: readonly PolicyPort[] | undefined,
+  { onlyPort }: Endpoint,
+): readonly PolicyPort[] | undefined {
   if (onlyPort === undefined) return ports;
   if (!ports) return ["TCP", "UDP"].map((protocol) => ({ protocol, port: onlyPort }));
   return ports.flatMap((each) => {

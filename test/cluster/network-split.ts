@@ -10,7 +10,7 @@ import { run } from "./run.ts";
  */
 const tableName = "split";
 
-const removal = removalOf("ip", tableName);
+const removal = deleteTableRuleset("ip", tableName);
 
 /**
  * Drops packets on this TCP port between different sides, including those of open connections. Replaces any existing
@@ -18,12 +18,12 @@ const removal = removalOf("ip", tableName);
  * @param sides groups of pod addresses
  */
 export async function splitNetwork(sides: readonly (readonly string[])[], port: number): Promise<void> {
-  await onEveryNode(rulesetFor(sides, port));
+  await applyOnEveryNode(rulesetFor(sides, port));
 }
 
 /** Removes the split. It is safe to call when there is none, for example to clean up after a run that was killed. */
 export async function healNetwork(): Promise<void> {
-  await onEveryNode(removal);
+  await applyOnEveryNode(removal);
 }
 
 /**
@@ -48,27 +48,27 @@ export function rulesetFor(sides: readonly (readonly string[])[], port: number):
  * Drops all traffic to and from the node, while its kubelet and pods keep running. The link stays up, because taking it
  * down would remove its routes.
  */
-export async function cutNode(node: WorkerPlan): Promise<void> {
+export async function disconnectNode(node: WorkerPlan): Promise<void> {
   const chain = (name: string, hook: string, rule: string) =>
     `  chain ${name} { type filter hook ${hook}; policy accept; ${rule} drop; }\n`;
   const arriving = chain("arriving", "prerouting priority -300", `iifname "${linkTo(node)}"`);
   const leaving = chain("leaving", "postrouting priority 300", `oifname "${linkTo(node)}"`);
-  await onNode(
+  await applyOnNode(
     nodePlans[0],
-    `${removalOf("inet", `cut${node.index}`)}table inet cut${node.index} {\n${arriving}${leaving}}\n`,
+    `${deleteTableRuleset("inet", `cut${node.index}`)}table inet cut${node.index} {\n${arriving}${leaving}}\n`,
   );
 }
 
 /** Reconnects the node. It is safe to call when the node is not disconnected. */
 export async function reconnectNode(node: WorkerPlan): Promise<void> {
-  await onNode(nodePlans[0], removalOf("inet", `cut${node.index}`));
+  await applyOnNode(nodePlans[0], deleteTableRuleset("inet", `cut${node.index}`));
 }
 
 /**
  * Simulates a power failure. The node's pods and kubelet are killed at once, and no peer sees its connections close.
  */
 export async function loseNode(node: WorkerPlan): Promise<void> {
-  await cutNode(node);
+  await disconnectNode(node);
   await nodeProcesses(node).stop("kubelet", 0);
   await removeCgroups(node);
 }
@@ -79,15 +79,15 @@ export async function recoverNode(node: WorkerPlan): Promise<void> {
   await up({ nodes: node.index }, () => {});
 }
 
-function removalOf(family: string, table: string): string {
+function deleteTableRuleset(family: string, table: string): string {
   return `table ${family} ${table}\ndelete table ${family} ${table}\n`;
 }
 
-async function onNode(node: NodePlan, ruleset: string): Promise<void> {
+async function applyOnNode(node: NodePlan, ruleset: string): Promise<void> {
   await run(clusterHost.enter(["/usr/sbin/nft", "-f", "-"], node), { input: ruleset });
 }
 
-async function onEveryNode(ruleset: string): Promise<void> {
+async function applyOnEveryNode(ruleset: string): Promise<void> {
   const running = (node: NodePlan) => nodeProcesses(node).running("holder") !== undefined;
-  for (const node of nodePlans.filter(running)) await onNode(node, ruleset);
+  for (const node of nodePlans.filter(running)) await applyOnNode(node, ruleset);
 }

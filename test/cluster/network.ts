@@ -11,7 +11,7 @@ const uplink = "to-node1";
 const firstNode = nodePlans[0];
 
 const ip = (...args: string[]) => run(["ip", ...args]);
-const inside = (node: NodePlan, ...args: string[]) => run(["ip", "-n", node.id, ...args]);
+const ipInNode = (node: NodePlan, ...args: string[]) => run(["ip", "-n", node.id, ...args]);
 const namespaceFile = (node: NodePlan) => `/run/netns/${node.id}`;
 
 /**
@@ -24,10 +24,10 @@ export async function makeNetwork(node: NodePlan): Promise<void> {
     rmSync(namespaceFile(node), { force: true });
     await ip("netns", "add", node.id);
   }
-  await inside(node, "link", "set", "lo", "up");
+  await ipInNode(node, "link", "set", "lo", "up");
   if (isWorker(node)) await linkToFirst(node);
   else await linkToHost(node);
-  await sysctls(node);
+  await configureNamespace(node);
   if (hasIpv6()) await addIpv6(node);
 }
 
@@ -35,10 +35,10 @@ export async function makeNetwork(node: NodePlan): Promise<void> {
 async function addIpv6(node: NodePlan): Promise<void> {
   const link = "ipv6";
   if (!(await succeeds(["ip", "-n", node.id, "link", "show", link])))
-    await inside(node, "link", "add", link, "type", "bridge");
-  await inside(node, "link", "set", link, "up");
-  await inside(node, "addr", "replace", `${ipv6.node}/128`, "dev", link, "nodad");
-  await inside(node, "route", "replace", ipv6.services, "dev", link);
+    await ipInNode(node, "link", "add", link, "type", "bridge");
+  await ipInNode(node, "link", "set", link, "up");
+  await ipInNode(node, "addr", "replace", `${ipv6.node}/128`, "dev", link, "nodad");
+  await ipInNode(node, "route", "replace", ipv6.services, "dev", link);
 }
 
 /** Whether the node's network namespace exists and can be entered. */
@@ -52,44 +52,44 @@ async function linkToHost(node: NodePlan): Promise<void> {
   }
   await ip("addr", "replace", `${addresses.host}/30`, "dev", links.host);
   await ip("link", "set", links.host, "up");
-  await inside(node, "addr", "replace", `${node.address}/30`, "dev", links.node);
-  await inside(node, "link", "set", links.node, "up");
+  await ipInNode(node, "addr", "replace", `${node.address}/30`, "dev", links.node);
+  await ipInNode(node, "link", "set", links.node, "up");
   // Connecting to a Service address requires some route, or it fails before kube-proxy can rewrite the address.
-  await inside(node, "route", "replace", addresses.services, "dev", links.node, "src", node.address);
+  await ipInNode(node, "route", "replace", addresses.services, "dev", links.node, "src", node.address);
   for (const range of [addresses.services, addresses.pods, addresses.nodeLinks]) {
     await ip("route", "replace", range, "via", node.address);
   }
   // While parts of the cluster are down, these routes keep traffic for it from leaving through the host's default
   // route.
-  for (const range of guarded) await ip("route", "replace", "unreachable", range, "metric", "4000");
+  for (const range of guardedRanges) await ip("route", "replace", "unreachable", range, "metric", "4000");
 }
 
-const guarded = [addresses.services, addresses.pods, addresses.nodes];
+const guardedRanges = [addresses.services, addresses.pods, addresses.nodes];
 
 async function linkToFirst(node: WorkerPlan): Promise<void> {
   if (!(await succeeds(["ip", "-n", firstNode.id, "link", "show", linkTo(node)]))) {
-    await inside(firstNode, "link", "add", linkTo(node), "type", "veth", "peer", "name", uplink, "netns", node.id);
+    await ipInNode(firstNode, "link", "add", linkTo(node), "type", "veth", "peer", "name", uplink, "netns", node.id);
   }
-  await inside(firstNode, "addr", "replace", `${node.gateway}/30`, "dev", linkTo(node));
-  await inside(firstNode, "link", "set", linkTo(node), "up");
-  await inside(node, "addr", "replace", `${node.address}/30`, "dev", uplink);
-  await inside(node, "link", "set", uplink, "up");
-  await inside(firstNode, "route", "replace", node.podRange, "via", node.address);
+  await ipInNode(firstNode, "addr", "replace", `${node.gateway}/30`, "dev", linkTo(node));
+  await ipInNode(firstNode, "link", "set", linkTo(node), "up");
+  await ipInNode(node, "addr", "replace", `${node.address}/30`, "dev", uplink);
+  await ipInNode(node, "link", "set", uplink, "up");
+  await ipInNode(firstNode, "route", "replace", node.podRange, "via", node.address);
   for (const range of [addresses.nodes, addresses.pods]) {
-    await inside(node, "route", "replace", range, "via", node.gateway);
+    await ipInNode(node, "route", "replace", range, "via", node.gateway);
   }
   // Without this route, the two nodes would bounce these packets back and forth until the first pod creates the bridge.
-  await inside(node, "route", "replace", "unreachable", node.podRange, "metric", "4000");
-  await inside(node, "route", "replace", addresses.services, "dev", uplink, "src", node.address);
+  await ipInNode(node, "route", "replace", "unreachable", node.podRange, "metric", "4000");
+  await ipInNode(node, "route", "replace", addresses.services, "dev", uplink, "src", node.address);
 }
 
 /**
  * Enables forwarding between pods and the filtering of bridged packets in the node's namespace, and writes its
  * resolv.conf.
  */
-async function sysctls(node: NodePlan): Promise<void> {
-  const ofIpv6 = hasIpv6() ? ["net/ipv6/conf/all/forwarding", "net/bridge/bridge-nf-call-ip6tables"] : [];
-  for (const setting of ["net/ipv4/ip_forward", "net/bridge/bridge-nf-call-iptables", ...ofIpv6]) {
+async function configureNamespace(node: NodePlan): Promise<void> {
+  const ipv6Settings = hasIpv6() ? ["net/ipv6/conf/all/forwarding", "net/bridge/bridge-nf-call-ip6tables"] : [];
+  for (const setting of ["net/ipv4/ip_forward", "net/bridge/bridge-nf-call-iptables", ...ipv6Settings]) {
     await run(["ip", "netns", "exec", node.id, "sh", "-c", `echo 1 > /proc/sys/${setting}`]);
   }
   mkdirSync(`/etc/netns/${node.id}`, { recursive: true });
@@ -102,7 +102,7 @@ async function sysctls(node: NodePlan): Promise<void> {
 /** Removes the namespace with its rules and links, and the host's routes to it. */
 export async function removeNetwork(node: NodePlan): Promise<void> {
   if (!isWorker(node)) {
-    for (const range of guarded) await succeeds(["ip", "route", "del", "unreachable", range, "metric", "4000"]);
+    for (const range of guardedRanges) await succeeds(["ip", "route", "del", "unreachable", range, "metric", "4000"]);
     // Deleting the link also removes the other routes.
     await succeeds(["ip", "link", "del", links.host]);
   } else {

@@ -1,4 +1,4 @@
-import { enter, nodeProcesses } from "./holder.ts";
+import { enterNamespaces, nodeProcesses } from "./holder.ts";
 import type { NodePlan } from "./paths.ts";
 import { run } from "./run.ts";
 
@@ -14,8 +14,8 @@ interface ImageIndex {
 export async function importImageInto(node: NodePlan, tar: string): Promise<void> {
   const holder = nodeProcesses(node).running("holder");
   if (!holder) throw new Error(`${node.name} does not run: no image can be imported`);
-  const ctr = (...args: string[]) => enter(holder, "/usr/bin/ctr", "-n", "k8s.io", "images", ...args);
-  const content = await contentOf(tar);
+  const ctr = (...args: string[]) => enterNamespaces(holder, "/usr/bin/ctr", "-n", "k8s.io", "images", ...args);
+  const content = await readImageIdentity(tar);
   if (content) {
     const known = await run(ctr("list", `name==${content.name}`));
     if (known.split("\n").some((line) => line.startsWith(`${content.name} `) && line.includes(content.digest))) return;
@@ -24,7 +24,7 @@ export async function importImageInto(node: NodePlan, tar: string): Promise<void
 }
 
 /** Returns the name and digest of the image in an OCI archive, or undefined for any other format. */
-async function contentOf(tar: string): Promise<{ name: string; digest: string } | undefined> {
+async function readImageIdentity(tar: string): Promise<{ name: string; digest: string } | undefined> {
   let index: ImageIndex;
   try {
     index = JSON.parse(await run(["tar", "-xOf", tar, "--occurrence=1", "index.json"])) as ImageIndex;

@@ -1,11 +1,11 @@
 /** The configuration files and command lines of a node's components. */
 
 import { join } from "node:path";
-import { kubeconfig, path } from "./certificates.ts";
+import { kubeconfig, pkiPath } from "./certificates.ts";
 import { binary } from "./control-plane.ts";
 import { writeIfChanged } from "./files.ts";
 import { controlPlaneAddress, ipv6, nodeAddresses, perFamily } from "./ip-families.ts";
-import { addresses, adminKubeconfig, apiServer, type NodePlan, nodeState, stateDirectory } from "./paths.ts";
+import { addresses, adminKubeconfig, apiServer, type NodePlan, nodeStateDirectory, stateDirectory } from "./paths.ts";
 
 const pauseImage = "jet.local/pause:1";
 
@@ -75,7 +75,7 @@ featureGates: {KubeletCrashLoopBackOffMax: true}`;
 const kubeletConfig = (node: NodePlan) => `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 address: ${nodeAddresses(node)[0]}
-authentication: {anonymous: {enabled: false}, webhook: {enabled: true}, x509: {clientCAFile: "${path("ca.crt")}"}}
+authentication: {anonymous: {enabled: false}, webhook: {enabled: true}, x509: {clientCAFile: "${pkiPath("ca.crt")}"}}
 authorization: {mode: Webhook}
 cgroupDriver: cgroupfs
 cgroupRoot: /${node.id}
@@ -91,10 +91,10 @@ imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 maxOpenFiles: 20000
 registerWithTaints: []
-resolvConf: ${join(nodeState(node), "resolv.conf")}
+resolvConf: ${join(nodeStateDirectory(node), "resolv.conf")}
 serializeImagePulls: false
-tlsCertFile: ${path(`${node.name}.crt`)}
-tlsPrivateKeyFile: ${path(`${node.name}.key`)}
+tlsCertFile: ${pkiPath(`${node.name}.crt`)}
+tlsPrivateKeyFile: ${pkiPath(`${node.name}.key`)}
 `;
 
 const proxyConfig = () => `apiVersion: kubeproxy.config.k8s.io/v1alpha1
@@ -108,7 +108,7 @@ metricsBindAddress: 127.0.0.1:10249
 `;
 
 export function writeNodeFiles(node: NodePlan): void {
-  const state = nodeState(node);
+  const state = nodeStateDirectory(node);
   writeIfChanged(join(state, "containerd.toml"), containerdConfig);
   writeIfChanged(join(state, "root/etc/cni/net.d/10-jet.conflist"), cniConfig(node));
   writeIfChanged(join(state, "kubelet.yaml"), kubeletConfig(node));
@@ -118,7 +118,7 @@ export function writeNodeFiles(node: NodePlan): void {
   writeIfChanged(join(state, "kube-proxy.yaml"), proxyConfig());
 }
 
-const here = (script: string) => join(import.meta.dirname, script);
+const scriptPath = (script: string) => join(import.meta.dirname, script);
 const nodeProgram = process.execPath;
 
 /** The command lines of a node's components by name, in start order. */
@@ -126,14 +126,14 @@ export const nodeComponents: Record<string, (node: NodePlan) => string[]> = {
   containerd: (node) => [
     "/usr/bin/containerd",
     "--config",
-    join(nodeState(node), "containerd.toml"),
+    join(nodeStateDirectory(node), "containerd.toml"),
     "--log-level",
     "warn",
   ],
   kubelet: (node) => [
     binary("kubelet"),
-    `--config=${join(nodeState(node), "kubelet.yaml")}`,
-    `--kubeconfig=${join(nodeState(node), "kubelet.kubeconfig")}`,
+    `--config=${join(nodeStateDirectory(node), "kubelet.yaml")}`,
+    `--kubeconfig=${join(nodeStateDirectory(node), "kubelet.kubeconfig")}`,
     `--hostname-override=${node.name}`,
     `--node-ip=${nodeAddresses(node)}`,
     "--root-dir=/var/lib/kubelet",
@@ -141,17 +141,17 @@ export const nodeComponents: Record<string, (node: NodePlan) => string[]> = {
   ],
   "kube-proxy": (node) => [
     binary("kube-proxy"),
-    `--config=${join(nodeState(node), "kube-proxy.yaml")}`,
+    `--config=${join(nodeStateDirectory(node), "kube-proxy.yaml")}`,
     `--hostname-override=${node.name}`,
   ],
   "network-policies": () => [
-    ...[nodeProgram, here("network-policy-enforcer.ts")],
+    ...[nodeProgram, scriptPath("network-policy-enforcer.ts")],
     ...["--kubeconfig", adminKubeconfig, "--dns-address", controlPlaneAddress()],
   ],
 };
 
 /** The provisioner runs once per cluster, on the first node. */
 export const provisioner = (): string[] => [
-  ...[nodeProgram, here("provisioner.ts")],
+  ...[nodeProgram, scriptPath("provisioner.ts")],
   ...["--kubeconfig", adminKubeconfig, "--directory", join(stateDirectory, "volumes")],
 ];

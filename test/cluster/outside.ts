@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { addresses, clusterId, nodePlans, stateDirectory } from "./paths.ts";
-import { killMarked, marked } from "./processes.ts";
+import { killMarked, withOwnerMarker } from "./processes.ts";
 import { type RunOptions, run, succeeds } from "./run.ts";
 
 /**
@@ -47,7 +47,12 @@ export async function outsideHost(): Promise<OutsideHost> {
   await run([...onHost, "route", "replace", addresses.master, "dev", links.host]);
   await run([...onHost, "route", "replace", addresses.loadBalancers, "via", addresses.master]);
   await run([...onNode, "route", "replace", address, "dev", links.node, "src", addresses.master]);
-  const enter = (argv: readonly string[]) => ["nsenter", `--net=${namespaceFile}`, "--", ...marked(owner, argv)];
+  const enter = (argv: readonly string[]) => [
+    "nsenter",
+    `--net=${namespaceFile}`,
+    "--",
+    ...withOwnerMarker(owner, argv),
+  ];
   return { address, enter, run: (argv, options) => run(enter(argv), options) };
 }
 

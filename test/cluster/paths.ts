@@ -8,18 +8,18 @@ const {
 } = process.env;
 
 /** The default version, and the only one that is built from source when packages are unavailable. */
-export const usualKubernetes = "1.34.3";
+export const defaultKubernetes = "1.34.3";
 /** A release of the oldest minor version that the chart accepts. */
 export const oldestKubernetes = "1.30.3";
 
 /** `JET_KUBERNETES` selects another version from conda-forge. */
-export const kubernetesVersion = chosenKubernetes || usualKubernetes;
+export const kubernetesVersion = chosenKubernetes || defaultKubernetes;
 
 /** Holds everything that is built or kept between runs. `XDG_CACHE_HOME` changes its location. */
 export const cacheDirectory = join(cacheHome || join(homedir(), ".cache"), "jet-operator");
-export const binaryDirectoryOf = (kubernetes: string) =>
-  join(cacheDirectory, kubernetes === usualKubernetes ? "bin" : `bin-${kubernetes}`);
-export const binaryDirectory = binaryDirectoryOf(kubernetesVersion);
+export const binaryDirectoryFor = (kubernetes: string) =>
+  join(cacheDirectory, kubernetes === defaultKubernetes ? "bin" : `bin-${kubernetes}`);
+export const binaryDirectory = binaryDirectoryFor(kubernetesVersion);
 
 /**
  * The settings that separate clusters on the same machine: the names of namespaces, links and cgroups, the state
@@ -120,4 +120,4 @@ export const addresses = {
 
 export const apiServer = `https://${addresses.master}:6443`;
 
-export const nodeState = (node: NodePlan) => join(stateDirectory, node.id);
+export const nodeStateDirectory = (node: NodePlan) => join(stateDirectory, node.id);

@@ -40,26 +40,26 @@ interface Program {
 }
 
 /** `scripts/run.mjs` reads the same list to check that the programs exist before it installs anything. */
-const needed: { readonly platform: string; readonly root: string; readonly programs: readonly Program[] } =
+const prerequisites: { readonly platform: string; readonly root: string; readonly programs: readonly Program[] } =
   neededPrograms;
 
 /** Lists the missing prerequisites and what each is needed for. The list is empty if the cluster can be started. */
 export async function missingPrerequisites(machine = thisMachine): Promise<string[]> {
-  if (machine.platform !== "linux-x64") return [needed.platform];
-  const missing = machine.root ? [] : [needed.root];
-  for (const program of needed.programs) {
-    const wrong = await wrongWith(program, machine);
-    if (wrong) missing.push(`${program.what} (${wrong}), ${program.how}`);
+  if (machine.platform !== "linux-x64") return [prerequisites.platform];
+  const missing = machine.root ? [] : [prerequisites.root];
+  for (const program of prerequisites.programs) {
+    const problem = await findProblem(program, machine);
+    if (problem) missing.push(`${program.what} (${problem}), ${program.how}`);
   }
   return missing;
 }
 
-async function wrongWith({ program, unless, least }: Program, machine: Machine): Promise<string | undefined> {
+async function findProblem({ program, unless, least }: Program, machine: Machine): Promise<string | undefined> {
   if (unless !== undefined && (await machine.has(unless))) return undefined;
   if (!(await machine.has(program))) return `${program} not found in PATH`;
   if (!least) return undefined;
-  const said = await machine.says(least.ask);
-  const [found] = /\d+(\.\d+)*/.exec(said) ?? [];
+  const versionOutput = await machine.says(least.ask);
+  const [found] = /\d+(\.\d+)*/.exec(versionOutput) ?? [];
   if (found === undefined) return `"${least.ask.join(" ")}" tells no version`;
   return isOlder(found.split(".").map(Number), least.version) ? `${program} in PATH is ${found}` : undefined;
 }
@@ -93,25 +93,26 @@ const packages: Record<string, string> = {
  * apt fails instead of waiting for its lock.
  */
 export async function ensurePackages(progress: Progress, wanted: Record<string, string> = packages): Promise<void> {
-  if (absentOf(wanted).length > 0) await withLock("debian-packages", () => install(absentOf(wanted), progress));
+  if (missingPackages(wanted).length > 0)
+    await withLock("debian-packages", () => install(missingPackages(wanted), progress));
 }
 
-function absentOf(wanted: Record<string, string>): string[] {
-  const isThere = (file: string) => existsSync(file) || existsSync(file.replace("/usr", ""));
-  return Object.entries(wanted).flatMap(([name, file]) => (isThere(file) ? [] : [name]));
+function missingPackages(wanted: Record<string, string>): string[] {
+  const isInstalled = (file: string) => existsSync(file) || existsSync(file.replace("/usr", ""));
+  return Object.entries(wanted).flatMap(([name, file]) => (isInstalled(file) ? [] : [name]));
 }
 
 async function install(names: readonly string[], progress: Progress): Promise<void> {
   if (names.length === 0) return;
   progress(`installing Debian packages: ${names.join(" ")}`);
   const policy = "/usr/sbin/policy-rc.d";
-  const ours = !existsSync(policy);
-  if (ours) writeFileSync(policy, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
+  const createsPolicy = !existsSync(policy);
+  if (createsPolicy) writeFileSync(policy, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
   try {
     const env = { DEBIAN_FRONTEND: "noninteractive" };
     await run(["apt-get", "update", "-q"], { timeoutMillis: 300_000 });
     await run(["apt-get", "install", "-y", "-q", "--no-install-recommends", ...names], { env, timeoutMillis: 600_000 });
   } finally {
-    if (ours) rmSync(policy, { force: true });
+    if (createsPolicy) rmSync(policy, { force: true });
   }
 }

@@ -7,7 +7,7 @@ import { until } from "./run.ts";
 export interface ProcessRecord {
   readonly name: string;
   readonly pid: number;
-  /** See `startTimeOf`. */
+  /** See `readStartTime`. */
   readonly startTime: string;
 }
 
@@ -31,13 +31,13 @@ export interface Processes {
 const marker = "JET_OPERATOR_TEST_CLUSTER";
 
 /** Marks a command line so that `killMarked(owner)` kills its process. */
-export const marked = (owner: string, argv: readonly string[]) => ["env", `${marker}=${owner}`, ...argv];
+export const withOwnerMarker = (owner: string, argv: readonly string[]) => ["env", `${marker}=${owner}`, ...argv];
 
 /**
  * Returns a process manager that keeps a record file and a log for each process in `directory`. The processes outlive
  * the caller.
  */
-export function processesIn(directory: string, owner: string): Processes {
+export function createProcessManager(directory: string, owner: string): Processes {
   const records = join(directory, "processes");
   mkdirSync(records, { recursive: true });
   mkdirSync(join(directory, "logs"), { recursive: true });
@@ -47,7 +47,7 @@ export function processesIn(directory: string, owner: string): Processes {
   const recorded = (name: string): ProcessRecord | undefined => readRecord(recordFile(name));
   const running = (name: string) => {
     const record = recorded(name);
-    return record && startTimeOf(record.pid) === record.startTime ? record : undefined;
+    return record && readStartTime(record.pid) === record.startTime ? record : undefined;
   };
   return {
     running,
@@ -94,7 +94,7 @@ function spawnDetached(argv: readonly string[], logFile: string, owner: string):
   child.on("error", () => undefined);
   child.unref();
   const pid = child.pid;
-  const startTime = pid === undefined ? undefined : startTimeOf(pid);
+  const startTime = pid === undefined ? undefined : readStartTime(pid);
   if (pid === undefined || startTime === undefined) throw new Error(`${program} could not be started; see ${logFile}`);
   return { pid, startTime };
 }
@@ -105,16 +105,17 @@ function spawnDetached(argv: readonly string[], logFile: string, owner: string):
  */
 export async function killMarked(owner: string): Promise<void> {
   const wanted = `${marker}=${owner}`;
-  const find = () => readdirSync("/proc").filter((name) => /^\d+$/.test(name) && environmentOf(name).includes(wanted));
-  const none = async () => {
+  const find = () =>
+    readdirSync("/proc").filter((name) => /^\d+$/.test(name) && readEnvironment(name).includes(wanted));
+  const killRemaining = async () => {
     const left = find();
     for (const pid of left) signal(Number(pid), "SIGKILL");
     return left.length === 0 ? true : undefined;
   };
-  await until(`all processes of ${owner} to end`, none, { timeoutMillis: 20_000, everyMillis: 50 });
+  await until(`all processes of ${owner} to end`, killRemaining, { timeoutMillis: 20_000, everyMillis: 50 });
 }
 
-function environmentOf(pid: string): string[] {
+function readEnvironment(pid: string): string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
   } catch {
@@ -123,7 +124,7 @@ function environmentOf(pid: string): string[] {
 }
 
 async function stopProcess(record: ProcessRecord, graceMillis: number): Promise<void> {
-  const gone = async () => (startTimeOf(record.pid) === record.startTime ? undefined : true);
+  const gone = async () => (readStartTime(record.pid) === record.startTime ? undefined : true);
   signal(record.pid, "SIGTERM");
   try {
     await until(`${record.name} to end`, gone, { timeoutMillis: graceMillis, everyMillis: 50 });
@@ -146,7 +147,7 @@ function signal(pid: number, name: NodeJS.Signals): void {
  * boot (field 22 of /proc/PID/stat), and the boot ID.
  * @returns undefined if the process does not exist or is a zombie
  */
-export function startTimeOf(pid: number): string | undefined {
+export function readStartTime(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

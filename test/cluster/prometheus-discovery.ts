@@ -38,16 +38,16 @@ const monitorFields = ["selector", "namespaceSelector", "podMetricsEndpoints", "
 const endpointFields = ["port", "path", "scheme", "honorLabels", "interval", "scrapeTimeout"];
 
 /** @throws RangeError for a field that this discovery does not implement */
-export function requireUnderstood({ metadata, spec }: PodMonitor): void {
-  const understood = (where: string, object: object, fields: readonly string[]) => {
+export function requireSupportedFields({ metadata, spec }: PodMonitor): void {
+  const checkFields = (where: string, object: object, fields: readonly string[]) => {
     const unknown = Object.keys(object).filter((field) => !fields.includes(field));
     if (unknown.length === 0) return;
     throw new RangeError(
       `PodMonitor ${metadata.name}: ${where} has ${unknown.join(", ")}; ${fields.join(", ")} are accepted`,
     );
   };
-  understood("spec", spec, monitorFields);
-  for (const endpoint of spec.podMetricsEndpoints) understood("podMetricsEndpoints", endpoint, endpointFields);
+  checkFields("spec", spec, monitorFields);
+  for (const endpoint of spec.podMetricsEndpoints) checkFields("podMetricsEndpoints", endpoint, endpointFields);
 }
 
 /**
@@ -65,8 +65,8 @@ export function targetsFor(monitors: readonly PodMonitor[], pods: readonly Pod[]
 function isMonitored({ metadata, spec }: PodMonitor, pod: Pod): boolean {
   const { any = false, matchNames = [metadata.namespace] } = spec.namespaceSelector ?? {};
   const namespace = pod.metadata.namespace ?? "";
-  const here = any || matchNames.includes(namespace);
-  return here && pod.status?.phase === "Running" && selects(spec.selector, pod.metadata.labels);
+  const isInNamespace = any || matchNames.includes(namespace);
+  return isInNamespace && pod.status?.phase === "Running" && selects(spec.selector, pod.metadata.labels);
 }
 
 function targets({ metadata, spec }: PodMonitor, endpoint: Endpoint, pod: Pod): TargetGroup[] {
@@ -110,15 +110,15 @@ export interface Discovery {
 
 /**
  * Starts a service discovery server on a free port of `address`. It computes the targets on each request.
- * @throws RangeError if `requireUnderstood` rejects a monitor
+ * @throws RangeError if `requireSupportedFields` rejects a monitor
  */
 export async function startDiscovery(
   api: KubeApi,
   monitors: readonly PodMonitor[],
   address: string,
 ): Promise<Discovery> {
-  monitors.forEach(requireUnderstood);
-  const single = monitors.flatMap(eachEndpoint);
+  monitors.forEach(requireSupportedFields);
+  const single = monitors.flatMap(splitByEndpoint);
   const server = createServer(async (request, response) => {
     try {
       const monitor = single[Number(request.url?.slice(1))];
@@ -135,7 +135,7 @@ export async function startDiscovery(
   });
   const { port } = server.address() as AddressInfo;
   return {
-    jobs: single.map((monitor, index) => jobOf(monitor, `http://${address}:${port}/${index}`)),
+    jobs: single.map((monitor, index) => toScrapeJob(monitor, `http://${address}:${port}/${index}`)),
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
@@ -145,14 +145,14 @@ export async function startDiscovery(
 }
 
 /** Splits a monitor into one monitor per endpoint. */
-function eachEndpoint(monitor: PodMonitor): PodMonitor[] {
+function splitByEndpoint(monitor: PodMonitor): PodMonitor[] {
   return monitor.spec.podMetricsEndpoints.map((endpoint) => ({
     ...monitor,
     spec: { ...monitor.spec, podMetricsEndpoints: [endpoint] },
   }));
 }
 
-function jobOf({ metadata, spec }: PodMonitor, url: string): ScrapeJob {
+function toScrapeJob({ metadata, spec }: PodMonitor, url: string): ScrapeJob {
   const [endpoint] = spec.podMetricsEndpoints;
   return {
     name: `podMonitor/${metadata.namespace}/${metadata.name}/${endpoint?.port}`,

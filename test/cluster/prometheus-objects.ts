@@ -11,7 +11,7 @@ interface ApiObject {
 }
 
 /** Returns the Namespace (Pod Security `restricted`), the ConfigMap and the Pod. */
-export function objects(image: string, jobs: readonly ScrapeJob[]): readonly ApiObject[] {
+export function prometheusObjects(image: string, jobs: readonly ScrapeJob[]): readonly ApiObject[] {
   const inNamespace = `/api/v1/namespaces/${namespace}`;
   return [
     {

@@ -1,7 +1,7 @@
 import { ApiError, connect, type KubeApi } from "./kube-watch.ts";
 import { addresses } from "./paths.ts";
 import { type PodMonitor, startDiscovery } from "./prometheus-discovery.ts";
-import { objects } from "./prometheus-objects.ts";
+import { prometheusObjects } from "./prometheus-objects.ts";
 import { prometheusImage } from "./prometheus-package.ts";
 import { until } from "./run.ts";
 
@@ -52,7 +52,7 @@ export async function deployPrometheus(host: PrometheusHost, monitors: readonly 
   };
   try {
     await removeNamespace(api);
-    for (const { path, body } of objects(image.reference, discovery.jobs)) {
+    for (const { path, body } of prometheusObjects(image.reference, discovery.jobs)) {
       await api.request("PATCH", `${path}?fieldManager=test&force=true`, body, "application/apply-patch+yaml");
     }
     const url = await until("Prometheus to be ready", () => readyUrl(api), { timeoutMillis: 120_000 });
@@ -65,8 +65,8 @@ export async function deployPrometheus(host: PrometheusHost, monitors: readonly 
 
 function queries(url: string): Pick<Prometheus, "query" | "targets"> {
   const get = async (path: string): Promise<unknown> => {
-    const answer = await fetch(`${url}/api/v1/${path}`, { signal: AbortSignal.timeout(10_000) });
-    const body = (await answer.json()) as { status: string; error?: string; data: unknown };
+    const response = await fetch(`${url}/api/v1/${path}`, { signal: AbortSignal.timeout(10_000) });
+    const body = (await response.json()) as { status: string; error?: string; data: unknown };
     if (body.status !== "success") throw new Error(`Prometheus: ${path}: ${body.error}`);
     return body.data;
   };
@@ -94,9 +94,9 @@ async function readyUrl(api: KubeApi): Promise<string | undefined> {
 
 async function removeNamespace(api: KubeApi): Promise<void> {
   const path = "/api/v1/namespaces/monitoring";
-  const missing = async (answer: Promise<unknown>) => {
+  const missing = async (response: Promise<unknown>) => {
     try {
-      await answer;
+      await response;
       return undefined;
     } catch (error) {
       if (error instanceof ApiError && error.status === 404) return true;

@@ -60,7 +60,7 @@ export async function succeeds(argv: readonly string[], options: RunOptions = {}
 }
 
 /** A probe throws this to make `until` fail immediately, because retrying cannot help. */
-export class Hopeless extends Error {}
+export class PermanentFailure extends Error {}
 
 /** Polls until `probe` returns a value. The timeout error includes the probe's last error. */
 export async function until<T>(
@@ -75,7 +75,7 @@ export async function until<T>(
       const found = await probe();
       if (found !== undefined) return found;
     } catch (error) {
-      if (error instanceof Hopeless) throw error;
+      if (error instanceof PermanentFailure) throw error;
       last = error instanceof Error ? error.message : String(error);
     }
     if (Date.now() > end) throw new Error(`${what}: not within ${limits.timeoutMillis / 1000} s (${last})`);

@@ -1,9 +1,9 @@
 import type { Progress } from "./binaries.ts";
-import { namesAreOurs, releaseNames } from "./claim.ts";
+import { ownsNames, releaseNames } from "./claim.ts";
 import { nodeProcesses, removeCgroups } from "./holder.ts";
 import { removeNetwork } from "./network.ts";
 import { removeOutsideHost } from "./outside.ts";
-import { type NodePlan, nodePlans, nodeState } from "./paths.ts";
+import { type NodePlan, nodePlans, nodeStateDirectory } from "./paths.ts";
 import { killMarked } from "./processes.ts";
 
 /**
@@ -11,36 +11,36 @@ import { killMarked } from "./processes.ts";
  * belongs to others, is left alone.
  */
 export async function tearDown(progress: Progress): Promise<void> {
-  const ours = namesAreOurs();
-  await clearAway(progress);
+  const ours = ownsNames();
+  await removeClusterResources(progress);
   if (ours) releaseNames();
 }
 
 /** Like `tearDown`, but keeps the machine-wide names reserved, because the cluster is about to start again. */
-export async function clearAway(progress: Progress): Promise<void> {
-  const ours = namesAreOurs();
-  for (const node of [...nodePlans].reverse()) await endNode(node, ours, progress);
+export async function removeClusterResources(progress: Progress): Promise<void> {
+  const ours = ownsNames();
+  for (const node of [...nodePlans].reverse()) await stopNode(node, ours, progress);
   if (!ours) return;
   await removeOutsideHost();
   for (const node of [...nodePlans].reverse()) await removeNetwork(node);
 }
 
 /** Components stop in this order, so that one that is still running cannot restart one that has stopped. */
-const stages: readonly (readonly string[])[] = [
+const shutdownOrder: readonly (readonly string[])[] = [
   ["kubelet", "kube-proxy", "network-policies", "provisioner", "coredns", "kube-scheduler", "kube-controller-manager"],
   ["containerd", "kube-apiserver"],
   ["etcd"],
   ["holder"],
 ];
 
-async function endNode(node: NodePlan, ours: boolean, progress: Progress): Promise<void> {
+async function stopNode(node: NodePlan, ours: boolean, progress: Progress): Promise<void> {
   const processes = nodeProcesses(node);
   if (processes.running("holder")) progress(`stopping ${node.name}`);
-  const [first = [], ...others] = stages;
+  const [first = [], ...others] = shutdownOrder;
   await Promise.all(first.map((name) => processes.stop(name)));
   if (ours) await removeCgroups(node);
   for (const names of others) await Promise.all(names.map((name) => processes.stop(name)));
   // An unrecorded kubelet may have started pods in the meantime.
-  await killMarked(nodeState(node));
+  await killMarked(nodeStateDirectory(node));
   if (ours) await removeCgroups(node);
 }

@@ -45,8 +45,8 @@ export const standardClass = {
 export function volumeFor(claim: PersistentVolumeClaim, directory: string) {
   const node = claim.metadata.annotations?.[selectedNode];
   const { storageClassName, volumeName, volumeMode, accessModes, resources } = claim.spec;
-  const waits = !volumeName && !claim.metadata.deletionTimestamp && volumeMode !== "Block";
-  if (storageClassName !== className || node === undefined || !waits) return undefined;
+  const isPending = !volumeName && !claim.metadata.deletionTimestamp && volumeMode !== "Block";
+  if (storageClassName !== className || node === undefined || !isPending) return undefined;
   const { namespace = "", name: claimName, uid } = claim.metadata;
   const name = `pvc-${uid}`;
   return {
@@ -83,16 +83,22 @@ export function isReleased(volume: PersistentVolume): boolean {
 }
 
 /** Returns the volume's data directory. It is always inside `directory`, regardless of the path in the object. */
-export const directoryOf = (volume: PersistentVolume, directory: string) => join(directory, volume.metadata.name);
+export const volumeDirectory = (volume: PersistentVolume, directory: string) => join(directory, volume.metadata.name);
 
 /**
  * Returns the size that a bound PVC requests if its volume or its status still reports less, and undefined otherwise.
  */
-export function expansion(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined): string | undefined {
+export function pendingExpansion(
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume | undefined,
+): string | undefined {
   if (!volume || !isOurs(volume) || claim.status?.phase !== "Bound") return undefined;
   const wanted = claim.spec.resources.requests.storage;
-  const smallest = Math.min(bytes(volume.spec.capacity.storage), bytes(claim.status.capacity?.storage ?? "0"));
-  return bytes(wanted) > smallest ? wanted : undefined;
+  const smallest = Math.min(
+    quantityToBytes(volume.spec.capacity.storage),
+    quantityToBytes(claim.status.capacity?.storage ?? "0"),
+  );
+  return quantityToBytes(wanted) > smallest ? wanted : undefined;
 }
 
 const units: Readonly<Record<string, number>> = {
@@ -111,7 +117,7 @@ const units: Readonly<Record<string, number>> = {
  * Converts a Kubernetes quantity to bytes.
  * @throws RangeError for a unit that is not used for volumes
  */
-export function bytes(quantity: string): number {
+export function quantityToBytes(quantity: string): number {
   const [, amount = "", unit = ""] = /^(\d+(?:\.\d+)?)([A-Za-z]*)$/.exec(quantity) ?? [];
   const factor = units[unit];
   if (amount === "" || factor === undefined) {

@@ -1,21 +1,21 @@
-import { askProtocol } from "./protocol-questions.ts";
-import { askRest } from "./rest-questions.ts";
-import { askLeaving, askRestart, askStates } from "./state-questions.ts";
-import type { Behaviour, Target } from "./target.ts";
+import { queryProtocol } from "./protocol-questions.ts";
+import { queryRest } from "./rest-questions.ts";
+import { queryMemberLeave, queryRestart, queryStates } from "./state-questions.ts";
+import type { Behavior, Target } from "./target.ts";
 
-export interface Choice {
+export interface ConformanceOptions {
   /** Whether to also test the last member leaving. That member does not come back. */
   readonly leave: boolean;
 }
 
 /** Runs all queries in a fixed order, because each one depends on the state that the previous one left. */
-export async function behaviourOf(target: Target, { leave }: Choice): Promise<Behaviour> {
+export async function recordBehavior(target: Target, { leave }: ConformanceOptions): Promise<Behavior> {
   return {
-    ...(await askRest(target)),
-    ...(await askProtocol(target)),
-    ...(await askStates(target)),
-    ...(target.restart ? await askRestart(target, target.restart) : {}),
-    ...(leave ? await askLeaving(target) : {}),
+    ...(await queryRest(target)),
+    ...(await queryProtocol(target)),
+    ...(await queryStates(target)),
+    ...(target.restart ? await queryRestart(target, target.restart) : {}),
+    ...(leave ? await queryMemberLeave(target) : {}),
   };
 }
 
@@ -25,9 +25,11 @@ export interface Difference {
 }
 
 /** Returns the queries that both clusters received and responded to differently. */
-export function differences(one: Behaviour, other: Behaviour): Difference[] {
-  return Object.entries(one).flatMap(([question, said]) => {
-    const also = other[question];
-    return also === undefined || also === said ? [] : [{ question, of: [said, also] as const }];
+export function differences(one: Behavior, other: Behavior): Difference[] {
+  return Object.entries(one).flatMap(([question, response]) => {
+    const otherResponse = other[question];
+    return otherResponse === undefined || otherResponse === response
+      ? []
+      : [{ question, of: [response, otherResponse] as const }];
   });
 }

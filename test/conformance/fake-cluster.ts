@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { stringify } from "yaml";
-import type { MemberAddress } from "../../src/engine/rest.ts";
+import type { MemberAddress } from "../../src/engine/rest/client.ts";
 import { bundleFakeMember } from "../images/fake-enterprise.ts";
-import { call, memberAt } from "./target.ts";
+import { httpCall, memberAt } from "./target.ts";
 
-const startMillis = 120_000;
-const endMillis = 60_000;
+const startTimeoutMillis = 120_000;
+const exitTimeoutMillis = 60_000;
 
 /**
  * A cluster of fake Enterprise members that run as processes on loopback addresses. They exit when this process does.
@@ -72,12 +72,14 @@ export async function startFakeCluster(options: FakeOptions): Promise<FakeCluste
   };
   const log = (index: number) => readFileSync(join(home(index), "log"), "utf8");
   const formed = async (count: number) => {
-    const until = Date.now() + startMillis;
-    const sees = async (member: MemberAddress) =>
-      (await call(member, { method: "GET", path: "/hazelcast/health" })).includes(
+    const until = Date.now() + startTimeoutMillis;
+    const reportsSize = async (member: MemberAddress) =>
+      (await httpCall(member, { method: "GET", path: "/hazelcast/health" })).includes(
         `"clusterSafe":true,"migrationQueueSize":0,"clusterSize":${count}}`,
       );
-    while (!(await Promise.all([...running.keys()].map((index) => sees(memberAt(members, index))))).every(Boolean)) {
+    while (
+      !(await Promise.all([...running.keys()].map((index) => reportsSize(memberAt(members, index))))).every(Boolean)
+    ) {
       if (Date.now() > until)
         throw new Error(`the fake members did not form\n${[...running.keys()].map(log).join("\n")}`);
       await new Promise((resolve) => setTimeout(resolve, 100));
@@ -97,7 +99,7 @@ export async function startFakeCluster(options: FakeOptions): Promise<FakeCluste
     volume: (index) => join(home(index), "volume/recovery"),
     async submit(name) {
       const body = JSON.stringify({ name, protection: true, intervalMillis: 2_000 });
-      await call(memberAt(members, 0), { method: "POST", path: "/fake/jobs", body });
+      await httpCall(memberAt(members, 0), { method: "POST", path: "/fake/jobs", body });
     },
     async [Symbol.asyncDispose]() {
       await end([...running.keys()], "SIGKILL");
@@ -132,8 +134,9 @@ async function ended(
     return child?.exitCode ?? null;
   }
   const end = new Promise<number | null>((resolve, reject) => {
-    const late = () => reject(new Error(`fake member ${index} still runs after ${endMillis / 1_000} s\n${log(index)}`));
-    const timer = setTimeout(late, endMillis);
+    const onTimeout = () =>
+      reject(new Error(`fake member ${index} still runs after ${exitTimeoutMillis / 1_000} s\n${log(index)}`));
+    const timer = setTimeout(onTimeout, exitTimeoutMillis);
     child.once("exit", (code) => {
       clearTimeout(timer);
       resolve(code);
@@ -146,14 +149,14 @@ async function ended(
   return code;
 }
 
-interface Files {
+interface MemberSettings {
   readonly clusterName: string;
   readonly hosts: readonly string[];
   readonly home: string;
   readonly validationSeconds: number;
 }
 
-function configuration({ clusterName, hosts, home, validationSeconds }: Files): string {
+function configuration({ clusterName, hosts, home, validationSeconds }: MemberSettings): string {
   const on = { enabled: true };
   return stringify({
     hazelcast: {

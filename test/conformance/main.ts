@@ -6,8 +6,8 @@
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { command } from "../../scripts/stages.ts";
-import type { MemberAddress } from "../../src/engine/rest.ts";
-import { behaviourOf, differences } from "./compare.ts";
+import type { MemberAddress } from "../../src/engine/rest/client.ts";
+import { differences, recordBehavior } from "./compare.ts";
 import { startFakeCluster } from "./fake-cluster.ts";
 
 const usage = `npm run conformance -- --address IP:PORT [--address IP:PORT …] --cluster-name NAME --job NAME [options]
@@ -21,7 +21,7 @@ through all its states, and the job suspended and resumed: use one that is there
 
 class UsageError extends Error {}
 
-function optionsOf(argv: readonly string[]) {
+function parseOptions(argv: readonly string[]) {
   const { values } = parseArgs({
     args: [...argv],
     options: {
@@ -36,10 +36,16 @@ function optionsOf(argv: readonly string[]) {
   if (address.length === 0) throw new UsageError("--address is missing");
   if (!clusterName) throw new UsageError("--cluster-name is missing");
   if (!job) throw new UsageError("--job is missing");
-  return { members: address.map(addressOf), clusterName, job, restart: values["restart-command"], leave: values.leave };
+  return {
+    members: address.map(parseAddress),
+    clusterName,
+    job,
+    restart: values["restart-command"],
+    leave: values.leave,
+  };
 }
 
-function addressOf(text: string): MemberAddress {
+function parseAddress(text: string): MemberAddress {
   const [, host = "", port = ""] = /^(\d+(?:\.\d+){3}):(\d+)$/.exec(text) ?? [];
   if (host === "")
     throw new UsageError(`--address "${text}": an IPv4 address and a port are accepted, as 10.0.0.5:5701`);
@@ -47,7 +53,7 @@ function addressOf(text: string): MemberAddress {
 }
 
 async function run(argv: readonly string[]): Promise<number> {
-  const { members, clusterName, job, restart, leave } = optionsOf(argv);
+  const { members, clusterName, job, restart, leave } = parseOptions(argv);
   const target = {
     ...{ members, clusterName, jobName: job },
     restart: restart === undefined ? undefined : () => command(["sh", "-c", restart]),
@@ -62,14 +68,14 @@ async function run(argv: readonly string[]): Promise<number> {
     await fake.formed(size);
   };
   const choice = { leave };
-  const ours = await behaviourOf(
+  const fakeBehavior = await recordBehavior(
     { ...target, members: fake.members, restart: restart === undefined ? undefined : restartFake },
     choice,
   );
-  const theirs = await behaviourOf(target, choice);
-  const found = differences(theirs, ours);
+  const realBehavior = await recordBehavior(target, choice);
+  const found = differences(realBehavior, fakeBehavior);
   for (const { question, of } of found) console.log(`${question}\n  this cluster: ${of[0]}\n  the fake:     ${of[1]}`);
-  console.log(`${Object.keys(theirs).length} questions, ${found.length} answered differently`);
+  console.log(`${Object.keys(realBehavior).length} questions, ${found.length} answered differently`);
   return found.length === 0 ? 0 : 1;
 }
 

@@ -1,92 +1,92 @@
 import type { Answer } from "../../src/engine/answer.ts";
-import { converse } from "../../src/engine/protocol/connection.ts";
 import type { Message } from "../../src/engine/protocol/message.ts";
+import { withSession } from "../../src/engine/protocol/session.ts";
 import {
-  asked,
-  type Behaviour,
-  jobOf,
-  jobReaches,
+  type Behavior,
+  findJob,
   jobs,
   masked,
   memberAt,
+  memberTarget,
   rest,
   signal,
   type Target,
-  told,
+  unwrap,
   view,
+  waitForJobStatus,
 } from "./target.ts";
 
 /**
  * Sends every client protocol request that the operator uses to an active cluster. This suspends and resumes the job.
  */
-export async function askProtocol(target: Target): Promise<Behaviour> {
-  const running = await jobReaches(target, "RUNNING");
-  const { id } = await jobOf(target);
+export async function queryProtocol(target: Target): Promise<Behavior> {
+  const running = await waitForJobStatus(target, "RUNNING");
+  const { id } = await findJob(target);
   const unknownJob = "0000-0000-0000-0001";
-  const by = asked(target, -1);
-  const said = (answer: Answer<unknown>) => masked(wordsOf(answer), target);
-  const another = { ...asked(target), clusterName: "another" };
+  const member = memberTarget(target, -1);
+  const describeResponse = (answer: Answer<unknown>) => masked(responseText(answer), target);
+  const another = { ...memberTarget(target), clusterName: "another" };
   return {
     "the job": running,
-    "a client of another cluster name": said(await jobs.list(another, signal)),
-    "a message that nobody knows": await unknownMessage(target),
-    "the job in every member's list": await inEveryList(target),
-    "cluster id and master": await identity(target),
-    "its configuration": said((await detailsOf(target, id)).config),
-    "its record": await recordOf(target, id),
-    "configuration of a job that nobody has": said((await detailsOf(target, unknownJob)).config),
-    "record of a job that nobody has": said((await detailsOf(target, unknownJob)).record),
-    "suspending a job that nobody has": said(await jobs.suspend(by, unknownJob, signal)),
-    "resuming a job that nobody has": said(await jobs.resume(by, unknownJob, signal)),
-    "resuming a job that runs": said(await jobs.resume(by, id, signal)),
-    "protection of a job that runs": said(await jobs.setProtection(by, id, "Off", signal)),
-    "a snapshot's entries": await snapshotIsWhole(target, id),
-    "suspending it": said(await jobs.suspend(by, id, signal)),
-    "it becomes": await jobReaches(target, "SUSPENDED"),
-    "who suspended it": said({ known: true, value: (await jobOf(target)).suspension }),
-    "suspending it again": said(await jobs.suspend(by, id, signal)),
-    "protection off": said(await jobs.setProtection(by, id, "Off", signal)),
-    "quorum then": await quorumOf(target, id),
-    "protection on": said(await jobs.setProtection(by, id, "On", signal)),
-    "quorum after that": await quorumOf(target, id),
-    "resuming it": said(await jobs.resume(by, id, signal)),
-    "and it becomes": await jobReaches(target, "RUNNING"),
+    "a client of another cluster name": describeResponse(await jobs.list(another, signal)),
+    "a message that nobody knows": await sendUnknownMessage(target),
+    "the job in every member's list": await describeJobOnEveryMember(target),
+    "cluster id and master": await describeClusterIdentity(target),
+    "its configuration": describeResponse((await fetchJobDetails(target, id)).config),
+    "its record": await describeExecutionRecord(target, id),
+    "configuration of a job that nobody has": describeResponse((await fetchJobDetails(target, unknownJob)).config),
+    "record of a job that nobody has": describeResponse((await fetchJobDetails(target, unknownJob)).record),
+    "suspending a job that nobody has": describeResponse(await jobs.suspend(member, unknownJob, signal)),
+    "resuming a job that nobody has": describeResponse(await jobs.resume(member, unknownJob, signal)),
+    "resuming a job that runs": describeResponse(await jobs.resume(member, id, signal)),
+    "protection of a job that runs": describeResponse(await jobs.setProtection(member, id, "Off", signal)),
+    "a snapshot's entries": await describeSnapshotCompleteness(target, id),
+    "suspending it": describeResponse(await jobs.suspend(member, id, signal)),
+    "it becomes": await waitForJobStatus(target, "SUSPENDED"),
+    "who suspended it": describeResponse({ known: true, value: (await findJob(target)).suspension }),
+    "suspending it again": describeResponse(await jobs.suspend(member, id, signal)),
+    "protection off": describeResponse(await jobs.setProtection(member, id, "Off", signal)),
+    "quorum then": await describeQuorum(target, id),
+    "protection on": describeResponse(await jobs.setProtection(member, id, "On", signal)),
+    "quorum after that": await describeQuorum(target, id),
+    "resuming it": describeResponse(await jobs.resume(member, id, signal)),
+    "and it becomes": await waitForJobStatus(target, "RUNNING"),
   };
 }
 
-function wordsOf(answer: Answer<unknown>): string {
+function responseText(answer: Answer<unknown>): string {
   return answer.known ? JSON.stringify(answer.value ?? null) : answer.reason;
 }
 
-async function detailsOf(target: Target, id: string) {
-  const details = told(await jobs.details(asked(target, -1), [id], signal)).get(id);
+async function fetchJobDetails(target: Target, id: string) {
+  const details = unwrap(await jobs.details(memberTarget(target, -1), [id], signal)).get(id);
   if (!details) throw new Error("no details");
   return details;
 }
 
-async function inEveryList(target: Target): Promise<string> {
+async function describeJobOnEveryMember(target: Target): Promise<string> {
   const seen = await Promise.all(
     target.members.map(async (_, index) => {
-      const { status, light, userCancelled, failure } = await jobOf(target, index);
+      const { status, light, userCancelled, failure } = await findJob(target, index);
       return JSON.stringify({ status, light, userCancelled, failure });
     }),
   );
   return [...new Set(seen)].join(" and ");
 }
 
-async function identity(target: Target): Promise<string> {
+async function describeClusterIdentity(target: Target): Promise<string> {
   const lists = await Promise.all(
-    target.members.map(async (_, index) => told(await jobs.list(asked(target, index), signal))),
+    target.members.map(async (_, index) => unwrap(await jobs.list(memberTarget(target, index), signal))),
   );
-  const metadata = told(await jobs.metadata(asked(target), signal));
-  const [master] = told(await view(target)).members;
+  const metadata = unwrap(await jobs.metadata(memberTarget(target), signal));
+  const [master] = unwrap(await view(target)).members;
   const same = lists.every((list) => list.clusterId === metadata.clusterId && list.master === master?.uuid);
   return `${same ? "the same everywhere" : "not the same everywhere"}, ${metadata.state}`;
 }
 
-async function recordOf(target: Target, id: string): Promise<string> {
-  const record = told((await detailsOf(target, id)).record);
-  const health = told(await rest.health(memberAt(target.members, 0), signal));
+async function describeExecutionRecord(target: Target, id: string): Promise<string> {
+  const record = unwrap((await fetchJobDetails(target, id)).record);
+  const health = unwrap(await rest.health(memberAt(target.members, 0), signal));
   return JSON.stringify({
     executed: record?.executed,
     suspension: record?.suspension,
@@ -94,22 +94,23 @@ async function recordOf(target: Target, id: string): Promise<string> {
   });
 }
 
-async function quorumOf(target: Target, id: string): Promise<string> {
-  const quorum = told((await detailsOf(target, id)).record)?.quorumSize;
+async function describeQuorum(target: Target, id: string): Promise<string> {
+  const quorum = unwrap((await fetchJobDetails(target, id)).record)?.quorumSize;
   return quorum === Math.floor(target.members.length / 2) + 1 ? "a majority" : String(quorum);
 }
 
-async function snapshotIsWhole(target: Target, id: string): Promise<string> {
-  const { emitted, stored } = told(
-    await jobs.checkSnapshot(asked(target), id, { snapshots: 1, watchMillis: 60_000 }, signal),
+async function describeSnapshotCompleteness(target: Target, id: string): Promise<string> {
+  const { emitted, stored } = unwrap(
+    await jobs.checkSnapshot(memberTarget(target), id, { snapshots: 1, watchMillis: 60_000 }, signal),
   );
   return emitted > 0 && emitted === stored ? "as many stored as given" : `${emitted} given, ${stored} stored`;
 }
 
-async function unknownMessage(target: Target): Promise<string> {
+async function sendUnknownMessage(target: Target): Promise<string> {
   const message: Message<string> = { type: 0xfe7700, read: () => "an answer" };
   const limits = { connectMillis: 3_000, totalMillis: 10_000, receivedBytes: 1 << 20 };
-  return converse({ ...asked(target), limits, signal }, (talk) => talk.ask(message)).catch((error: unknown) =>
-    error instanceof Error ? `${"kind" in error ? error.kind : error.name}: ${error.message}` : String(error),
+  return withSession({ ...memberTarget(target), limits, signal }, (session) => session.ask(message)).catch(
+    (error: unknown) =>
+      error instanceof Error ? `${"kind" in error ? error.kind : error.name}: ${error.message}` : String(error),
   );
 }

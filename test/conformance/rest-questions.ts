@@ -1,4 +1,4 @@
-import { type Behaviour, call, masked, memberAt, type Target } from "./target.ts";
+import { type Behavior, httpCall, masked, memberAt, type Target } from "./target.ts";
 
 const management = "/hazelcast/rest/management/cluster";
 
@@ -6,7 +6,7 @@ const management = "/hazelcast/rest/management/cluster";
  * Requests to which 5.x responds identically with and without a license. For a disabled path or endpoint group, the
  * engine closes the connection.
  */
-function questions(clusterName: string): readonly (readonly [method: string, path: string, body?: string])[] {
+function restRequests(clusterName: string): readonly (readonly [method: string, path: string, body?: string])[] {
   const post = (path: string, body: string) => ["POST", `${management}/${path}`, body] as const;
   return [
     ...[
@@ -48,12 +48,15 @@ function questions(clusterName: string): readonly (readonly [method: string, pat
 }
 
 /** Sends the REST requests. None of them changes the cluster. */
-export async function askRest(target: Target): Promise<Behaviour> {
+export async function queryRest(target: Target): Promise<Behavior> {
   const member = memberAt(target.members, 0);
   const answers: [string, string][] = [];
-  for (const [method, path, body] of questions(target.clusterName)) {
-    const said = await call(member, { method, path, ...(body !== undefined && { body }) });
-    answers.push([masked(`${method} ${path}${body === undefined ? "" : ` "${body}"`}`, target), masked(said, target)]);
+  for (const [method, path, body] of restRequests(target.clusterName)) {
+    const response = await httpCall(member, { method, path, ...(body !== undefined && { body }) });
+    answers.push([
+      masked(`${method} ${path}${body === undefined ? "" : ` "${body}"`}`, target),
+      masked(response, target),
+    ]);
   }
   return Object.fromEntries(answers);
 }

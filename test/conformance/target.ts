@@ -1,8 +1,8 @@
 import { request } from "node:http";
 import { podOrLoopbackAddresses } from "../../src/engine/addresses.ts";
 import type { Answer } from "../../src/engine/answer.ts";
-import { createEngineJobs, type JobStatus } from "../../src/engine/jobs.ts";
-import { createEngineRest, type MemberAddress, type MemberView } from "../../src/engine/rest.ts";
+import { createEngineJobs, type JobStatus } from "../../src/engine/jobs/client.ts";
+import { createEngineRest, type MemberAddress, type MemberView } from "../../src/engine/rest/client.ts";
 
 /** The running cluster under test. It must be ACTIVE and safe, and all its members must be listed. */
 export interface Target {
@@ -17,19 +17,19 @@ export interface Target {
 }
 
 /** Responses by query, masked so that two clusters can be compared. */
-export type Behaviour = Readonly<Record<string, string>>;
+export type Behavior = Readonly<Record<string, string>>;
 
 const addresses = podOrLoopbackAddresses();
 const { signal } = new AbortController();
 /** A real engine changes its state or suspends a job within seconds, but can take longer on a busy machine. */
-const effectMillis = 120_000;
-const answerMillis = 60_000;
+const effectTimeoutMillis = 120_000;
+const responseTimeoutMillis = 60_000;
 
 export const jobs = createEngineJobs({ addresses });
 export const rest = createEngineRest({ addresses });
 export { signal };
 
-export function asked({ members, clusterName }: Target, index = 0) {
+export function memberTarget({ members, clusterName }: Target, index = 0) {
   return { address: memberAt(members, index), clusterName };
 }
 
@@ -43,13 +43,13 @@ export function memberAt(members: readonly MemberAddress[], index: number): Memb
  * Returns the value of a successful response.
  * @throws Error with the reason if the request failed
  */
-export function told<T>(answer: Answer<T>): T {
+export function unwrap<T>(answer: Answer<T>): T {
   if (!answer.known) throw new Error(answer.reason);
   return answer.value;
 }
 
-export async function jobOf(target: Target, index = 0) {
-  const list = told(await jobs.list(asked(target, index), signal));
+export async function findJob(target: Target, index = 0) {
+  const list = unwrap(await jobs.list(memberTarget(target, index), signal));
   const job = list.jobs.find(({ name, status }) => name === target.jobName && status !== "COMPLETED");
   if (!job) throw new Error(`no job "${target.jobName}" in the cluster`);
   return job;
@@ -59,9 +59,9 @@ export async function jobOf(target: Target, index = 0) {
  * Waits for the job to reach a status.
  * @returns the last observed status
  */
-export async function jobReaches(target: Target, wanted: JobStatus): Promise<string> {
+export async function waitForJobStatus(target: Target, wanted: JobStatus): Promise<string> {
   return eventually(
-    async () => (await jobOf(target)).status,
+    async () => (await findJob(target)).status,
     (status) => status === wanted,
   );
 }
@@ -71,13 +71,13 @@ export async function jobReaches(target: Target, wanted: JobStatus): Promise<str
  * @returns the last response or error text
  */
 export async function eventually(
-  ask: () => Promise<string>,
+  query: () => Promise<string>,
   accept: (answer: string) => boolean,
-  millis = effectMillis,
+  millis = effectTimeoutMillis,
 ): Promise<string> {
   const until = Date.now() + millis;
   for (;;) {
-    const answer = await ask().catch(String);
+    const answer = await query().catch(String);
     if (accept(answer) || Date.now() > until) return answer;
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
@@ -87,7 +87,7 @@ export function view(target: Target, index = 0): Promise<Answer<MemberView>> {
   return rest.view(memberAt(target.members, index), signal);
 }
 
-interface Call {
+interface HttpCall {
   readonly method: string;
   readonly path: string;
   readonly body?: string;
@@ -97,15 +97,18 @@ interface Call {
  * Sends an HTTP request. Returns the status, content type and body as one string, or the reason why there was no
  * response.
  */
-export function call({ host, port }: MemberAddress, { method, path, body }: Call): Promise<string> {
+export function httpCall({ host, port }: MemberAddress, { method, path, body }: HttpCall): Promise<string> {
   return new Promise((resolve) => {
-    const sent = request({ host, port, method, path, agent: false, timeout: answerMillis }, async (response) => {
-      let text = "";
-      for await (const chunk of response.setEncoding("utf8")) text += String(chunk);
-      const own = Object.entries(response.headers).filter(([name]) => name.startsWith("hazelcast-"));
-      const headers = own.map(([name, value]) => ` ${name}=${value}`).join("");
-      resolve(`${response.statusCode} ${response.headers["content-type"] ?? "-"}${headers} ${text}`.trimEnd());
-    });
+    const sent = request(
+      { host, port, method, path, agent: false, timeout: responseTimeoutMillis },
+      async (response) => {
+        let text = "";
+        for await (const chunk of response.setEncoding("utf8")) text += String(chunk);
+        const own = Object.entries(response.headers).filter(([name]) => name.startsWith("hazelcast-"));
+        const headers = own.map(([name, value]) => ` ${name}=${value}`).join("");
+        resolve(`${response.statusCode} ${response.headers["content-type"] ?? "-"}${headers} ${text}`.trimEnd());
+      },
+    );
     sent.on("timeout", () => sent.destroy(new Error("no answer in time")));
     sent.on("error", (error: NodeJS.ErrnoException) =>
       resolve(error.code === "ECONNRESET" ? "closed without an answer" : (error.code ?? error.message)),

@@ -35,7 +35,7 @@ interface AuditEvent {
  * Reads from the audit log the requests of all users whose name starts with `user`, received at or after `since`
  * (milliseconds since the epoch).
  */
-export function requestsOf(user: string, since: number): AuditedRequest[] {
+export function readAuditedRequests(user: string, since: number): AuditedRequest[] {
   return readFileSync(auditLog, "utf8")
     .split("\n")
     .filter((line) => line.includes(`"${user}`))

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { port } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
-import { archived, cleanCluster, nextReader } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
+import { waitForProgressSince } from "./counting-job.ts";
 import { testedEngines } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 import { operatorFor } from "./operator-for.ts";
@@ -28,7 +28,7 @@ const content = { entries: 2_000, length: 1_000 };
 const labels = { "jet-e2e/client": "yes" };
 const spec = (suspend: boolean) => ({
   ...{ replicas: 3, suspend, version },
-  ...archived(labels),
+  ...archiveModeSpec(labels),
 });
 const address = `${name}.${namespace}.svc.cluster.local:${port.member}`;
 const minutes = (count: number) => count * 60_000;
@@ -66,15 +66,15 @@ async function connectReader(): Promise<EngineClient> {
 }
 
 /** Reads a statistic that the submit loop reports in the map `loop`. */
-const told = async (client: EngineClient, key: string) => Number((await client.get("loop", key)) ?? 0);
+const readLoopStatistic = async (client: EngineClient, key: string) => Number((await client.get("loop", key)) ?? 0);
 
 /**
  * Waits until the loop has completed `times` more rounds. The initial count proves nothing, because it may have been
  * restored from an archive.
  */
-async function worksAgain(client: EngineClient, times: number): Promise<void> {
-  const before = await told(client, "worked");
-  const now = async () => ((await told(client, "worked")) >= before + times ? true : undefined);
+async function waitForLoopRounds(client: EngineClient, times: number): Promise<void> {
+  const before = await readLoopStatistic(client, "worked");
+  const now = async () => ((await readLoopStatistic(client, "worked")) >= before + times ? true : undefined);
   await until(`the loop to work ${times} times`, now, { timeoutMillis: minutes(3), everyMillis: 500 });
 }
 
@@ -82,7 +82,7 @@ async function worksAgain(client: EngineClient, times: number): Promise<void> {
  * Returns when the cluster's last operation finished, in milliseconds since the epoch, if it is of this kind and
  * succeeded.
  */
-function endOf(kind: "Stop" | "Start", { status }: JetCluster): number | undefined {
+function operationFinishedAt(kind: "Stop" | "Start", { status }: JetCluster): number | undefined {
   const last = status?.lastOperation;
   return last?.kind === kind && last.result === "Succeeded" ? Date.parse(last.finishedAt) : undefined;
 }
@@ -97,7 +97,7 @@ test("runs a single job while a client keeps submitting it", { timeout: minutes(
   const target = { namespace, version, clusterName: name, address, labels };
   loop = await startSubmitLoop(clusterHost, target, job, { map: "orders", entries: content.entries });
   progress = await waitForCount(client, { map: "out", keys, count: 200, timeoutMillis: minutes(3) });
-  await worksAgain(client, 50);
+  await waitForLoopRounds(client, 50);
   await expect.poll(jobIds, { timeout: minutes(1), interval: 500 }).toHaveLength(1);
   [id] = await jobIds();
   expect(await client.differing("orders", content)).toBe(0);
@@ -105,10 +105,10 @@ test("runs a single job while a client keeps submitting it", { timeout: minutes(
 
 test("stops the cluster and archives that one job while the client keeps retrying", async () => {
   await cluster.apply(spec(true));
-  const stopped = await cluster.waitFor("stopped", (now) => endOf("Stop", now) !== undefined);
+  const stopped = await cluster.waitFor("stopped", (now) => operationFinishedAt("Stop", now) !== undefined);
   expect(condition(stopped, "Suspended")?.status).toBe("True");
   expect(stopped.status?.archive).toMatchObject({ jobs: 1 });
-  stoppedAt = endOf("Stop", stopped);
+  stoppedAt = operationFinishedAt("Stop", stopped);
 });
 
 test("restores that one job, overwrites no entry, and serves the client again", {
@@ -120,13 +120,13 @@ test("restores that one job, overwrites no entry, and serves the client again", 
   const client = await connectReader();
   expect(await client.size("orders")).toBe(content.entries);
   expect(await client.differing("orders", content)).toBe(0);
-  await worksAgain(client, 100);
+  await waitForLoopRounds(client, 100);
   // The client got no response from the time the last member stopped until the restore ended, although members were
   // running for most of that time.
-  const [from, to] = [await told(client, "silentFrom"), await told(client, "silentTo")];
+  const [from, to] = [await readLoopStatistic(client, "silentFrom"), await readLoopStatistic(client, "silentTo")];
   expect(from).toBeLessThan(stoppedAt!);
-  expect(to).toBeGreaterThan(endOf("Start", ready)!);
-  await countedOn(client, progress);
+  expect(to).toBeGreaterThan(operationFinishedAt("Start", ready)!);
+  await waitForProgressSince(client, progress);
   expect(await jobIds()).toEqual([id]);
   expect(await client.differing("orders", content)).toBe(0);
 });

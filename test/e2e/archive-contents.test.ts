@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { port } from "../../src/api/names.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import { restartDaemons } from "../cluster/bring-up.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
-import type { EverythingHeld } from "./client-structures.ts";
+import type { DataStructureContents } from "./client-structures.ts";
 import type { EngineClient } from "./clients.ts";
-import { engineImages, testedEngines } from "./engines.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
@@ -53,7 +53,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   let reader: EngineClient | undefined;
   let before: Record<string, JobProgress> = {};
   let resting: [unknown, unknown][] = [];
-  let held: EverythingHeld | undefined;
+  let held: DataStructureContents | undefined;
   let failed = false;
 
   const spec = (replicas: number, suspend: boolean) => ({
@@ -64,7 +64,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   });
 
   beforeAll(async () => {
-    await engineImages(version);
+    await importEngineImage(version);
     cluster = await cleanCluster(namespace, name);
   });
   afterEach(({ task }) => {
@@ -85,14 +85,17 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   }
 
   /** Waits until every running job has counted at least `least` numbers, and returns the progress of each. */
-  async function progress(client: EngineClient, least: (job: string) => number): Promise<Record<string, JobProgress>> {
+  async function waitForProgress(
+    client: EngineClient,
+    least: (job: string) => number,
+  ): Promise<Record<string, JobProgress>> {
     const each = running.map(async (map) => {
       return [map, await waitForCount(client, { map, keys, count: least(map), timeoutMillis: minutes(5) })] as const;
     });
     return Object.fromEntries(await Promise.all(each));
   }
 
-  async function statusesNow(): Promise<Record<string, string>> {
+  async function readJobStatuses(): Promise<Record<string, string>> {
     const { status } = await cluster.read();
     return Object.fromEntries((status?.jobs ?? []).map((job) => [job.name ?? job.id, job.status]));
   }
@@ -117,10 +120,10 @@ describe.each(testedEngines)("an archive of %s", (version) => {
    * Starts the cluster and expects the same job statuses and data as before. Every job must resume where it stopped,
    * with no update lost or repeated.
    */
-  async function comesBack(size: number): Promise<void> {
+  async function startAndExpectRestored(size: number): Promise<void> {
     await cluster.apply(spec(size, false));
     await cluster.ready(size);
-    expect(await statusesNow()).toEqual(statuses);
+    expect(await readJobStatuses()).toEqual(statuses);
     const client = await connectReader();
     expect(await client.size("orders")).toBe(content.entries);
     expect(await client.differing("orders", content)).toBe(0);
@@ -132,12 +135,12 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     expect(Object.keys(secondsLeft)).toEqual(["long"]);
     expect(secondsLeft["long"]).toBeGreaterThan(1_000);
     expect(secondsLeft["long"]).toBeLessThan(held?.secondsLeft["long"] ?? 0);
-    const after = await progress(client, (job) => (before[job]?.count ?? 0) + 200);
+    const after = await waitForProgress(client, (job) => (before[job]?.count ?? 0) + 200);
     for (const job of running) {
       const { origin, bad } = after[job]!;
       expect({ job, origin, bad }).toEqual({ job, origin: before[job]!.origin, bad: 0 });
     }
-    expect(await statusesNow()).toEqual(statuses);
+    expect(await readJobStatuses()).toEqual(statuses);
     before = after;
   }
 
@@ -156,9 +159,9 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await waitForCount(client, { map: "resting", keys, count: 100, timeoutMillis: minutes(2) });
     await suspendJob(clusterHost, target, "resting");
     resting = sorted(await client.entries("resting"));
-    before = await progress(client, () => 100);
+    before = await waitForProgress(client, () => 100);
     await cluster.waitFor("the jobs in status", ({ status }) => status?.jobs?.length === jobNames.length);
-    await expect.poll(statusesNow, { timeout: minutes(2), interval: 500 }).toEqual(statuses);
+    await expect.poll(readJobStatuses, { timeout: minutes(2), interval: 500 }).toEqual(statuses);
     expect(await client.size("orders")).toBe(content.entries);
   });
 
@@ -168,7 +171,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   });
 
   test("restores everything on three members", { timeout: minutes(15) }, async () => {
-    await comesBack(3);
+    await startAndExpectRestored(3);
   });
 
   test("restores everything on five members after another stop and restart of the node's daemons", {
@@ -176,6 +179,6 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   }, async () => {
     await stopAll(3);
     await restartDaemons();
-    await comesBack(5);
+    await startAndExpectRestored(5);
   });
 });

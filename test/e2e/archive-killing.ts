@@ -1,7 +1,7 @@
 /** Schedules kills at the steps of a save or a restore, by following the cluster's ledger. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Ledger } from "../../src/core/ledger.ts";
+import type { Ledger } from "../../src/jetcluster/core/ledger/ledger.ts";
 
 /**
  * The target of a kill, which comes without warning. `worker` is the pod that saves or restores. `most` is more members
@@ -26,19 +26,19 @@ const longestDelays: Readonly<Record<string, number>> = { ...saveSteps, ...resto
  * The steps in which the worker pod is being started. A kill at these steps waits for its victim, because the step
  * might end in the meantime if the operator were killed first.
  */
-const beginsWork = ["Preparing", "Loading"];
+const workerStartSteps = ["Preparing", "Loading"];
 /** The steps in which a worker pod saves or restores. */
-const worked = ["Preparing", "SuspendingJobs", "Quiescing", "Saving", "Loading"];
+const workerSteps = ["Preparing", "SuspendingJobs", "Quiescing", "Saving", "Loading"];
 /**
  * The steps at which `most` is killed. The sweep focuses on single failures and total loss, so one step of the save and
  * one of the restore are enough for a partial loss.
  */
-const partly = ["SuspendingJobs", "Releasing"];
+const partialLossSteps = ["SuspendingJobs", "Releasing"];
 
 /** Lists all kills of these victims. Victims that share a step are killed in the given order. */
-export function killsOf(victims: readonly Victim[]): { readonly save: Kill[]; readonly restore: Kill[] } {
+export function planKills(victims: readonly Victim[]): { readonly save: Kill[]; readonly restore: Kill[] } {
   const isPossible = (victim: Victim, step: string) =>
-    victim === "worker" ? worked.includes(step) : victim === "most" ? partly.includes(step) : true;
+    victim === "worker" ? workerSteps.includes(step) : victim === "most" ? partialLossSteps.includes(step) : true;
   const at = (steps: object) =>
     victims.flatMap((victim) =>
       Object.keys(steps).flatMap((step) => (isPossible(victim, step) ? [{ step, victim, late: 0 }] : [])),
@@ -47,7 +47,7 @@ export function killsOf(victims: readonly Victim[]): { readonly save: Kill[]; re
 }
 
 /** A kill that was carried out. */
-export interface Told extends Pick<Kill, "step" | "victim"> {
+export interface CompletedKill extends Pick<Kill, "step" | "victim"> {
   readonly who: string;
   /** Seconds since the scheduler started. */
   readonly at: number;
@@ -55,21 +55,21 @@ export interface Told extends Pick<Kill, "step" | "victim"> {
   readonly after: string[];
 }
 
-export function lineOf({ victim, who, step, at, after }: Told): string {
+export function formatKill({ victim, who, step, at, after }: CompletedKill): string {
   const name = victim === who ? victim : `${victim} (${who})`;
   return `  ${at} s: ${name} at ${step}; then ${after.join(", ") || "no other step"}`;
 }
 
 /** Holds pending kills and carries out each one when the ledger reaches its step. */
-export interface Hunt {
-  readonly told: readonly Told[];
+export interface KillScheduler {
+  readonly told: readonly CompletedKill[];
   /** Passes the current ledger to the scheduler. */
   see(ledger: Ledger): void;
   /** Stops all further kills. */
   end(): void;
 }
 
-interface Hunter {
+interface KillSchedulerOptions {
   /**
    * Kills the victim immediately, provided that it exists and the previous victim has recovered. Never rejects.
    * @returns the name of what was killed, or undefined if nothing was.
@@ -89,28 +89,31 @@ const retryMillis = 50;
  * A period during which the ledger stays in one state. The victim is chosen and killed in the same instant within this
  * period, because a kill after the end of the operation would hit a running cluster instead.
  */
-interface Visit {
+interface LedgerPhase {
   readonly place: string;
   /** Undefined if nothing may be killed in this state. */
   readonly step: string | undefined;
 }
 
 /** @param left the pending kills. Each one is removed from the array once it has been carried out. */
-export function hunt(left: Kill[], { strike, delay, isOnce = false, restMillis = 5_000 }: Hunter): Hunt {
-  const told: Told[] = [];
+export function scheduleKills(
+  left: Kill[],
+  { strike, delay, isOnce = false, restMillis = 5_000 }: KillSchedulerOptions,
+): KillScheduler {
+  const told: CompletedKill[] = [];
   const began = Date.now();
   const seconds = () => Math.round((Date.now() - began) / 100) / 10;
-  let here: Visit | undefined;
+  let here: LedgerPhase | undefined;
   let isOver = false;
-  const lasts = (visit: Visit) => visit === here && !isOver;
-  const dueAt = ({ step }: Visit) => left.filter((kill) => kill.step === step);
+  const isCurrent = (visit: LedgerPhase) => visit === here && !isOver;
+  const dueAt = ({ step }: LedgerPhase) => left.filter((kill) => kill.step === step);
 
-  const strikeFirst = async (visit: Visit): Promise<boolean> => {
+  const killFirstDue = async (visit: LedgerPhase): Promise<boolean> => {
     for (const kill of dueAt(visit)) {
-      if (!lasts(visit)) return false;
+      if (!isCurrent(visit)) return false;
       const at = seconds();
       const who = await strike(kill.victim);
-      if (who === undefined && beginsWork.includes(kill.step)) return false;
+      if (who === undefined && workerStartSteps.includes(kill.step)) return false;
       if (who === undefined) continue;
       told.push({ step: kill.step, victim: kill.victim, who, at, after: [] });
       left.splice(left.indexOf(kill), 1);
@@ -119,7 +122,7 @@ export function hunt(left: Kill[], { strike, delay, isOnce = false, restMillis =
     }
     return false;
   };
-  const follow = async (visit: Visit): Promise<void> => {
+  const runDueKills = async (visit: LedgerPhase): Promise<void> => {
     const due = dueAt(visit);
     if (due.length === 0) return;
     const late = Math.max(...due.map((kill) => kill.late));
@@ -128,17 +131,18 @@ export function hunt(left: Kill[], { strike, delay, isOnce = false, restMillis =
     if (millis > 0) await sleep(millis);
     // A save ends immediately if its worker was killed earlier, so a short Saving step is no reason to shorten the
     // delay.
-    if (!lasts(visit) && visit.step !== "Saving") for (const kill of due) kill.late += 1;
-    while (lasts(visit) && dueAt(visit).length > 0) await sleep((await strikeFirst(visit)) ? restMillis : retryMillis);
+    if (!isCurrent(visit) && visit.step !== "Saving") for (const kill of due) kill.late += 1;
+    while (isCurrent(visit) && dueAt(visit).length > 0)
+      await sleep((await killFirstDue(visit)) ? restMillis : retryMillis);
   };
   return {
     told,
     see(ledger) {
-      const place = placeOf(ledger);
+      const place = describeLedgerState(ledger);
       if (place === here?.place) return;
       told.at(-1)?.after.push(`${place} at ${seconds()} s`);
-      here = { place, step: stepOf(ledger, here) };
-      void follow(here);
+      here = { place, step: killableStep(ledger, here) };
+      void runDueKills(here);
     },
     end() {
       isOver = true;
@@ -146,7 +150,7 @@ export function hunt(left: Kill[], { strike, delay, isOnce = false, restMillis =
   };
 }
 
-function placeOf({ operation, stopped, stateLost, partLost }: Ledger): string {
+function describeLedgerState({ operation, stopped, stateLost, partLost }: Ledger): string {
   if (operation) return `${operation.kind}/${operation.step}`;
   if (stopped) return "stopped";
   return stateLost ? "all lost" : partLost ? "partly lost" : "at work";
@@ -156,6 +160,6 @@ function placeOf({ operation, stopped, stateLost, partLost }: Ledger): string {
  * Returns the step for which kills are due. Halting counts only at the end of a save. It also occurs when a start is
  * reverted, or when the remaining state is discarded in favor of the archive.
  */
-function stepOf({ operation }: Ledger, before: Visit | undefined): string | undefined {
+function killableStep({ operation }: Ledger, before: LedgerPhase | undefined): string | undefined {
   return operation?.step === "Halting" && before?.step !== "Saving" ? undefined : operation?.step;
 }

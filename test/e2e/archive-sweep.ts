@@ -1,18 +1,26 @@
 import process from "node:process";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { label, port } from "../../src/api/names.ts";
-import { listGenerations } from "../../src/archive/generations.ts";
-import { verifyGeneration } from "../../src/archive/verify.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { label, port } from "../../src/api/jetcluster/names.ts";
+import { listGenerations } from "../../src/archive/volume/generations.ts";
+import { verifyGeneration } from "../../src/archive/volume/verify.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
-import { Hopeless, until } from "../cluster/run.ts";
+import { PermanentFailure, until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 import { createRandom } from "../sim/model/random.ts";
-import { type Hunt, hunt, type Kill, killsOf, lineOf, type Told, type Victim } from "./archive-killing.ts";
-import { victimsOf, watchLedger } from "./archive-victims.ts";
+import {
+  type CompletedKill,
+  formatKill,
+  type Kill,
+  type KillScheduler,
+  planKills,
+  scheduleKills,
+  type Victim,
+} from "./archive-killing.ts";
+import { watchLedger, watchVictims } from "./archive-victims.ts";
 import { nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { engineImages, newestEngine as version } from "./engines.ts";
+import { importEngineImage, newestEngine as version } from "./engines.ts";
 import { condition, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { type OperatorProcess, startOperatorProcess } from "./operator-process.ts";
 import { applyDefinitions, removeWithClusters, restrictedNamespace } from "./operator-release.ts";
@@ -45,7 +53,7 @@ const random = createRandom(Number(chosenSeed));
  * The time allowed for recovery from one kill. It covers members that start on a busy machine, an aborted stop, a pause
  * of one minute, and the next stop.
  */
-const limitMillis = minutes(12);
+const recoveryMillis = minutes(12);
 /**
  * The time allowed for all kills of one test. The test's own timeout also covers every wait that can still follow, so
  * that no work overlaps with the next test.
@@ -53,7 +61,7 @@ const limitMillis = minutes(12);
 const victimMillis = minutes(40);
 const testMillis = minutes(100);
 /** A kill may end an operation, so that the later steps are reached only in another round. */
-const mostRounds = 10;
+const maxRounds = 10;
 
 type Progress = Readonly<Record<string, JobProgress>>;
 
@@ -69,9 +77,9 @@ let archived: Progress = {};
 /** The manifest digest of the newest archive when it was last read. */
 let digest: string | undefined;
 /** True if no test has failed on this cluster, so that the next test can reuse it. */
-let isSound = false;
+let isClusterReusable = false;
 /** The kill schedulers of the current round, for diagnosing a failure. */
-let hunts: Hunt[] = [];
+let killSchedulers: KillScheduler[] = [];
 
 /**
  * Defines the tests of a file. They repeatedly stop and start a cluster and kill each victim without warning at each
@@ -84,21 +92,21 @@ let hunts: Hunt[] = [];
 export function testKills(groups: readonly (readonly Victim[])[]): void {
   beforeAll(setUp);
   afterEach(async ({ task }) => {
-    if (task.result?.state === "fail") await explain();
+    if (task.result?.state === "fail") await printDiagnostics();
   });
   afterAll(async () => {
     await operator?.kill();
     await removeWithClusters(namespace);
   });
-  test("stops and starts three members with two jobs when nothing is killed", { timeout: testMillis }, begin);
+  test("stops and starts three members with two jobs when nothing is killed", { timeout: testMillis }, recreateCluster);
   test.each(shuffled(groups).map((victims) => ({ who: victims.join(" and "), victims })))(
     "recovers with $who killed at each step of a save and of a restore",
     { timeout: testMillis },
     async ({ victims }) => {
-      if (!isSound) await begin();
-      isSound = false;
+      if (!isClusterReusable) await recreateCluster();
+      isClusterReusable = false;
       await killAll(victims);
-      isSound = true;
+      isClusterReusable = true;
     },
   );
 }
@@ -111,7 +119,7 @@ function shuffled<T>(all: readonly T[]): T[] {
 async function setUp(): Promise<void> {
   await up({}, console.log);
   await applyDefinitions();
-  await engineImages(version);
+  await importEngineImage(version);
   const { reference, tar } = await ensureImage("operator", console.log);
   await clusterHost.importImage(tar);
   flags = { "archive-image": reference };
@@ -122,8 +130,8 @@ async function setUp(): Promise<void> {
  * Removes whatever an earlier test or run left behind, and creates a running cluster that has an archive to restore
  * from.
  */
-async function begin(): Promise<void> {
-  isSound = false;
+async function recreateCluster(): Promise<void> {
+  isClusterReusable = false;
   await operator?.kill();
   await removeWithClusters(namespace);
   reader = undefined;
@@ -140,29 +148,31 @@ async function begin(): Promise<void> {
   }
   const listed = ({ status }: JetCluster) => status?.jobs?.length === jobNames.length;
   ids = ((await cluster.waitFor("the jobs", listed)).status?.jobs ?? []).map(({ id }) => id);
-  await round({ save: [], restore: [] }, { mayLose: false, end: Date.now() + victimMillis });
-  isSound = true;
+  await stopAndStart({ save: [], restore: [] }, { mayLose: false, end: Date.now() + victimMillis });
+  isClusterReusable = true;
 }
 
 async function killAll(victims: readonly Victim[]): Promise<void> {
-  const kills = killsOf(victims);
+  const kills = planKills(victims);
   // These victims are more members than there are partition backups.
   const mayLose = victims.some((victim) => victim === "everybody" || victim === "most");
   const end = Date.now() + victimMillis;
-  for (let count = 1; kills.save.length + kills.restore.length > 0 && count <= mostRounds; count += 1) {
+  for (let count = 1; kills.save.length + kills.restore.length > 0 && count <= maxRounds; count += 1) {
     const began = Date.now();
-    const lost = await round(kills, { mayLose, end });
+    const lost = await stopAndStart(kills, { mayLose, end });
     const title = `seed ${chosenSeed}, ${victims.join(" and ")}, round ${count}, ${secondsSince(began)} s`;
-    console.log([title, ...tale(), ...lost.map((reason) => `  ${reason}: back to the archive, as offered`)].join("\n"));
+    console.log(
+      [title, ...describeKills(), ...lost.map((reason) => `  ${reason}: back to the archive, as offered`)].join("\n"),
+    );
   }
   expect([...kills.save, ...kills.restore], "kills whose step never came").toEqual([]);
-  expectNothingFromNothing(await goesOn());
+  expectJobStateKept(await waitForJobProgress());
 }
 
 const secondsSince = (began: number) => Math.round((Date.now() - began) / 1_000);
-const tale = () => hunts.flatMap(({ told }) => told.map(lineOf));
+const describeKills = () => killSchedulers.flatMap(({ told }) => told.map(formatKill));
 
-interface Terms {
+interface RoundOptions {
   /** Whether killing these victims may lose state. */
   readonly mayLose: boolean;
   /** The deadline for all rounds. */
@@ -173,13 +183,13 @@ interface Terms {
  * Stops and starts the cluster once.
  * @returns the reason for each time that the previous archive had to be restored.
  */
-async function round({ save, restore }: ReturnType<typeof killsOf>, terms: Terms): Promise<string[]> {
-  hunts = [];
-  const before = await goesOn();
-  expectNothingFromNothing(before);
-  const lostAtStop = await reach(true, save, terms);
+async function stopAndStart({ save, restore }: ReturnType<typeof planKills>, terms: RoundOptions): Promise<string[]> {
+  killSchedulers = [];
+  const before = await waitForJobProgress();
+  expectJobStateKept(before);
+  const lostAtStop = await transitionWithKills(true, save, terms);
   expect(await cluster.pods()).toEqual([]);
-  const saved = await goodArchive();
+  const saved = await verifyArchive();
   // The stop wrote a new archive with all running jobs. If the user restored the previous archive instead, that one
   // must still exist.
   if (lostAtStop.length === 0) {
@@ -187,8 +197,8 @@ async function round({ save, restore }: ReturnType<typeof killsOf>, terms: Terms
     archived = before;
   }
   digest = saved;
-  const lostAtStart = await reach(false, restore, terms);
-  expect(await goodArchive()).toBe(digest);
+  const lostAtStart = await transitionWithKills(false, restore, terms);
+  expect(await verifyArchive()).toBe(digest);
   return [...lostAtStop, ...lostAtStart];
 }
 
@@ -196,34 +206,34 @@ async function round({ save, restore }: ReturnType<typeof killsOf>, terms: Terms
  * Stops or starts the cluster while carrying out these kills.
  * @returns the reason for each time that the remaining state was discarded in favor of the archive.
  */
-async function reach(suspend: boolean, kills: Kill[], terms: Terms): Promise<string[]> {
-  const victims = victimsOf(cluster, size, restartOperator);
-  const hunted = hunt(kills, {
+async function transitionWithKills(suspend: boolean, kills: Kill[], terms: RoundOptions): Promise<string[]> {
+  const victims = watchVictims(cluster, size, restartOperator);
+  const scheduler = scheduleKills(kills, {
     strike: victims.strike,
     delay: (longest) => random.between(0, longest),
     isOnce: suspend && terms.mayLose,
   });
-  hunts.push(hunted);
-  const stopWatching = watchLedger(cluster, hunted.see);
+  killSchedulers.push(scheduler);
+  const stopWatching = watchLedger(cluster, scheduler.see);
   /** The reason for each restore, keyed by the command that was run. */
   const taken = new Map<string, string>();
   const isReached = async (): Promise<boolean> => {
     const now = await cluster.read();
-    const loss = lossOf(now);
+    const loss = stateLostCondition(now);
     if (loss) {
-      if (!terms.mayLose) throw new Hopeless(`no more died than there are backups, and yet: ${loss.message}`);
-      await goBack(loss.message, taken, loss.reason);
+      if (!terms.mayLose) throw new PermanentFailure(`no more died than there are backups, and yet: ${loss.message}`);
+      await acceptArchiveRestore(loss.message, taken, loss.reason);
       return false;
     }
-    const there = suspend ? isStopped(now) : isAtWork(now) && (await isTrue(now));
+    const there = suspend ? isStopped(now) : isRunningWithAllJobs(now) && (await statusMatchesMembers(now));
     return there && victims.settled();
   };
   try {
     await cluster.apply(spec(suspend));
-    await untilReached(suspend ? "the stop" : "the start", isReached, hunted.told, terms);
+    await untilReached(suspend ? "the stop" : "the start", isReached, scheduler.told, terms);
     return [...taken.values()];
   } finally {
-    hunted.end();
+    scheduler.end();
     stopWatching();
     await victims.end();
   }
@@ -236,19 +246,19 @@ async function reach(suspend: boolean, kills: Kill[], terms: Terms): Promise<str
 async function untilReached(
   what: string,
   isReached: () => Promise<boolean>,
-  told: readonly Told[],
-  { end }: Terms,
+  completedKills: readonly CompletedKill[],
+  { end }: RoundOptions,
 ): Promise<void> {
   for (;;) {
-    const before = told.length;
+    const before = completedKills.length;
     const probe = async () => {
       const reached = await isReached();
       // The state may have been read before this kill.
-      if (told.length > before) return "killed";
+      if (completedKills.length > before) return "killed";
       return reached ? "reached" : undefined;
     };
     if (Date.now() > end) throw new Error(`${what}: more than ${victimMillis / 60_000} minutes for these victims`);
-    const timeoutMillis = Math.min(limitMillis, end - Date.now());
+    const timeoutMillis = Math.min(recoveryMillis, end - Date.now());
     if ((await until(what, probe, { timeoutMillis, everyMillis: 500 })) === "reached") return;
   }
 }
@@ -264,7 +274,7 @@ async function restartOperator(): Promise<void> {
 const isStopped = (now: JetCluster) => condition(now, "Suspended")?.status === "True";
 
 /** Whether the cluster is Ready with all its members and all jobs are running. */
-const isAtWork = (now: JetCluster) =>
+const isRunningWithAllJobs = (now: JetCluster) =>
   condition(now, "Ready")?.status === "True" &&
   condition(now, "Ready")?.observedGeneration === now.metadata.generation &&
   now.status?.readyMembers === size &&
@@ -274,20 +284,20 @@ const isAtWork = (now: JetCluster) =>
  * Compares the member UUIDs in the status, which may predate the last kill, with those that the members report.
  * @throws if a member does not respond.
  */
-async function isTrue({ status }: JetCluster): Promise<boolean> {
+async function statusMatchesMembers({ status }: JetCluster): Promise<boolean> {
   const members = status?.members ?? [];
   const views = await Promise.all(members.map(({ pod }) => cluster.view(pod)));
   return members.length === size && members.every(({ uuid }, index) => uuid === views[index]?.uuid);
 }
 
 /** Returns the StateLost condition if it reports a total or partial loss. */
-function lossOf(now: JetCluster) {
+function stateLostCondition(now: JetCluster) {
   const lost = condition(now, "StateLost");
   return lost === undefined || lost.status === "False" ? undefined : lost;
 }
 
 /** Runs the command that the status offers for restoring the newest archive. Each command is run only once. */
-async function goBack(message: string, taken: Map<string, string>, reason: string): Promise<void> {
+async function acceptArchiveRestore(message: string, taken: Map<string, string>, reason: string): Promise<void> {
   const offer = /kubectl (annotate [^;]*?restore-archive[/0-9]*)/.exec(message)?.[1];
   if (offer === undefined || taken.has(offer)) return;
   await cluster.kubectl(...offer.split(" "));
@@ -295,7 +305,7 @@ async function goBack(message: string, taken: Map<string, string>, reason: strin
 }
 
 /** Waits until each job has counted beyond its progress in the archive, and returns the progress. */
-async function goesOn(): Promise<Progress> {
+async function waitForJobProgress(): Promise<Progress> {
   const client = await nextReader(reader, { namespace, engine: { clusterName: name, address } });
   reader = client;
   const further = jobNames.map(async (map) => {
@@ -305,7 +315,7 @@ async function goesOn(): Promise<Progress> {
   return Object.fromEntries(await Promise.all(further));
 }
 
-function expectNothingFromNothing(now: Progress): void {
+function expectJobStateKept(now: Progress): void {
   for (const job of jobNames) {
     const { origin, bad } = now[job]!;
     expect({ job, origin, bad }).toEqual({ job, origin: archived[job]?.origin ?? origin, bad: 0 });
@@ -320,7 +330,7 @@ interface Claim {
  * Reads the archive that the status names directly from the volume, and verifies that it is that archive and is intact.
  * @returns its digest.
  */
-async function goodArchive(): Promise<string> {
+async function verifyArchive(): Promise<string> {
   const { archive } = (await cluster.read()).status ?? {};
   expect(archive).toMatchObject({ jobs: jobNames.length, version });
   const claim = (await cluster.api.request("GET", cluster.at("persistentvolumeclaims", `${name}-archive`))) as Claim;
@@ -336,18 +346,18 @@ async function goodArchive(): Promise<string> {
 }
 
 /** Prints diagnostics, which are lost when the next test recreates the cluster. */
-async function explain(): Promise<void> {
+async function printDiagnostics(): Promise<void> {
   const ledger = "jsonpath={.items[*].metadata.annotations.jet-operator\\.io/ledger}";
-  const asked: Readonly<Record<string, readonly string[]>> = {
+  const diagnosticCommands: Readonly<Record<string, readonly string[]>> = {
     pods: ["get", "pods,jobs,persistentvolumeclaims", "-o", "wide"],
     ledger: ["get", "statefulsets", "-o", ledger],
     "who saves or restores": ["logs", "-l", label.archiveOf, "--tail=40", "--prefix"],
     members: ["logs", "-l", label.cluster, "--tail=15", "--prefix"],
   };
   const status = (await cluster.read().catch(() => undefined))?.status;
-  console.error([`seed ${chosenSeed}; killed in this round:`, ...tale()].join("\n"));
+  console.error([`seed ${chosenSeed}; killed in this round:`, ...describeKills()].join("\n"));
   console.error(`status: ${JSON.stringify(status, undefined, 1)}`);
-  for (const [what, command] of Object.entries(asked)) {
+  for (const [what, command] of Object.entries(diagnosticCommands)) {
     console.error(`${what}: ${await cluster.kubectl(...command).catch(String)}`);
   }
   console.error(`the operator, all that were killed and the last one:\n${formerLog}${operator?.log() ?? ""}`);

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { annotation, label } from "../../src/api/names.ts";
-import type { JetClusterStatus } from "../../src/api/status.ts";
-import { type Ledger, readLedger } from "../../src/core/ledger.ts";
+import { annotation, label } from "../../src/api/jetcluster/names.ts";
+import type { JetClusterStatus } from "../../src/api/jetcluster/status.ts";
+import { type Ledger, readLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { ApiError, type KubeObject, type Watch, watch } from "../cluster/kube-watch.ts";
-import { Hopeless } from "../cluster/run.ts";
+import { PermanentFailure } from "../cluster/run.ts";
 import type { Victim } from "./archive-killing.ts";
-import { healthOf } from "./health-sampler.ts";
+import { readMemberHealth } from "./health-sampler.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 import { type EnginePod, signalMembers } from "./member-processes.ts";
 
@@ -41,20 +41,20 @@ interface WatchedCluster extends KubeObject {
  * @param size the number of members in the cluster.
  * @param restartOperator kills the operator synchronously, and resolves when its replacement is the leader.
  */
-export function victimsOf(cluster: TestedCluster, size: number, restartOperator: () => Promise<void>): Victims {
+export function watchVictims(cluster: TestedCluster, size: number, restartOperator: () => Promise<void>): Victims {
   const { api, name, namespace } = cluster;
   const pods: Watch<WatchedPod> = watch(api, `/api/v1/namespaces/${namespace}/pods`, () => undefined);
   const clusters: Watch<WatchedCluster> = watch(api, cluster.path.replace(/\/[^/]*$/, ""), () => undefined);
   let successor: Promise<void> | undefined;
-  let leaderless: unknown;
-  let isHurt = false;
+  let operatorStartError: unknown;
+  let isRecovering = false;
   let isOver = false;
 
-  const strikeOperator = (): string => {
+  const killOperator = (): string => {
     const restarted = restartOperator();
     successor = restarted
       .catch((error: unknown) => {
-        leaderless = error;
+        operatorStartError = error;
       })
       .finally(() => {
         successor = undefined;
@@ -66,11 +66,11 @@ export function victimsOf(cluster: TestedCluster, size: number, restartOperator:
    * number of partition backups.
    */
   const recover = async (): Promise<void> => {
-    isHurt = true;
-    while (!isOver && !(await isWhole(cluster, size))) await sleep(150);
-    isHurt = false;
+    isRecovering = true;
+    while (!isOver && !(await isFullyHealthy(cluster, size))) await sleep(150);
+    isRecovering = false;
   };
-  const strikeMembers = (victim: MemberVictim): string | undefined => {
+  const killMembers = (victim: MemberVictim): string | undefined => {
     const members = pods.items().filter(({ metadata }) => metadata.labels?.[label.cluster] === name);
     const master = clusters.items()[0]?.status?.members?.find((member) => member.master)?.pod;
     const chosen = chosenMembers(victim, members, { size, master: master ?? `${name}-0` });
@@ -80,13 +80,14 @@ export function victimsOf(cluster: TestedCluster, size: number, restartOperator:
   };
   return {
     async strike(victim) {
-      if (successor || leaderless !== undefined) return undefined;
-      if (victim === "operator") return strikeOperator();
+      if (successor || operatorStartError !== undefined) return undefined;
+      if (victim === "operator") return killOperator();
       if (victim === "worker") return killWorker(cluster, pods.items());
-      return isHurt ? undefined : strikeMembers(victim);
+      return isRecovering ? undefined : killMembers(victim);
     },
     settled() {
-      if (leaderless !== undefined) throw new Hopeless(`no operator leads any more: ${String(leaderless)}`);
+      if (operatorStartError !== undefined)
+        throw new PermanentFailure(`no operator leads any more: ${String(operatorStartError)}`);
       return successor === undefined;
     },
     async end() {
@@ -130,9 +131,9 @@ export function chosenMembers<Pod extends Pick<KubeObject, "metadata">>(
 }
 
 /** Whether every member responds, sees all members, and has its partition backups. */
-async function isWhole(cluster: TestedCluster, size: number): Promise<boolean> {
+async function isFullyHealthy(cluster: TestedCluster, size: number): Promise<boolean> {
   const asked = Array.from({ length: size }, async (_, ordinal) => {
-    const health = await healthOf(cluster, `${cluster.name}-${ordinal}`);
+    const health = await readMemberHealth(cluster, `${cluster.name}-${ordinal}`);
     return health.safe && health.size === size;
   });
   // A member that is still starting may accept the request and never respond.

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { naming } from "../naming.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { type CountingJob, countedOn, startCountingJob } from "./counting-job.ts";
-import { engineImages, newestEngine, testedEngines } from "./engines.ts";
+import { type CountingJob, startCountingJob, waitForProgressSince } from "./counting-job.ts";
+import { importEngineImage, newestEngine, testedEngines } from "./engines.ts";
 import { condition, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
@@ -40,7 +40,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   let clusterName = "ledger";
   const spec = (replicas: number, suspend: boolean): JetClusterSpecInput => ({
     ...{ replicas, suspend, version, ...shared },
-    ...archived(client),
+    ...archiveModeSpec(client),
   });
   const address = `ledger.${namespace}.svc.cluster.local:5701`;
   const target = { namespace, version, clusterName, address, labels: client };
@@ -50,18 +50,18 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     return reader;
   }
 
-  async function jobGoesOn(): Promise<void> {
-    progress = await countedOn(await connectReader(), progress);
+  async function expectJobProgress(): Promise<void> {
+    progress = await waitForProgressSince(await connectReader(), progress);
   }
 
-  async function stopped(): Promise<void> {
+  async function expectStopped(): Promise<void> {
     const { status } = await cluster.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
     expect(status?.archive).toMatchObject({ jobs: 2, version });
     expect(await cluster.pods()).toEqual([]);
   }
 
   beforeAll(async () => {
-    await engineImages(version);
+    await importEngineImage(version);
     cluster = await cleanCluster(namespace, "ledger");
   });
   afterEach(({ task }) => {
@@ -84,7 +84,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
 
   test("stops all members and leaves a verified archive", async () => {
     await cluster.apply(spec(3, true));
-    await stopped();
+    await expectStopped();
   });
 
   test("resumes on five members with every update of the job's state applied exactly once", async () => {
@@ -93,12 +93,12 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await cluster.apply({ ...spec(5, false), losslessRestart: { mode: "Disabled" } });
     const { status } = await cluster.ready(5);
     expect(status?.jobs?.map((job) => job.status)).toEqual(["RUNNING", "RUNNING"]);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("refuses to start with fewer members than a protected job needs, and resumes with three", async () => {
     await cluster.apply(spec(5, true));
-    await stopped();
+    await expectStopped();
     await cluster.apply(spec(1, false));
     const blocked = await cluster.waitFor("the refusal", ({ status }) =>
       (status?.blockedBy ?? []).some(({ check }) => check === "TooFewForJobs"),
@@ -106,7 +106,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     expect(blocked.status?.blockedBy?.[0]?.remedy).toMatch(/spec\.replicas\b\D+3\b/);
     await cluster.apply(spec(3, false));
     await cluster.ready(3);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   // The API accepts no 4.x version other than 4.5.
@@ -140,7 +140,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await cluster.waitFor("the stop", ({ status }) => status?.operation?.kind === "Stop");
     await cluster.ready(3);
     expect((await pods()).filter((uid) => before.includes(uid))).toEqual([]);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("reports the engine's error for a rejected setting, and loses nothing when the setting is reverted", async () => {
@@ -152,7 +152,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     );
     await cluster.apply(spec(3, false));
     await cluster.ready(3);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("restarts with a new cluster name, backup count and partition count without requiring an acceptance", async () => {
@@ -163,14 +163,14 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await cluster.ready(3);
     const now = (await cluster.pods()).map(({ metadata }) => metadata.uid);
     expect(now.filter((uid) => pods.includes(uid))).toEqual([]);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("restores the jobs of a JetCluster that is deleted and recreated", async () => {
     await cluster.remove();
     await cluster.apply(spec(3, false));
     await cluster.ready(3);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 });
 
@@ -178,14 +178,14 @@ test("replaces a single member through an archive, because a rolling update is n
   timeout: 900_000,
 }, async () => {
   const version = newestEngine;
-  await engineImages(version);
+  await importEngineImage(version);
   const solo = testedCluster(namespace, "solo");
   await solo.remove();
   const address = `solo.${namespace}.svc.cluster.local:5701`;
   const labels = client;
   const spec = (heapPercent: number): JetClusterSpecInput => ({
     ...{ replicas: 1, version, jvm: { heapPercent } },
-    ...archived(labels),
+    ...archiveModeSpec(labels),
   });
   let job: CountingJob | undefined;
   try {

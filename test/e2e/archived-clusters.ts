@@ -3,7 +3,10 @@ import { type ClientPod, type EngineClient, startClient } from "./clients.ts";
 import { type TestedCluster, testedCluster } from "./jet-clusters.ts";
 
 /** Returns the spec fields for small members in Archive mode that admit client pods with these labels. */
-export const archived = (labels: Readonly<Record<string, string>>, archive: { jobTimeoutSeconds?: number } = {}) => ({
+export const archiveModeSpec = (
+  labels: Readonly<Record<string, string>>,
+  archive: { jobTimeoutSeconds?: number } = {},
+) => ({
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },
   network: { clients: [{ podSelector: { matchLabels: labels } }] },
   losslessRestart: { mode: "Archive" as const, archive: { storage: { size: "1Gi" }, ...archive } },

@@ -1,14 +1,14 @@
 import { resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { run } from "../cluster/run.ts";
 import { naming } from "../naming.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import { createSecrets, startBucket, type TestedBucket } from "./bucket.ts";
 import type { EngineClient } from "./clients.ts";
 import { newestEngine } from "./engines.ts";
-import { type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 import { submitSampleJob } from "./sample-job.ts";
@@ -27,8 +27,8 @@ let failed = false;
 
 const spec = (backup: NonNullable<JetClusterSpecInput["backup"]>): JetClusterSpecInput => ({
   ...{ replicas: 1, backupCount: 0, version: newestEngine, backup },
-  ...archived(labels),
-  ...throwAway,
+  ...archiveModeSpec(labels),
+  ...disposableSpec,
 });
 
 const plugin = resolve(import.meta.dirname, "../../src/kubectl-jet.ts");
@@ -39,7 +39,7 @@ function backup(command: string, ...rest: readonly string[]): Promise<string> {
 }
 
 /** Runs `backup list` and returns the WHERE column by backup ID. */
-async function listed(): Promise<Record<string, string | undefined>> {
+async function listBackupLocations(): Promise<Record<string, string | undefined>> {
   const rows = (await backup("list"))
     .trim()
     .split("\n")
@@ -88,7 +88,7 @@ test("creates backups and lists them on the volume and in the bucket", async () 
   await writer.fill("stock", { entries: 200, length: 100 });
   expect(await backup("create")).toEqual(naming("backup-2"));
   await writer.fill("stock", { entries: 300, length: 100 });
-  expect(await listed()).toEqual({ "backup-1": "volume, bucket", "backup-2": "volume, bucket" });
+  expect(await listBackupLocations()).toEqual({ "backup-1": "volume, bucket", "backup-2": "volume, bucket" });
   expect(
     await cluster.kubectl(
       "logs",
@@ -110,7 +110,11 @@ test("restores a backup that is only in the bucket", async () => {
   await cluster.apply(spec({ keep: 1 }));
   await backup("create");
   await cluster.apply(spec({ to: { s3: bucket.s3() } }));
-  expect(await listed()).toMatchObject({ "backup-2": "bucket", "backup-3": "volume", "archive-1": "volume" });
+  expect(await listBackupLocations()).toMatchObject({
+    "backup-2": "bucket",
+    "backup-3": "volume",
+    "archive-1": "volume",
+  });
   expect(await backup("restore", "backup-2")).toEqual(naming("restored backup-2 from the bucket"));
   await expectRestored(200);
 });

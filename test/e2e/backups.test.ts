@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
-import { commandsOf, type ReadersShell, readersShell } from "./documented-commands.ts";
-import { engineImages, newestEngine } from "./engines.ts";
-import { condition, type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { waitForNewProgress } from "./counting-job.ts";
+import { createDocumentationShell, type DocumentationShell, documentedCommands } from "./documented-commands.ts";
+import { importEngineImage, newestEngine } from "./engines.ts";
+import { condition, disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, suspendJob, waitForCount } from "./sample-job.ts";
@@ -23,9 +23,9 @@ const address = `${name}.${namespace}.svc.cluster.local:5701`;
 const target = { namespace, version: newestEngine, clusterName: name, address, labels: client };
 const engine = { address, clusterName: name };
 const page = "docs/backup-and-recovery.md";
-const [backUp, killAll, restore] = commandsOf(page, "A recovery drill");
+const [backUp, killAll, restore] = documentedCommands(page, "A recovery drill");
 
-let shell: ReadersShell;
+let shell: DocumentationShell;
 let operator: Release;
 let cluster: TestedCluster;
 let reader: EngineClient | undefined;
@@ -34,8 +34,8 @@ let failed = false;
 
 const spec = (more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
   ...{ replicas: 3, version: newestEngine, backup: { schedule: "* * * * *", keep: 2 } },
-  ...archived(client),
-  ...throwAway,
+  ...archiveModeSpec(client),
+  ...disposableSpec,
   ...more,
 });
 const copiedSince = ({ status }: JetCluster) => Date.parse(status?.archive?.copiedSince ?? "") || 0;
@@ -45,9 +45,9 @@ const backedUpAfter = (time: number) =>
 beforeAll(async () => {
   await up({}, console.log);
   operator = await installOperator({ name: "backups", watches: [namespace] });
-  await engineImages(newestEngine);
+  await importEngineImage(newestEngine);
   cluster = await cleanCluster(namespace, name);
-  shell = await readersShell(namespace);
+  shell = await createDocumentationShell(namespace);
 });
 afterEach(({ task }) => {
   failed ||= task.result?.state === "fail";
@@ -78,15 +78,15 @@ test("creates another backup with the recovery drill, and shows it with the docu
   const before = Date.now();
   await shell.run(backUp!);
   await backedUpAfter(before);
-  const shown = await shell.run(commandsOf(page, "Which backup do I have?")[0]!);
+  const shown = await shell.run(documentedCommands(page, "Which backup do I have?")[0]!);
   expect(Date.parse(JSON.parse(shown).copiedSince)).toBeGreaterThan(before);
 });
 
 test("resumes from the newest backup with the drill's commands after all members are lost", async () => {
   await shell.run(killAll!);
   const lost = await cluster.read();
-  const asked = lost.status?.blockedBy?.find(({ check }) => check === "StateLost");
-  expect(asked?.remedy).toContain(`copied ${lost.status?.archive?.copiedSince}, with 2 jobs`);
+  const blocker = lost.status?.blockedBy?.find(({ check }) => check === "StateLost");
+  expect(blocker?.remedy).toContain(`copied ${lost.status?.archive?.copiedSince}, with 2 jobs`);
   await shell.run(restore!);
   expect((await cluster.read()).status?.lastOperation).toMatchObject({ kind: "Start", result: "Succeeded" });
   const { status } = await cluster.ready(3);
@@ -95,5 +95,5 @@ test("resumes from the newest backup with the drill's commands after all members
     paused: "SUSPENDED",
   });
   reader = await nextReader(reader, { namespace, labels: client, engine });
-  progress = await countsOn(reader, progress);
+  progress = await waitForNewProgress(reader, progress);
 });

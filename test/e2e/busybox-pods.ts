@@ -48,7 +48,7 @@ export interface PodNamespace {
   end(): Promise<void>;
 }
 
-const aMinute = { timeoutMillis: 120_000, everyMillis: 200 };
+const waitOptions = { timeoutMillis: 120_000, everyMillis: 200 };
 
 /**
  * Creates a namespace with a random suffix.
@@ -61,13 +61,13 @@ export async function podNamespace(prefix: string): Promise<PodNamespace> {
   const name = `${prefix}-${randomBytes(3).toString("hex")}`;
   await api.request("POST", "/api/v1/namespaces", { metadata: { name } });
   const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
-  await until("the namespace's service account", () => api.request("GET", account), aMinute);
+  await until("the namespace's service account", () => api.request("GET", account), waitOptions);
   const path = (plural: string) => `/api/v1/namespaces/${name}/${plural}`;
   const create = async (pod: BusyboxPod) => {
     await api.request("POST", path("pods"), manifest(pod, reference));
   };
   const ready = (pod: string) =>
-    until(`pod ${pod} to be ready`, () => readyAddress(api, `${path("pods")}/${pod}`), aMinute);
+    until(`pod ${pod} to be ready`, () => readyAddress(api, `${path("pods")}/${pod}`), waitOptions);
   return {
     ...{ name, api, path, create, ready },
     async run(pod) {
@@ -140,5 +140,5 @@ async function removeAndWait(api: KubeApi, path: string): Promise<void> {
     }
   };
   if (await missing(api.request("DELETE", path))) return;
-  await until(`${path} to be gone`, () => missing(api.request("GET", path)), aMinute);
+  await until(`${path} to be gone`, () => missing(api.request("GET", path)), waitOptions);
 }

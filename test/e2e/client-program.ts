@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { Client } from "hazelcast-client";
-import { everythingHeld, holdEverything } from "./client-structures.ts";
+import { populateDataStructures, readDataStructures } from "./client-structures.ts";
 
 const { CLUSTER_NAME: clusterName, ADDRESS: address } = process.env;
 
@@ -26,14 +26,14 @@ async function connectClient(name: string, member: string): Promise<void> {
   });
 }
 
-interface Question {
+interface ClientRequest {
   readonly method: string;
   readonly path: readonly string[];
   readonly query: URLSearchParams;
   readonly body: string;
 }
 
-async function answer({ method, path, query, body }: Question): Promise<unknown> {
+async function handleRequest({ method, path, query, body }: ClientRequest): Promise<unknown> {
   const [topic, mapName = "", part, key = ""] = path;
   if (topic === "connect") return probe(query.get("host") ?? "", Number(query.get("port")));
   if (topic === "state") return { connected: client?.getLifecycleService().isRunning() === true };
@@ -42,17 +42,17 @@ async function answer({ method, path, query, body }: Question): Promise<unknown>
     const members = client.getCluster().getMembers();
     return members.map((member) => ({ uuid: member.uuid.toString(), address: member.address.toString() }));
   }
-  if (topic === "everything") return method === "POST" ? holdEverything(client) : everythingHeld(client);
+  if (topic === "everything") return method === "POST" ? populateDataStructures(client) : readDataStructures(client);
   const map = await client.getMap<string | number, unknown>(mapName);
   if (part === "size") return map.size();
-  if (part === undefined) return (await map.entrySet()).map(([name, value]) => [plain(name), plain(value)]);
+  if (part === undefined) return (await map.entrySet()).map(([name, value]) => [toJsonValue(name), toJsonValue(value)]);
   if (part === "fill") return fill(map, JSON.parse(body) as Slice);
-  if (part === "differing") return differing(map, JSON.parse(body) as Slice);
+  if (part === "differing") return countDiffering(map, JSON.parse(body) as Slice);
   if (method === "PUT") {
-    await map.set(keyFrom(key), JSON.parse(body));
+    await map.set(parseKey(key), JSON.parse(body));
     return null;
   }
-  return plain(await map.get(keyFrom(key)));
+  return toJsonValue(await map.get(parseKey(key)));
 }
 
 /**
@@ -67,21 +67,21 @@ interface Slice {
 }
 
 type AnyMap = Awaited<ReturnType<HazelcastClient["getMap"]>>;
-const atOnce = 100;
+const batchSize = 100;
 
 async function fill(map: AnyMap, { from, to, length }: Slice): Promise<null> {
-  for (let key = from; key < to; key += atOnce) {
-    await map.setAll(keysFrom(key, Math.min(to, key + atOnce)).map((each) => [each, contentOf(each, length)]));
+  for (let key = from; key < to; key += batchSize) {
+    await map.setAll(keysFrom(key, Math.min(to, key + batchSize)).map((each) => [each, valueForKey(each, length)]));
   }
   return null;
 }
 
 /** Counts the entries of the slice that are missing or have a different value. */
-async function differing(map: AnyMap, { from, to, length }: Slice): Promise<number> {
+async function countDiffering(map: AnyMap, { from, to, length }: Slice): Promise<number> {
   let right = 0;
-  for (let key = from; key < to; key += atOnce) {
-    const found = await map.getAll(keysFrom(key, Math.min(to, key + atOnce)));
-    right += found.filter(([each, value]) => value === contentOf(String(each), length)).length;
+  for (let key = from; key < to; key += batchSize) {
+    const found = await map.getAll(keysFrom(key, Math.min(to, key + batchSize)));
+    right += found.filter(([each, value]) => value === valueForKey(String(each), length)).length;
   }
   return to - from - right;
 }
@@ -89,18 +89,18 @@ async function differing(map: AnyMap, { from, to, length }: Slice): Promise<numb
 const keysFrom = (from: number, to: number) => Array.from({ length: to - from }, (_, index) => String(from + index));
 
 /** Derives an incompressible value from the key. */
-function contentOf(key: string, length: number): string {
+function valueForKey(key: string, length: number): string {
   const outputLength = Math.ceil((length * 3) / 4);
   return createHash("shake256", { outputLength }).update(key).digest("base64").slice(0, length);
 }
 
 /** Parses a key. `number:7` is the Java long 7, and anything else is a string. */
-const keyFrom = (key: string) => (key.startsWith("number:") ? Number(key.slice(7)) : key);
+const parseKey = (key: string) => (key.startsWith("number:") ? Number(key.slice(7)) : key);
 
 /**
  * Converts a Java long, which the client returns as an object, to a number if that is exact and to a string otherwise.
  */
-function plain(value: unknown): unknown {
+function toJsonValue(value: unknown): unknown {
   const isLong = typeof value === "object" && value !== null && "low" in value && "high" in value;
   if (!isLong) return value;
   const number = Number(String(value));
@@ -126,7 +126,7 @@ createServer(async (request, response) => {
   for await (const chunk of request.setEncoding("utf8")) body += String(chunk);
   const path = url.pathname.split("/").slice(1).map(decodeURIComponent);
   try {
-    const value = await answer({ method: request.method ?? "GET", path, query: url.searchParams, body });
+    const value = await handleRequest({ method: request.method ?? "GET", path, query: url.searchParams, body });
     response.setHeader("content-type", "application/json").end(JSON.stringify(value ?? null));
   } catch (error) {
     response.writeHead(500).end(String(error));

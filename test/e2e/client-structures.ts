@@ -5,10 +5,10 @@ type HazelcastClient = Awaited<ReturnType<typeof Client.newHazelcastClient>>;
 const items = Array.from({ length: 100 }, (_, index) => `item ${index}`);
 const name = "everything";
 /** The time to live of each map entry, in seconds. */
-const times = { brief: 2, long: 3_600 };
+const ttlSeconds = { brief: 2, long: 3_600 };
 
 /** Populates one data structure of every kind, and a map whose entries have a time to live. */
-export async function holdEverything(client: HazelcastClient): Promise<null> {
+export async function populateDataStructures(client: HazelcastClient): Promise<null> {
   await (await client.getQueue<string>(name)).addAll(items);
   await (await client.getList<string>(name)).addAll([...items, "item 0"]);
   await (await client.getSet<string>(name)).addAll(items);
@@ -19,7 +19,7 @@ export async function holdEverything(client: HazelcastClient): Promise<null> {
   const topic = await client.getReliableTopic<string>(name);
   for (const item of items) await topic.publish(item);
   const map = await client.getMap<string, string>(name);
-  for (const [key, seconds] of Object.entries(times)) await map.set(key, `value of ${key}`, 1_000 * seconds);
+  for (const [key, seconds] of Object.entries(ttlSeconds)) await map.set(key, `value of ${key}`, 1_000 * seconds);
   return null;
 }
 
@@ -27,7 +27,7 @@ export async function holdEverything(client: HazelcastClient): Promise<null> {
  * Reads the current contents of all these data structures for comparison. For the map, it returns the remaining time to
  * live of each entry, in seconds.
  */
-export async function everythingHeld(client: HazelcastClient) {
+export async function readDataStructures(client: HazelcastClient) {
   const multimap = await client.getMultiMap<string, string>(name);
   const ringbuffer = await client.getRingbuffer<string>(name);
   const newest = (await ringbuffer.tailSequence()).toNumber();
@@ -50,4 +50,4 @@ export async function everythingHeld(client: HazelcastClient) {
   };
 }
 
-export type EverythingHeld = Awaited<ReturnType<typeof everythingHeld>>;
+export type DataStructureContents = Awaited<ReturnType<typeof readDataStructures>>;

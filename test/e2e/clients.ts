@@ -1,7 +1,7 @@
 import { connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
-import type { EverythingHeld } from "./client-structures.ts";
+import type { DataStructureContents } from "./client-structures.ts";
 
 /** The part of the disposable Kubernetes cluster that client pods need. */
 export interface ClientHost {
@@ -37,7 +37,7 @@ export interface EngineClient {
   differing(map: string, content: MapContent): Promise<number>;
   /** Populates one data structure of every kind, and a map with expiring entries. */
   holdEverything(): Promise<void>;
-  everythingHeld(): Promise<EverythingHeld>;
+  everythingHeld(): Promise<DataStructureContents>;
   /** Whether a TCP connection from this pod is accepted within 2 s. */
   canConnect(host: string, port: number): Promise<boolean>;
   stop(): Promise<void>;
@@ -51,7 +51,7 @@ interface MapContent {
 /** The maximum number of characters that one request may cover. A request times out after 30 s. */
 const sliceLength = 10_000_000;
 
-function slicesOf({ entries, length }: MapContent) {
+function splitIntoSlices({ entries, length }: MapContent) {
   const step = Math.max(1, Math.floor(sliceLength / length));
   return Array.from({ length: Math.ceil(entries / step) }, (_, index) => {
     return { from: index * step, to: Math.min(entries, (index + 1) * step), length };
@@ -69,23 +69,25 @@ export async function startClient(host: ClientHost, pod: ClientPod): Promise<Eng
   await host.importImage(image.tar);
   const api = connect(host.kubeconfigPath);
   const path = `/api/v1/namespaces/${pod.namespace}/pods`;
-  await api.request("POST", path, podFor(pod, image.reference));
+  await api.request("POST", path, clientPodManifest(pod, image.reference));
   const address = await until(`client ${pod.name}`, () => readyAddress(api, `${path}/${pod.name}`), {
     // This has taken more than a minute on a busy machine.
     timeoutMillis: 180_000,
   });
   // This machine has no route to the IPv6 addresses of pods.
-  const ask = address.includes(":") ? throughApiServer(api, `${path}/${pod.name}`) : directly(`http://${address}:8000`);
-  return { ...questions(ask), stop: () => remove(api, `${path}/${pod.name}`) };
+  const sendRequest = address.includes(":")
+    ? proxiedRequester(api, `${path}/${pod.name}`)
+    : directRequester(`http://${address}:8000`);
+  return { ...clientMethods(sendRequest), stop: () => remove(api, `${path}/${pod.name}`) };
 }
 
-type Ask = (path: string, init?: { readonly method?: string; readonly body?: string }) => Promise<unknown>;
+type SendRequest = (path: string, init?: { readonly method?: string; readonly body?: string }) => Promise<unknown>;
 
-function throughApiServer(api: KubeApi, pod: string): Ask {
+function proxiedRequester(api: KubeApi, pod: string): SendRequest {
   return (path, { method = "GET", body } = {}) => api.request(method, `${pod}:8000/proxy/${path}`, body);
 }
 
-function directly(url: string): Ask {
+function directRequester(url: string): SendRequest {
   return async (path, init) => {
     const answer = await fetch(`${url}/${path}`, { signal: AbortSignal.timeout(30_000), ...init });
     const text = await answer.text();
@@ -94,12 +96,12 @@ function directly(url: string): Ask {
   };
 }
 
-function questions(ask: Ask): Omit<EngineClient, "stop"> {
+function clientMethods(sendRequest: SendRequest): Omit<EngineClient, "stop"> {
   const mapPath = (map: string) => `maps/${encodeURIComponent(map)}`;
   const post = (body: object) => ({ method: "POST", body: JSON.stringify(body) });
   const entry = (map: string, key: string | number) =>
     `${mapPath(map)}/entries/${encodeURIComponent(typeof key === "number" ? `number:${key}` : key)}`;
-  const connected = async () => ((await ask("state")) as { connected: boolean }).connected;
+  const connected = async () => ((await sendRequest("state")) as { connected: boolean }).connected;
   return {
     connected,
     async waitConnected(timeoutMillis) {
@@ -107,27 +109,28 @@ function questions(ask: Ask): Omit<EngineClient, "stop"> {
         timeoutMillis,
       });
     },
-    members: async () => (await ask("members")) as { uuid: string; address: string }[],
-    get: (map, key) => ask(entry(map, key)),
+    members: async () => (await sendRequest("members")) as { uuid: string; address: string }[],
+    get: (map, key) => sendRequest(entry(map, key)),
     async set(map, key, value) {
-      await ask(entry(map, key), { method: "PUT", body: JSON.stringify(value) });
+      await sendRequest(entry(map, key), { method: "PUT", body: JSON.stringify(value) });
     },
-    size: async (map) => (await ask(`${mapPath(map)}/size`)) as number,
-    entries: async (map) => (await ask(mapPath(map))) as [unknown, unknown][],
+    size: async (map) => (await sendRequest(`${mapPath(map)}/size`)) as number,
+    entries: async (map) => (await sendRequest(mapPath(map))) as [unknown, unknown][],
     async fill(map, content) {
-      for (const slice of slicesOf(content)) await ask(`${mapPath(map)}/fill`, post(slice));
+      for (const slice of splitIntoSlices(content)) await sendRequest(`${mapPath(map)}/fill`, post(slice));
     },
     async differing(map, content) {
       let all = 0;
-      for (const slice of slicesOf(content)) all += (await ask(`${mapPath(map)}/differing`, post(slice))) as number;
+      for (const slice of splitIntoSlices(content))
+        all += (await sendRequest(`${mapPath(map)}/differing`, post(slice))) as number;
       return all;
     },
     async holdEverything() {
-      await ask("everything", { method: "POST" });
+      await sendRequest("everything", { method: "POST" });
     },
-    everythingHeld: async () => (await ask("everything")) as EverythingHeld,
+    everythingHeld: async () => (await sendRequest("everything")) as DataStructureContents,
     canConnect: async (target, port) =>
-      ((await ask(`connect?host=${encodeURIComponent(target)}&port=${port}`)) as { open: boolean }).open,
+      ((await sendRequest(`connect?host=${encodeURIComponent(target)}&port=${port}`)) as { open: boolean }).open,
   };
 }
 
@@ -150,7 +153,7 @@ async function remove(api: KubeApi, path: string): Promise<void> {
   await until(`${path} to be gone`, gone, { timeoutMillis: 60_000 });
 }
 
-function podFor({ namespace, name, labels = {}, engine }: ClientPod, image: string) {
+function clientPodManifest({ namespace, name, labels = {}, engine }: ClientPod, image: string) {
   const env = engine
     ? [
         { name: "CLUSTER_NAME", value: engine.clusterName },

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { clusterHost, down, status, up } from "../cluster/cluster.ts";
 import { nodeProcesses } from "../cluster/holder.ts";
-import { addresses, clusterId, nodePlans, nodeState, stateDirectory } from "../cluster/paths.ts";
-import { startTimeOf } from "../cluster/processes.ts";
+import { addresses, clusterId, nodePlans, nodeStateDirectory, stateDirectory } from "../cluster/paths.ts";
+import { readStartTime } from "../cluster/processes.ts";
 import { run, until } from "../cluster/run.ts";
 import { type PodNamespace, podNamespace } from "./busybox-pods.ts";
-import { tracesOf } from "./machine-traces.ts";
+import { findClusterTraces } from "./machine-traces.ts";
 
 // Use a separate Kubernetes cluster, because these tests stop, damage and recreate it.
 vi.hoisted(() => {
@@ -17,8 +17,9 @@ vi.hoisted(() => {
 });
 
 const [first, second] = nodePlans;
-const traces = () => tracesOf(clusterId, stateDirectory, [addresses.nodes, addresses.pods, addresses.services]);
-const soon = { timeoutMillis: 120_000, everyMillis: 300 };
+const traces = () =>
+  findClusterTraces(clusterId, stateDirectory, [addresses.nodes, addresses.pods, addresses.services]);
+const waitOptions = { timeoutMillis: 120_000, everyMillis: 300 };
 
 beforeAll(async () => {
   await down({ purge: true }, console.log);
@@ -64,16 +65,16 @@ describe("two nodes", () => {
         ? true
         : undefined;
     };
-    await until("the other node's pod to answer", reaches(true), soon);
+    await until("the other node's pod to answer", reaches(true), waitOptions);
     const spec = { podSelector: { matchLabels: { app: "far" } }, policyTypes: ["Ingress"] };
     await pods.apply([
       { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" }, spec },
     ]);
-    await until("the policy to be enforced", reaches(false), soon);
+    await until("the policy to be enforced", reaches(false), waitOptions);
   });
 
   test("pods spread over the two zones, and a drain moves them", async () => {
-    const { image } = await containerOf(pods, "near");
+    const { image } = await readContainer(pods, "near");
     await pods.apply([spreadDeployment(image)]);
     const kubectl = (...args: string[]) => clusterHost.kubectl(["-n", pods.name, ...args]);
     await kubectl("rollout", "status", "deployment/spread", "--timeout=120s");
@@ -85,7 +86,7 @@ describe("two nodes", () => {
     await until(
       "both on the first node",
       async () => ((await nodes()).join() === `${first.name},${first.name}` ? true : undefined),
-      soon,
+      waitOptions,
     );
     await kubectl("uncordon", second.name);
   });
@@ -102,7 +103,7 @@ test("up restarts killed components and keeps their data", async () => {
   const cut = expect(pods.shell("keeper", "touch /data/begun; sleep 600")).rejects.toThrow(
     /the connection broke|kubectl/,
   );
-  await until("the script to begin", () => pods.shell("keeper", "ls /data/begun"), soon);
+  await until("the script to begin", () => pods.shell("keeper", "ls /data/begun"), waitOptions);
   kill(first.id, "kubelet");
   await cut;
   for (const name of ["holder", "etcd"]) kill(first.id, name);
@@ -110,7 +111,7 @@ test("up restarts killed components and keeps their data", async () => {
   await up({}, console.log);
   expect(status().filter(({ pid }) => pid === undefined)).toEqual([]);
   const kept = () => pods.shell("keeper", "cat /data/file");
-  expect(await until("the pod to run again", kept, soon)).toBe("kept\n");
+  expect(await until("the pod to run again", kept, waitOptions)).toBe("kept\n");
   await pods.run({ name: "fresh" });
 });
 
@@ -130,7 +131,7 @@ test("starts with an empty cluster after the machine restarts", async () => {
   await up({}, console.log);
   await clusterHost.kubectl(["create", "namespace", "before"]);
   for (const component of nodeProcesses(first).names()) kill(first.id, component);
-  const records = join(nodeState(first), "processes");
+  const records = join(nodeStateDirectory(first), "processes");
   for (const file of readdirSync(records)) {
     const record = JSON.parse(readFileSync(join(records, file), "utf8")) as { startTime: string };
     writeFileSync(
@@ -154,13 +155,13 @@ test("down leaves no trace on the machine, and does not kill a process that reus
   const bystander = spawn("sleep", ["600"], { stdio: "ignore" });
   const pid = bystander.pid ?? 0;
   try {
-    const record = { name: "provisioner", pid, startTime: `1${startTimeOf(pid)}` };
+    const record = { name: "provisioner", pid, startTime: `1${readStartTime(pid)}` };
     const provisioner = nodeProcesses(first).running("provisioner");
-    writeFileSync(join(nodeState(first), "processes", "provisioner.json"), JSON.stringify(record));
+    writeFileSync(join(nodeStateDirectory(first), "processes", "provisioner.json"), JSON.stringify(record));
     await down({}, console.log);
     expect(await traces()).toEqual([]);
-    expect(startTimeOf(provisioner?.pid ?? 0)).toBeUndefined();
-    expect(startTimeOf(pid)).toBeDefined();
+    expect(readStartTime(provisioner?.pid ?? 0)).toBeUndefined();
+    expect(readStartTime(pid)).toBeDefined();
     await down({}, console.log);
   } finally {
     bystander.kill();
@@ -173,7 +174,7 @@ function kill(nodeId: string, component: string): void {
   if (record) process.kill(record.pid, "SIGKILL");
 }
 
-async function containerOf(pods: PodNamespace, name: string): Promise<{ image: string }> {
+async function readContainer(pods: PodNamespace, name: string): Promise<{ image: string }> {
   const pod = (await pods.api.request("GET", `${pods.path("pods")}/${name}`)) as {
     spec: { containers: [{ image: string }] };
   };

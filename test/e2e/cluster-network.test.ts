@@ -7,7 +7,7 @@ import { outsideHost } from "../cluster/outside.ts";
 import { addresses, clusterId, nodePlans, stateDirectory } from "../cluster/paths.ts";
 import { until } from "../cluster/run.ts";
 import { type PodNamespace, podNamespace } from "./busybox-pods.ts";
-import { tracesOf } from "./machine-traces.ts";
+import { findClusterTraces } from "./machine-traces.ts";
 
 // Use this lane's spare cluster, because these tests need three nodes and lose one of them.
 vi.hoisted(() => {
@@ -15,7 +15,7 @@ vi.hoisted(() => {
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
 });
 
-const soon = { timeoutMillis: 120_000, everyMillis: 500 };
+const waitOptions = { timeoutMillis: 120_000, everyMillis: 500 };
 let pods: PodNamespace;
 
 beforeAll(async () => {
@@ -43,16 +43,16 @@ test.each([
 ])("the outside host reaches pod %s only by node port and load balancer (%s)", async (name, externalTrafficPolicy) => {
   const host = await outsideHost();
   const program = "fetch(process.argv[1]).then((answer) => answer.text()).then((text) => process.stdout.write(text))";
-  const ask = (address: string) => host.run([process.execPath, "-e", program, `http://${address}/`]);
+  const fetchFromOutside = (address: string) => host.run([process.execPath, "-e", program, `http://${address}/`]);
   const spec = { type: "LoadBalancer", externalTrafficPolicy, selector: { app: name }, ports: [{ port: 8080 }] };
   const service = (await pods.api.request("POST", pods.path("services"), { metadata: { name }, spec })) as V1Service;
   const balancer = await provisionLoadBalancer(pods.name, name);
-  expect(await until("the load balancer", () => ask(`${balancer}:8080`), soon)).toBe(name);
-  expect(await ask(`${addresses.master}:${service.spec?.ports?.[0]?.nodePort}`)).toBe(name);
+  expect(await until("the load balancer", () => fetchFromOutside(`${balancer}:8080`), waitOptions)).toBe(name);
+  expect(await fetchFromOutside(`${addresses.master}:${service.spec?.ports?.[0]?.nodePort}`)).toBe(name);
   const log = await clusterHost.kubectl(["-n", pods.name, "logs", name]);
   expect(log.includes(host.address)).toBe(externalTrafficPolicy === "Local");
   for (const inside of [await pods.ready(name), service.spec?.clusterIP, nodePlans[1].address])
-    await expect(ask(`${inside}:8080`)).rejects.toThrow("ENETUNREACH");
+    await expect(fetchFromOutside(`${inside}:8080`)).rejects.toThrow("ENETUNREACH");
 });
 
 test("the other nodes keep working when the third is lost with its pods, and the third recovers", async () => {
@@ -61,7 +61,7 @@ test("the other nodes keep working when the third is lost with its pods, and the
   await expect(get("b", "c")).rejects.toThrow();
   expect(await get("a", "b")).toBe("b");
   await recoverNode(nodePlans[2]);
-  expect(await until("its pod to run again", () => get("b", "c"), soon)).toBe("c");
+  expect(await until("its pod to run again", () => get("b", "c"), waitOptions)).toBe("c");
   expect(await pods.shell("c", "ls /tmp")).not.toContain("before");
 });
 
@@ -69,5 +69,7 @@ test("down removes the nodes and the outside host with its processes", async () 
   const ended = expect((await outsideHost()).run(["sleep", "600"])).rejects.toThrow("SIGKILL");
   await down({}, console.log);
   await ended;
-  expect(await tracesOf(clusterId, stateDirectory, [addresses.nodes, addresses.pods, addresses.services])).toEqual([]);
+  expect(
+    await findClusterTraces(clusterId, stateDirectory, [addresses.nodes, addresses.pods, addresses.services]),
+  ).toEqual([]);
 });

@@ -31,7 +31,7 @@ test("status lists the running components, and kubectl has administrator rights"
   await expect(command("kubectl", "get", "pods", "-n", pods.name, "nobody")).rejects.toThrow('"nobody" not found');
 });
 
-const soon = { timeoutMillis: 60_000, everyMillis: 300 };
+const waitOptions = { timeoutMillis: 60_000, everyMillis: 300 };
 
 describe("DNS", () => {
   let address: string;
@@ -53,17 +53,17 @@ describe("DNS", () => {
   });
 
   test("a pod resolves pods, headless services and services, and reaches the service by its name", async () => {
-    const lookup = (name: string) => until(name, () => pods.shell("server-0", `nslookup ${name}`), soon);
+    const lookup = (name: string) => until(name, () => pods.shell("server-0", `nslookup ${name}`), waitOptions);
     expect(await lookup(names.pod)).toContain(address);
     expect(await lookup(names.headless)).toContain(address);
     expect(await lookup(names.service)).toContain(`Address: ${addresses.services.split(".").slice(0, 2).join(".")}.`);
     const fetched = () => pods.shell("server-0", "wget -q -O- http://named:8080/index.html");
-    expect(await until("the service to answer", fetched, soon)).toBe("named\n");
+    expect(await until("the service to answer", fetched, waitOptions)).toBe("named\n");
   });
 
   test("the node and this machine resolve and reach the same names", async () => {
     const onNode = () => run(["ip", "netns", "exec", clusterId, "getent", "ahostsv4", names.headless]);
-    expect(await until("the node to resolve", onNode, soon)).toContain(address);
+    expect(await until("the node to resolve", onNode, waitOptions)).toContain(address);
     const resolver = new Resolver({ timeout: 2_000 });
     resolver.setServers([addresses.master]);
     expect(await resolver.resolve4(names.headless)).toEqual([address]);
@@ -99,7 +99,7 @@ describe("volumes", () => {
     await pods.remove("user");
     await pods.api.request("DELETE", `${pods.path("persistentvolumeclaims")}/short`);
     const gone = async () => ((await succeeds(["test", "-e", spec.local.path])) ? undefined : true);
-    await until("the volume's directory to be gone", gone, soon);
+    await until("the volume's directory to be gone", gone, waitOptions);
     await until(
       "the volume to be gone",
       () =>
@@ -107,20 +107,20 @@ describe("volumes", () => {
           () => undefined,
           () => true,
         ),
-      soon,
+      waitOptions,
     );
   });
 });
 
 describe("pod termination", () => {
   /** Returns a script that logs the time about twice a second, and logs TERM with the time when it receives SIGTERM. */
-  const beating = (onTerm: string) =>
+  const heartbeatScript = (onTerm: string) =>
     `trap 'echo "TERM $(date +%s)" >> /data/log; ${onTerm}' TERM; while :; do date +%s >> /data/log; sleep 0.5; done`;
 
-  async function logOf(name: string, pod: { script: string; graceSeconds: number }): Promise<string[]> {
+  async function runUntilDeleted(name: string, pod: { script: string; graceSeconds: number }): Promise<string[]> {
     await pods.claim(name);
     await pods.run({ name, claim: name, ...pod });
-    await until("the first line", () => pods.shell(name, "test -s /data/log"), soon);
+    await until("the first line", () => pods.shell(name, "test -s /data/log"), waitOptions);
     await pods.remove(name);
     const reader = `${name}-reader`;
     await pods.run({ name: reader, claim: name });
@@ -128,14 +128,14 @@ describe("pod termination", () => {
   }
 
   test("a pod that exits on SIGTERM is removed without waiting for its grace period", async () => {
-    const log = await logOf("obedient", { script: beating("exit 0"), graceSeconds: 3_600 });
+    const log = await runUntilDeleted("obedient", { script: heartbeatScript("exit 0"), graceSeconds: 3_600 });
     expect(log.at(-1)).toMatch(/^TERM \d+$/);
   });
 
   test("a pod that ignores SIGTERM is killed after its grace period", async () => {
-    const log = await logOf("stubborn", { script: beating(":"), graceSeconds: 20 });
-    const told = Number(log.find((line) => line.startsWith("TERM"))?.split(" ")[1]);
-    const lasted = Number(log.at(-1)) - told;
+    const log = await runUntilDeleted("stubborn", { script: heartbeatScript(":"), graceSeconds: 20 });
+    const signaledAt = Number(log.find((line) => line.startsWith("TERM"))?.split(" ")[1]);
+    const lasted = Number(log.at(-1)) - signaledAt;
     // The signal can arrive late if the machine stalls briefly.
     expect(lasted).toBeGreaterThanOrEqual(15);
     expect(lasted).toBeLessThan(60);
@@ -152,7 +152,7 @@ test("an eviction that violates a PodDisruptionBudget is rejected with 429", asy
     const { status } = (await pods.api.request("GET", budget)) as { status?: { disruptionsAllowed?: number } };
     return status?.disruptionsAllowed === 1 ? true : undefined;
   };
-  await until("the budget to allow one", allowed, soon);
+  await until("the budget to allow one", allowed, waitOptions);
   const evict = (name: string) =>
     pods.api.request("POST", `${pods.path("pods")}/${name}/eviction`, {
       apiVersion: "policy/v1",
@@ -160,12 +160,12 @@ test("an eviction that violates a PodDisruptionBudget is rejected with 429", asy
       metadata: { name, namespace: pods.name },
     });
   await evict("budgeted-0");
-  const refusal = await evict("budgeted-1").then(
+  const rejection = await evict("budgeted-1").then(
     () => undefined,
     (error: unknown) => error,
   );
-  expect(refusal).toBeInstanceOf(ApiError);
-  expect(refusal).toMatchObject({ status: 429, message: expect.stringContaining("disruption budget") });
+  expect(rejection).toBeInstanceOf(ApiError);
+  expect(rejection).toMatchObject({ status: 429, message: expect.stringContaining("disruption budget") });
   await pods.shell("budgeted-1", "true");
 });
 
@@ -180,7 +180,7 @@ test("a NetworkPolicy admits only the pods that it selects, until it is deleted"
     );
   const state = (friend: boolean, stranger: boolean) => async () =>
     (await reaches("friend")) === friend && (await reaches("stranger")) === stranger ? true : undefined;
-  await until("both to get through without a policy", state(true, true), soon);
+  await until("both to get through without a policy", state(true, true), waitOptions);
   const spec = {
     podSelector: { matchLabels: { app: "guarded" } },
     policyTypes: ["Ingress"],
@@ -188,9 +188,9 @@ test("a NetworkPolicy admits only the pods that it selects, until it is deleted"
   };
   const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "guard" }, spec };
   await pods.apply([policy]);
-  await until("only the friend to get through", state(true, false), soon);
+  await until("only the friend to get through", state(true, false), waitOptions);
   await pods.api.request("DELETE", `/apis/networking.k8s.io/v1/namespaces/${pods.name}/networkpolicies/guard`);
-  await until("both to get through again", state(true, true), soon);
+  await until("both to get through again", state(true, true), waitOptions);
 });
 
 describe("network isolation", () => {

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, test } from "vitest";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { port } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../cluster/network-split.ts";
 import { until } from "../cluster/run.ts";
-import { engineImages, testedEngines } from "./engines.ts";
-import { condition, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
+import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { signalMembers } from "./member-processes.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { submitSampleJob } from "./sample-job.ts";
@@ -17,7 +17,7 @@ import { submitSampleJob } from "./sample-job.ts";
  */
 const namespace = "jet-e2e-conditions";
 const version = testedEngines[0]!;
-const quickToNotice = {
+const fastFailureDetection = {
   "hazelcast.heartbeat.interval.seconds": "1",
   "hazelcast.max.no.heartbeat.seconds": "15",
   "hazelcast.mastership.claim.timeout.seconds": "15",
@@ -25,16 +25,16 @@ const quickToNotice = {
   "hazelcast.merge.next.run.delay.seconds": "5",
 };
 const spec = {
-  ...throwAway,
+  ...disposableSpec,
   ...{ replicas: 3, version, backupCount: 1 },
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   losslessRestart: { mode: "Disabled" as const },
   // A job is submitted from a pod that a NetworkPolicy would not admit.
   network: { policy: "None" as const },
-  config: { properties: quickToNotice },
+  config: { properties: fastFailureDetection },
 };
 /** Covers the one-minute poll interval for idle members, plus the time that a poll takes on a busy machine. */
-const patienceMillis = 120_000;
+const detectionMillis = 120_000;
 
 let operator: Release | undefined;
 let failed = false;
@@ -43,7 +43,7 @@ const cluster: TestedCluster = testedCluster(namespace, "torn");
 beforeAll(async () => {
   await up({}, console.log);
   await healNetwork();
-  await engineImages(version);
+  await importEngineImage(version);
   operator = await installOperator({ name: "conditions", watches: [namespace] });
   await cluster.remove();
   await cluster.apply(spec);
@@ -59,40 +59,41 @@ afterAll(async () => {
   await operator?.end();
 });
 
-const goodWhen = { StateLost: "False" } as const;
-const isGood = (seen: JetCluster, type: string) =>
-  condition(seen, type)?.status === (type in goodWhen ? goodWhen[type as keyof typeof goodWhen] : "True");
+const healthyStatuses = { StateLost: "False" } as const;
+const isHealthy = (seen: JetCluster, type: string) =>
+  condition(seen, type)?.status ===
+  (type in healthyStatuses ? healthyStatuses[type as keyof typeof healthyStatuses] : "True");
 
 /**
  * Waits until each of these conditions has reported an unhealthy state, not necessarily at the same time. An absent
  * condition does not count.
  */
-async function notWell(...types: readonly string[]): Promise<void> {
+async function waitForUnhealthy(...types: readonly string[]): Promise<void> {
   const left = new Set(types);
   await cluster.waitFor(
     `${types.join(", ")} not to say that all is well`,
     (seen) => {
-      for (const type of left) if (condition(seen, type) && !isGood(seen, type)) left.delete(type);
+      for (const type of left) if (condition(seen, type) && !isHealthy(seen, type)) left.delete(type);
       return left.size === 0;
     },
-    patienceMillis,
+    detectionMillis,
   );
 }
 
-const allWell = (seen: JetCluster) =>
-  ["Ready", "SingleView", "PartitionsSafe", "QuorumMet", "StateLost"].every((type) => isGood(seen, type));
+const allHealthy = (seen: JetCluster) =>
+  ["Ready", "SingleView", "PartitionsSafe", "QuorumMet", "StateLost"].every((type) => isHealthy(seen, type));
 
-async function wellAgain(): Promise<void> {
+async function waitForHealthy(): Promise<void> {
   await cluster.ready(3);
-  await cluster.waitFor("all conditions to say that all is well", allWell);
+  await cluster.waitFor("all conditions to say that all is well", allHealthy);
 }
 
 /** Runs the acknowledge-loss command from the condition's message, as a user would paste it. */
-async function takeNoteOfLoss(): Promise<void> {
+async function acknowledgeLoss(): Promise<void> {
   const command = /kubectl (annotate [^;]*?acknowledge-loss[\d/]*)/;
-  const told = (seen: JetCluster) => command.test(condition(seen, "StateLost")?.message ?? "");
-  const said = condition(await cluster.waitFor("what helps", told), "StateLost")?.message ?? "";
-  const [, words = ""] = command.exec(said) ?? [];
+  const offersCommand = (seen: JetCluster) => command.test(condition(seen, "StateLost")?.message ?? "");
+  const lossMessage = condition(await cluster.waitFor("what helps", offersCommand), "StateLost")?.message ?? "";
+  const [, words = ""] = command.exec(lossMessage) ?? [];
   await cluster.kubectl(...words.split(" "));
 }
 
@@ -118,7 +119,7 @@ async function scaleOperator(replicas: number): Promise<void> {
   await until(`${replicas} pods of the operator`, count, { timeoutMillis: 120_000, everyMillis: 500 });
 }
 
-const troubles: [string, () => Promise<void>, readonly string[], () => Promise<void>][] = [
+const failureCases: [string, () => Promise<void>, readonly string[], () => Promise<void>][] = [
   ["a member is killed", () => kill(1), ["Ready"], async () => undefined],
   [
     "a member stands still",
@@ -153,7 +154,7 @@ const troubles: [string, () => Promise<void>, readonly string[], () => Promise<v
     ["Ready"],
     async () => undefined,
   ],
-  ["two members are killed, with one backup", () => kill(2), ["Ready", "StateLost"], takeNoteOfLoss],
+  ["two members are killed, with one backup", () => kill(2), ["Ready", "StateLost"], acknowledgeLoss],
   [
     "two members are replaced while there is no operator",
     async () => {
@@ -172,9 +173,9 @@ const troubles: [string, () => Promise<void>, readonly string[], () => Promise<v
       await scaleOperator(1);
     },
     ["StateLost"],
-    takeNoteOfLoss,
+    acknowledgeLoss,
   ],
-  ["all members are killed", () => kill(3), ["Ready", "QuorumMet", "StateLost"], takeNoteOfLoss],
+  ["all members are killed", () => kill(3), ["Ready", "QuorumMet", "StateLost"], acknowledgeLoss],
   [
     "a job comes without split-brain protection",
     async () => {
@@ -186,26 +187,26 @@ const troubles: [string, () => Promise<void>, readonly string[], () => Promise<v
   ],
 ];
 
-test.each(troubles)("%s", { timeout: 900_000 }, async (_, strike, types, mend) => {
-  await strike();
-  await notWell(...types);
-  await mend();
-  await wellAgain();
+test.each(failureCases)("%s", { timeout: 900_000 }, async (_, injectFailure, types, repair) => {
+  await injectFailure();
+  await waitForUnhealthy(...types);
+  await repair();
+  await waitForHealthy();
 });
 
 test("reports in the status that the liveness probe killed a frozen member", { timeout: 900_000 }, async () => {
   await signal(1, "SIGSTOP");
-  const isTold = ({ status }: JetCluster) =>
+  const reportsProbeFailure = ({ status }: JetCluster) =>
     status?.blockedBy?.some(({ observed }) => /torn-2: [^;]*failed liveness probe/.test(observed));
-  await cluster.waitFor("why it ended", (now) => isTold(now) === true, 400_000);
-  await wellAgain();
+  await cluster.waitFor("why it ended", (now) => reportsProbeFailure(now) === true, 400_000);
+  await waitForHealthy();
 });
 
 test("does not report Suspended while a manually started member of a stopped cluster exists", async () => {
   const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } };
   await cluster.apply({ ...spec, losslessRestart, suspend: true });
-  await cluster.waitFor("Suspended", (seen) => isGood(seen, "Suspended"));
+  await cluster.waitFor("Suspended", (seen) => isHealthy(seen, "Suspended"));
   await cluster.kubectl("scale", "statefulset", "torn", "--replicas=1");
-  await notWell("Suspended");
-  await cluster.waitFor("Suspended again", (seen) => isGood(seen, "Suspended"));
+  await waitForUnhealthy("Suspended");
+  await cluster.waitFor("Suspended again", (seen) => isHealthy(seen, "Suspended"));
 });

@@ -20,7 +20,7 @@ const countMillis = 300_000;
  * Waits until the sample job has counted `more` numbers beyond `before`. Fails if it restarted from empty state, or if
  * an update was lost or repeated.
  */
-export async function countedOn(
+export async function waitForProgressSince(
   client: EngineClient,
   before: JobProgress,
   { more = 200, map = "out" }: { readonly more?: number; readonly map?: string } = {},
@@ -34,9 +34,9 @@ export async function countedOn(
  * Like `waitForProgressSince`, but starts from the map's current count. A restored map may be ahead of `before` even if
  * no job is running.
  */
-export async function countsOn(client: EngineClient, before: JobProgress, map = "out"): Promise<JobProgress> {
+export async function waitForNewProgress(client: EngineClient, before: JobProgress, map = "out"): Promise<JobProgress> {
   const { count } = await waitForCount(client, { map, keys, count: 1, timeoutMillis: countMillis });
-  return await countedOn(client, { ...before, count: Math.max(count, before.count) }, { map });
+  return await waitForProgressSince(client, { ...before, count: Math.max(count, before.count) }, { map });
 }
 
 /** Submits the job and resolves once it is counting. */
@@ -58,7 +58,7 @@ export async function startCountingJob(target: JobTarget, job: SampleJob): Promi
   return {
     async goesOn() {
       const { count } = await until(progress.count);
-      progress = await countedOn(reader, { ...progress, count }, { more: 100 });
+      progress = await waitForProgressSince(reader, { ...progress, count }, { more: 100 });
     },
     stop: () => reader.stop(),
   };

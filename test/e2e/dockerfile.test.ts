@@ -64,7 +64,7 @@ async function outputOfPod(image: string, program: Program): Promise<string> {
   await api.request("POST", "/api/v1/namespaces", { metadata: { name: namespace, labels } });
   const pods = `/api/v1/namespaces/${namespace}/pods`;
   try {
-    const create = () => api.request("POST", pods, podOf(image, program));
+    const create = () => api.request("POST", pods, podManifest(image, program));
     await until("the pod to be created", create, { timeoutMillis: 60_000 });
     const phase = async () => {
       const { status } = (await api.request("GET", `${pods}/operator`)) as { status: { phase: string } };
@@ -79,7 +79,7 @@ async function outputOfPod(image: string, program: Program): Promise<string> {
   }
 }
 
-function podOf(image: string, program: Program) {
+function podManifest(image: string, program: Program) {
   const securityContext = {
     allowPrivilegeEscalation: false,
     readOnlyRootFilesystem: true,

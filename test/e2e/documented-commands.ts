@@ -9,7 +9,7 @@ import { ensureImage } from "../images/images.ts";
 import { type CodeBlock, codeBlocks, top } from "../unit/docs/pages.ts";
 
 /** A shell in the repository root that runs commands as a reader of the documentation would. */
-export interface ReadersShell {
+export interface DocumentationShell {
   /**
    * Runs the code block exactly as it appears on the page.
    * @returns its output.
@@ -20,22 +20,22 @@ export interface ReadersShell {
 }
 
 /** Returns the shell code blocks of a page under this heading, or all of them if no heading is given. */
-export const commandsOf = (page: string, heading?: string) =>
+export const documentedCommands = (page: string, heading?: string) =>
   codeBlocks(page).filter((block) => block.language === "sh" && (heading ?? block.heading) === block.heading);
 
 /**
  * Programs that are not available here and are replaced by no-ops. The image that they would build and load is already
  * on the nodes.
  */
-const replaced = ["docker", "kind"];
+const stubbedPrograms = ["docker", "kind"];
 
 /** @param namespace the default namespace for commands that do not specify one. */
-export async function readersShell(namespace: string): Promise<ReadersShell> {
+export async function createDocumentationShell(namespace: string): Promise<DocumentationShell> {
   await ensureBinaries(["kubernetes", "helm"], console.log);
   const home = mkdtempSync(join(tmpdir(), "reader-"));
   const programs = join(home, "bin");
   mkdirSync(programs);
-  for (const name of replaced) {
+  for (const name of stubbedPrograms) {
     writeFileSync(join(programs, name), "#!/bin/sh\n");
     chmodSync(join(programs, name), 0o755);
   }
@@ -47,10 +47,10 @@ export async function readersShell(namespace: string): Promise<ReadersShell> {
     PATH: [programs, binaryDirectory, process.env["PATH"]].join(delimiter),
     ...{ HELM_CACHE_HOME: home, HELM_CONFIG_HOME: home, HELM_DATA_HOME: home },
   };
-  const inTop = { env, cwd: top, timeoutMillis: 590_000 };
-  await run(["kubectl", "config", "set-context", "--current", `--namespace=${namespace}`], inTop);
+  const runOptions = { env, cwd: top, timeoutMillis: 590_000 };
+  await run(["kubectl", "config", "set-context", "--current", `--namespace=${namespace}`], runOptions);
   return {
-    run: ({ code }) => run(["bash", "-e", "-c", code], inTop),
+    run: ({ code }) => run(["bash", "-e", "-c", code], runOptions),
     close: () => rmSync(home, { recursive: true, force: true }),
   };
 }
@@ -62,7 +62,7 @@ export async function readersShell(namespace: string): Promise<ReadersShell> {
 export async function buildAsDocumented(page: string): Promise<void> {
   const [, name] =
     /^docker build -t (\S+) \.$/m.exec(
-      commandsOf(page)
+      documentedCommands(page)
         .map(({ code }) => code)
         .join(""),
     ) ?? [];

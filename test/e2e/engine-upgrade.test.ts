@@ -1,15 +1,21 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { naming } from "../naming.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
-import { engineImages } from "./engines.ts";
-import { condition, type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { waitForNewProgress } from "./counting-job.ts";
+import { importEngineImage } from "./engines.ts";
+import { condition, disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
-import { type JobProgress, type JobTarget, submitAsTold, submitSampleJob, waitForCount } from "./sample-job.ts";
+import {
+  type JobProgress,
+  type JobTarget,
+  submitSampleJob,
+  submitWithStatusCommand,
+  waitForCount,
+} from "./sample-job.ts";
 
 /**
  * Tests an upgrade to another minor version of the open-source engine. Maps are restored, and each job resumes from its
@@ -20,7 +26,7 @@ const client = { "jet-e2e/client": "yes" };
 const keys = 10;
 const name = "ledger";
 const address = `${name}.${namespace}.svc.cluster.local:5701`;
-const targetOf = (version: JobTarget["version"]) => ({
+const jobTargetFor = (version: JobTarget["version"]) => ({
   namespace,
   version,
   clusterName: name,
@@ -38,8 +44,8 @@ let failed = false;
 
 const spec = (version: string, more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
   ...{ replicas: 3, version },
-  ...archived(client),
-  ...throwAway,
+  ...archiveModeSpec(client),
+  ...disposableSpec,
   ...more,
 });
 const connect = async () => {
@@ -50,7 +56,7 @@ const connect = async () => {
 beforeAll(async () => {
   await up({}, console.log);
   operator = await installOperator({ name: "upgrade", watches: [namespace] });
-  await engineImages("5.7.0");
+  await importEngineImage("5.7.0");
 });
 afterEach(({ task }) => {
   failed ||= task.result?.state === "fail";
@@ -64,22 +70,22 @@ afterAll(async () => {
 
 /** Runs the acceptance command that the status offers for this version. Each edit needs its own acceptance. */
 async function acceptUpgrade(to: string): Promise<void> {
-  const questionOf = ({ status }: JetCluster) =>
+  const findVersionBlocker = ({ status }: JetCluster) =>
     status?.blockedBy?.find(({ check, observed }) => check === "MinorVersionChanged" && observed.endsWith(to));
-  const now = await cluster.waitFor("the question", (seen) => questionOf(seen) !== undefined);
-  await cluster.kubectl(...(questionOf(now)?.command ?? "").split(" ").slice(1));
+  const now = await cluster.waitFor("the question", (seen) => findVersionBlocker(seen) !== undefined);
+  await cluster.kubectl(...(findVersionBlocker(now)?.command ?? "").split(" ").slice(1));
 }
 
 describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
   beforeAll(async () => {
-    await engineImages(old);
+    await importEngineImage(old);
     cluster = await cleanCluster(namespace, name);
   });
 
   test("requires an acceptance for another minor version while there are jobs, and stops nothing in the meantime", async () => {
     await cluster.apply(spec(old));
     await cluster.ready(3);
-    await submitSampleJob(clusterHost, targetOf(old), job);
+    await submitSampleJob(clusterHost, jobTargetFor(old), job);
     progress = await waitForCount(await connect(), { count: 200, keys, timeoutMillis: 120_000 });
     await reader?.fill("prices", prices);
     const before = (await cluster.pods()).map(({ metadata }) => metadata.uid);
@@ -87,10 +93,10 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     const { status } = await cluster.waitFor("the question", (now) =>
       (now.status?.blockedBy ?? []).some(({ check }) => check === "MinorVersionChanged"),
     );
-    const asked = status?.blockedBy?.find(({ check }) => check === "MinorVersionChanged");
-    expect(asked?.remedy).toEqual(naming("counter", "spec.version", "submit-again"));
+    const blocker = status?.blockedBy?.find(({ check }) => check === "MinorVersionChanged");
+    expect(blocker?.remedy).toEqual(naming("counter", "spec.version", "submit-again"));
     expect((await cluster.pods()).map(({ metadata }) => metadata.uid)).toEqual(before);
-    progress = await countsOn(await connect(), progress);
+    progress = await waitForNewProgress(await connect(), progress);
   }, 900_000);
 
   test("restores the previous state when a version that does not start is reverted", async () => {
@@ -103,7 +109,7 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     await cluster.apply(spec(old));
     const { status } = await cluster.ready(3);
     expect(status?.jobs).toMatchObject([{ name: "counter", status: "RUNNING" }]);
-    progress = await countsOn(await connect(), progress);
+    progress = await waitForNewProgress(await connect(), progress);
   }, 900_000);
 
   test("restores the maps on the new version after the acceptance, and reports the job that must be resubmitted", async () => {
@@ -126,8 +132,8 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
   test("resumes the resubmitted job with no update lost or repeated, and clears the list of jobs to submit", async () => {
     const { jobsToSubmit = [] } = (await cluster.read()).status ?? {};
     expect(jobsToSubmit).toMatchObject([{ name: "counter", snapshot: "counter" }]);
-    await submitAsTold(clusterHost, targetOf("5.7.0"), jobsToSubmit[0]?.command ?? "", job);
-    progress = await countsOn(await connect(), progress);
+    await submitWithStatusCommand(clusterHost, jobTargetFor("5.7.0"), jobsToSubmit[0]?.command ?? "", job);
+    progress = await waitForNewProgress(await connect(), progress);
     const { status } = await cluster.waitFor("healthy jobs", (now) => condition(now, "JobsHealthy")?.status === "True");
     expect(status).not.toHaveProperty("jobsToSubmit");
   }, 900_000);

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { up } from "../cluster/cluster.ts";
-import { engineImages, knownEngines, newestEngine } from "./engines.ts";
-import { type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { importEngineImage, knownEngines, newestEngine } from "./engines.ts";
+import { disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
 const namespace = "jet-e2e-versions";
@@ -22,10 +22,10 @@ afterAll(async () => {
 test.each(knownEngines.filter((version) => version !== newestEngine))(
   "three members of %s form one cluster and become Ready",
   async (version) => {
-    await engineImages(version);
+    await importEngineImage(version);
     cluster = testedCluster(namespace, "orders");
     await cluster.apply({
-      ...throwAway,
+      ...disposableSpec,
       replicas: 3,
       version,
       resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },

@@ -18,9 +18,9 @@ const { JET_TEST_ENGINES: listed = "5.7.0" } = process.env;
  * The engine versions that all tests run on. The other versions only have to form a cluster. `JET_TEST_ENGINES` lists
  * them and defaults to the newest.
  */
-export const testedEngines: readonly EngineVersion[] = chosen(listed);
+export const testedEngines: readonly EngineVersion[] = parseEngineList(listed);
 
-function chosen(list: string): readonly EngineVersion[] {
+function parseEngineList(list: string): readonly EngineVersion[] {
   return list.split(",").map((name) => {
     const known = knownEngines.find((version) => version === name.trim());
     if (!known) throw new Error(`JET_TEST_ENGINES has "${name}"; accepted are ${knownEngines.join(", ")}`);
@@ -32,7 +32,7 @@ function chosen(list: string): readonly EngineVersion[] {
  * Builds the engine image if necessary and imports it into the nodes.
  * @returns the image reference.
  */
-export async function engineImages(version: EngineVersion): Promise<string> {
+export async function importEngineImage(version: EngineVersion): Promise<string> {
   const image = await ensureImage(imageNames[version], console.log);
   await clusterHost.importImage(image.tar);
   return image.reference;

@@ -1,16 +1,16 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFailed, test, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost, down, up } from "../cluster/cluster.ts";
 import { healNetwork, loseNode, splitNetwork } from "../cluster/network-split.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { read } from "../unit/docs/pages.ts";
 import { nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
-import { engineImages, newestEngine } from "./engines.ts";
+import { waitForNewProgress } from "./counting-job.ts";
+import { importEngineImage, newestEngine } from "./engines.ts";
 import { condition, type TestedCluster, testedCluster } from "./jet-clusters.ts";
-import { obstacleNaming, smallSpec, targetOf } from "./job-cluster.ts";
+import { connectionTarget, smallSpec, waitForBlockerContaining } from "./job-cluster.ts";
 import { signalMembers } from "./member-processes.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
@@ -58,12 +58,16 @@ async function start(file: string, members: number): Promise<void> {
 async function connect(): Promise<void> {
   const names = others.map(({ name }) => name);
   await clusterHost.kubectl(["cordon", ...names]);
-  client = await nextReader(client, targetOf(cluster, newestEngine));
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
   await clusterHost.kubectl(["uncordon", ...names]);
 }
 
 async function submitProtectedJob(): Promise<void> {
-  await submitSampleJob(clusterHost, targetOf(cluster, newestEngine), { name: "count", keys: 10, protected: true });
+  await submitSampleJob(clusterHost, connectionTarget(cluster, newestEngine), {
+    name: "count",
+    keys: 10,
+    protected: true,
+  });
   progress = await waitForCount(client, { count: 100, keys: 10, timeoutMillis: 120_000 });
 }
 
@@ -76,7 +80,7 @@ async function killTwo(): Promise<void> {
 async function expectNothingLost(members: number): Promise<void> {
   await cluster.ready(members);
   expect(await client.differing("orders", content)).toBe(0);
-  progress = await countsOn(client, progress);
+  progress = await waitForNewProgress(client, progress);
 }
 
 /** Cuts the last two members off from the others. */
@@ -91,7 +95,7 @@ async function split(): Promise<void> {
 
 beforeAll(async () => {
   await up({ nodes: 3 }, console.log);
-  await engineImages(newestEngine);
+  await importEngineImage(newestEngine);
   const values = [`--set=nodeSelector.kubernetes\\.io/hostname=${first.name}`, "--set=rbac.nodes=true"];
   operator = await installOperator({ name: "claims", watches: [namespace], values });
 });
@@ -102,7 +106,7 @@ afterAll(() => down({ purge: true }, console.log));
 test("development.yaml loses its data when it stops, and only after the user has accepted that", async () => {
   await start("development.yaml", 1);
   await cluster.apply(exampleSpec("development.yaml", { suspend: true }));
-  const { remedy } = await obstacleNaming(cluster, "would be lost");
+  const { remedy } = await waitForBlockerContaining(cluster, "would be lost");
   await cluster.kubectl(...remedy.slice(remedy.lastIndexOf("kubectl ")).split(" ").slice(1));
   await cluster.waitFor("the stop", ({ status }) => status?.replicas === 0 && !status.operation);
   await cluster.apply(exampleSpec("development.yaml"));

@@ -28,7 +28,7 @@ export async function createFactStore(cluster: TestedCluster): Promise<void> {
 }
 
 /** Reads a fact through the MapStore. It uses a new key each time, so that some member loads the value now. */
-export function fact(
+export function readMemberFact(
   client: EngineClient,
   kind: "property" | "variable" | "file" | "resource" | "partitions",
   name = "",

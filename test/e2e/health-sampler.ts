@@ -1,4 +1,4 @@
-import { port } from "../../src/api/names.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
 /** The health that one member reported at one point in time. */
@@ -34,16 +34,16 @@ const everyMillis = 150;
 /** Polls each member of the cluster until the sampler is stopped. A member that does not respond produces no sample. */
 export function sampleHealth(cluster: TestedCluster): HealthSampler {
   const samples: HealthSample[] = [];
-  const asked = new Map<string, Promise<void>>();
+  const pollers = new Map<string, Promise<void>>();
   let stopped = false;
   const pause = (millis: number) => new Promise((resolve) => setTimeout(resolve, millis));
 
-  const follow = async (pod: string, uid: string): Promise<void> => {
-    while (!stopped && asked.has(uid)) {
+  const pollMember = async (pod: string, uid: string): Promise<void> => {
+    while (!stopped && pollers.has(uid)) {
       const askedAt = Date.now();
-      const health = await healthOf(cluster, pod).catch(() => undefined);
+      const health = await readMemberHealth(cluster, pod).catch(() => undefined);
       // If the pod was replaced, the response may have come from a new pod with the same name.
-      if (health && asked.has(uid)) samples.push({ pod, uid, askedAt, answeredAt: Date.now(), ...health });
+      if (health && pollers.has(uid)) samples.push({ pod, uid, askedAt, answeredAt: Date.now(), ...health });
       await pause(Math.max(0, askedAt + everyMillis - Date.now()));
     }
   };
@@ -51,11 +51,11 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
     while (!stopped) {
       const pods = await cluster.pods().catch(() => []);
       const now = new Set(pods.map(({ metadata }) => metadata.uid));
-      for (const uid of asked.keys()) if (!now.has(uid)) asked.delete(uid);
+      for (const uid of pollers.keys()) if (!now.has(uid)) pollers.delete(uid);
       for (const { metadata, status } of pods) {
-        if (asked.has(metadata.uid) || status.podIP === undefined) continue;
-        asked.set(metadata.uid, Promise.resolve());
-        asked.set(metadata.uid, follow(metadata.name, metadata.uid));
+        if (pollers.has(metadata.uid) || status.podIP === undefined) continue;
+        pollers.set(metadata.uid, Promise.resolve());
+        pollers.set(metadata.uid, pollMember(metadata.name, metadata.uid));
       }
       await pause(500);
     }
@@ -65,7 +65,7 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
     async stop() {
       stopped = true;
       await watching;
-      await Promise.all(asked.values());
+      await Promise.all(pollers.values());
       return samples;
     },
   };
@@ -75,7 +75,10 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
  * Reads the health of the member in this pod.
  * @throws if the member does not respond.
  */
-export async function healthOf(cluster: TestedCluster, pod: string): Promise<Pick<HealthSample, "safe" | "size">> {
+export async function readMemberHealth(
+  cluster: TestedCluster,
+  pod: string,
+): Promise<Pick<HealthSample, "safe" | "size">> {
   const path = `${cluster.at("pods", `${pod}:${port.member}`)}/proxy/hazelcast/health`;
   const { nodeState, clusterSafe, migrationQueueSize, clusterSize } = (await cluster.api.request(
     "GET",

@@ -1,10 +1,10 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import { createSecrets, startBucket } from "./bucket.ts";
 import { newestEngine } from "./engines.ts";
-import { condition, type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { condition, disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -12,7 +12,7 @@ import type { Release } from "./operator-release.ts";
 const namespace = "jet-e2e-helper-pods";
 const name = "orders";
 const labels = { "jet-e2e/client": "yes" };
-const oneMember: JetClusterSpecInput = { version: newestEngine, replicas: 1, ...archived(labels) };
+const oneMember: JetClusterSpecInput = { version: newestEngine, replicas: 1, ...archiveModeSpec(labels) };
 
 let operator: Release;
 let cluster: TestedCluster;
@@ -53,7 +53,7 @@ test("a deletion keeps the state when all nodes are tainted and the toleration i
   try {
     await clusterHost.kubectl(["taint", "nodes", "--all", "--overwrite", `${key}=yes:NoSchedule`]);
     await cluster.remove();
-    await cluster.apply({ ...spec, ...throwAway });
+    await cluster.apply({ ...spec, ...disposableSpec });
     await cluster.ready(1);
   } finally {
     await clusterHost.kubectl(["taint", "nodes", "--all", `${key}-`]);
@@ -66,7 +66,7 @@ test("one manifest waits for a forbidden bucket, starts empty the first time, an
   await createSecrets(cluster);
   const manifest = (secret: string): JetClusterSpecInput => ({
     ...oneMember,
-    ...throwAway,
+    ...disposableSpec,
     backup: { to: { s3: bucket.s3(secret) } },
     restoreFrom: { s3: bucket.s3(secret), ifNoBackup: "StartEmpty" },
   });

@@ -1,15 +1,15 @@
 import { connect } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import type { ClientHost } from "./clients.ts";
-import { type JobTarget, jarPath, jarPod, lineOf, removeJarPod } from "./sample-job.ts";
+import { engineFamily, type JobTarget, jarPath, jarPod, removeJarPod } from "./sample-job.ts";
 
 const name = "holdings";
 const engineHome = { platform: "/opt/hazelcast", jet: "/opt/hazelcast-jet" } as const;
 
-export type Held = Readonly<Record<string, string>>;
+export type Holdings = Readonly<Record<string, string>>;
 
 /** Parses the program's output into the contents of each object, keyed by `kind/name`. */
-export function heldIn(log: string): Held {
+export function parseHoldings(log: string): Holdings {
   return Object.fromEntries([...log.matchAll(/^holds (.*)=(.*)$/gm)].map(([, what = "", held = ""]) => [what, held]));
 }
 
@@ -20,10 +20,14 @@ export function heldIn(log: string): Held {
  * count.
  * @throws Error if the program fails.
  */
-export async function holdings(host: ClientHost, target: JobTarget, does: "fill" | "show"): Promise<Held> {
-  const classPath = `${engineHome[lineOf(target)]}/lib/*:${jarPath}`;
+export async function runHoldingsProgram(
+  host: ClientHost,
+  target: JobTarget,
+  mode: "fill" | "show",
+): Promise<Holdings> {
+  const classPath = `${engineHome[engineFamily(target)]}/lib/*:${jarPath}`;
   const java = ["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath];
-  const command = [...java, "sample.Holdings", target.clusterName, target.address, jarPath, does];
+  const command = [...java, "sample.Holdings", target.clusterName, target.address, jarPath, mode];
   const pods = `/api/v1/namespaces/${target.namespace}/pods`;
   const api = connect(host.kubeconfigPath);
   try {
@@ -32,10 +36,10 @@ export async function holdings(host: ClientHost, target: JobTarget, does: "fill"
       const { status } = (await api.request("GET", `${pods}/${name}`)) as { status: { phase?: string } };
       return status.phase === "Succeeded" || status.phase === "Failed" ? status.phase : undefined;
     };
-    const phase = await until(`${name} to ${does}`, ended, { timeoutMillis: 180_000, everyMillis: 500 });
+    const phase = await until(`${name} to ${mode}`, ended, { timeoutMillis: 180_000, everyMillis: 500 });
     const log = String(await api.request("GET", `${pods}/${name}/log`));
     if (phase === "Failed") throw new Error(`${name}: ${log.slice(-4_000)}`);
-    return heldIn(log);
+    return parseHoldings(log);
   } finally {
     await removeJarPod(host, target.namespace, name);
   }

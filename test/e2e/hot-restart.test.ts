@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { annotation } from "../../src/api/names.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { ApiError } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
-import { engineImages } from "./engines.ts";
+import { importEngineImage } from "./engines.ts";
 import { condition, isGone, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
@@ -23,7 +23,7 @@ const release = { name: "volumes", watches: [namespace] };
 let operator: Release | undefined;
 let cluster: TestedCluster;
 /** The PVCs as they were first created. */
-let claims: string;
+let originalPvcs: string;
 
 beforeAll(async () => {
   await up({}, console.log);
@@ -42,7 +42,7 @@ async function removeAll(): Promise<void> {
 }
 
 /** Lists the name, UID, volume and phase of every PVC, one per line. */
-async function claimsNow(): Promise<string> {
+async function listPvcs(): Promise<string> {
   const columns = "custom-columns=NAME:.metadata.name,UID:.metadata.uid,VOLUME:.spec.volumeName,PHASE:.status.phase";
   return cluster.kubectl("get", "persistentvolumeclaims", "--no-headers", "-o", columns);
 }
@@ -54,7 +54,7 @@ test("the API server rejects HotRestart without a license and gives the reason",
 });
 
 test("the open-source engine refuses to start with the rendered persistence settings, and names persistence as the cause", async () => {
-  const repository = (await engineImages(version)).replace(/:[^:/]*$/, "");
+  const repository = (await importEngineImage(version)).replace(/:[^:/]*$/, "");
   await cluster.kubectl("delete", "secret", "license", "--ignore-not-found");
   await cluster.kubectl("create", "secret", "generic", "license", "--from-literal=key=none");
   const licenseKeySecretRef = { name: "license", key: "key" };
@@ -73,10 +73,10 @@ test("the open-source engine refuses to start with the rendered persistence sett
   // Poll the log, because the pod status lags behind the kubelet, which may return the still empty log of the next
   // container.
   await expect
-    .poll(() => lastWords("vault-0"), { timeout: 300_000, interval: 1_000 })
+    .poll(() => terminatedContainerLog("vault-0"), { timeout: 300_000, interval: 1_000 })
     .toMatch(/(Lossless Restart|Hot Restart) requires Hazelcast Enterprise/);
-  claims = await claimsNow();
-  expect(claims.trim().split("\n")).toHaveLength(replicas);
+  originalPvcs = await listPvcs();
+  expect(originalPvcs.trim().split("\n")).toHaveLength(replicas);
 });
 
 interface PodState {
@@ -89,7 +89,7 @@ interface PodState {
 }
 
 /** Returns the log of the terminated container, or an empty string if none has terminated yet. */
-async function lastWords(pod: string): Promise<string> {
+async function terminatedContainerLog(pod: string): Promise<string> {
   const path = cluster.at("pods", pod);
   const { status } = (await cluster.api.request("GET", path)) as PodState;
   const [container] = status.containerStatuses ?? [];
@@ -106,9 +106,9 @@ test("the status reports why the members cannot run, and does not report Ready",
 });
 
 test("manually scaling the StatefulSet to 0 and deleting it keeps every volume", async () => {
-  claims = await until(
+  originalPvcs = await until(
     "bound claims",
-    async () => ((await claimsNow()).includes("Pending") ? undefined : claimsNow()),
+    async () => ((await listPvcs()).includes("Pending") ? undefined : listPvcs()),
     {
       timeoutMillis: 60_000,
     },
@@ -116,12 +116,12 @@ test("manually scaling the StatefulSet to 0 and deleting it keeps every volume",
   await cluster.kubectl("annotate", "jetcluster", "vault", `${annotation.paused}=true`);
   await cluster.waitFor("the pause", (now) => JSON.stringify(now.status?.blockedBy ?? []).includes("Paused"));
   await cluster.kubectl("scale", "statefulset", "vault", "--replicas=0");
-  const nobody = async () => ((await cluster.pods()).length === 0 ? true : undefined);
-  await until("all pods to be gone", nobody, { timeoutMillis: 300_000, everyMillis: 1_000 });
-  expect(await claimsNow()).toBe(claims);
+  const noPodsLeft = async () => ((await cluster.pods()).length === 0 ? true : undefined);
+  await until("all pods to be gone", noPodsLeft, { timeoutMillis: 300_000, everyMillis: 1_000 });
+  expect(await listPvcs()).toBe(originalPvcs);
   await cluster.kubectl("delete", "statefulset", "vault", "--wait=true");
   await new Promise((resolve) => setTimeout(resolve, 10_000));
-  expect(await claimsNow()).toBe(claims);
+  expect(await listPvcs()).toBe(originalPvcs);
 });
 
 test("the recreated StatefulSet uses the same volumes", async () => {
@@ -133,7 +133,7 @@ test("the recreated StatefulSet uses the same volumes", async () => {
   await until("all pods", async () => ((await cluster.pods()).length === replicas ? true : undefined), {
     timeoutMillis: 120_000,
   });
-  expect(await claimsNow()).toBe(claims);
+  expect(await listPvcs()).toBe(originalPvcs);
 });
 
 test("helm uninstall leaves the JetCluster, its StatefulSet, its pods and every volume", async () => {
@@ -144,12 +144,12 @@ test("helm uninstall leaves the JetCluster, its StatefulSet, its pods and every 
   expect((await cluster.read()).metadata.deletionTimestamp).toBeUndefined();
   expect(await isGone(cluster.api, cluster.at("apps/statefulsets", "vault"))).toBe(false);
   expect(await podsNow()).toEqual(pods);
-  expect(await claimsNow()).toBe(claims);
+  expect(await listPvcs()).toBe(originalPvcs);
   operator = await installOperator(release);
 });
 
 test("deleting the JetCluster completes although no member can stop gracefully, and keeps every volume", async () => {
   await cluster.remove();
-  expect(await claimsNow()).toBe(claims);
+  expect(await listPvcs()).toBe(originalPvcs);
   await expect(cluster.read()).rejects.toThrow(ApiError);
 });

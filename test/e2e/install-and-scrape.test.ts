@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { deployPrometheus, type Prometheus } from "../cluster/prometheus.ts";
@@ -10,11 +10,16 @@ import { ensureImage } from "../images/images.ts";
 import { ofKind } from "../unit/chart/manifests.ts";
 import { type PodNamespace, podNamespace } from "./busybox-pods.ts";
 import { type EngineClient, startClient } from "./clients.ts";
-import { buildAsDocumented, commandsOf, type ReadersShell, readersShell } from "./documented-commands.ts";
+import {
+  buildAsDocumented,
+  createDocumentationShell,
+  type DocumentationShell,
+  documentedCommands,
+} from "./documented-commands.ts";
 import {
   operatorImage,
   type Release,
-  releaseOf,
+  releaseHandle,
   restrictedNamespace,
   uninstallAll,
   updateDefinitions,
@@ -22,12 +27,12 @@ import {
 import { submitSampleJob, waitForCount } from "./sample-job.ts";
 
 const shop = "first-hour";
-const patiently = { timeoutMillis: 300_000, everyMillis: 1_000 };
+const waitOptions = { timeoutMillis: 300_000, everyMillis: 1_000 };
 const client = { "client-of": "orders" };
 
 let api: KubeApi;
 let release: Release;
-let shell: ReadersShell | undefined;
+let shell: DocumentationShell | undefined;
 let prometheus: Prometheus | undefined;
 let jobReader: EngineClient | undefined;
 let strangers: PodNamespace | undefined;
@@ -36,7 +41,7 @@ beforeAll(async () => {
   await up({}, console.log);
   api = connect(clusterHost.kubeconfigPath);
   await clusterHost.importImage((await ensureImage("hazelcast-5.7.0", console.log)).tar);
-  release = releaseOf({
+  release = releaseHandle({
     ...{ name: "jet-operator", namespace: "jet-operator", watches: [shop], values: [] },
     settings: ["--set=image.repository=jet-operator"],
   });
@@ -46,7 +51,7 @@ beforeAll(async () => {
   await updateDefinitions();
   await restrictedNamespace(shop);
   await buildAsDocumented("README.md");
-  shell = await readersShell(shop);
+  shell = await createDocumentationShell(shop);
 });
 
 afterAll(async () => {
@@ -87,10 +92,10 @@ const memberIds = async () => (await members()).map(({ metadata }) => `${metadat
  * Waits until the job has counted further. Fails if it makes no progress, restarted from empty state, or lost an
  * update.
  */
-async function countsOn(): Promise<void> {
+async function expectJobProgress(): Promise<void> {
   if (!jobReader) throw new Error("the client did not start");
-  const before = await waitForCount(jobReader, { count: 1, keys, ...patiently });
-  const after = await waitForCount(jobReader, { count: before.count + 200, keys, ...patiently });
+  const before = await waitForCount(jobReader, { count: 1, keys, ...waitOptions });
+  const after = await waitForCount(jobReader, { count: before.count + 200, keys, ...waitOptions });
   expect(after).toMatchObject({ bad: 0, origin: before.origin });
 }
 
@@ -100,8 +105,8 @@ let countedBefore = 0;
  * Checks the output of the quick start's job: one line for every ten events, with no count repeated from earlier
  * output. The job's stages run in parallel, so two lines may be out of order.
  */
-function expectCounting(said: string | undefined): void {
-  const counts = [...(said ?? "").matchAll(/counted (\d+) events/g)].map(([, number]) => Number(number));
+function expectCounting(output: string | undefined): void {
+  const counts = [...(output ?? "").matchAll(/counted (\d+) events/g)].map(([, number]) => Number(number));
   const [first = 0, ...others] = counts.sort((one, other) => one - other);
   expect(others).toEqual([first + 10, first + 20]);
   expect(first).toBeGreaterThan(countedBefore);
@@ -109,13 +114,13 @@ function expectCounting(said: string | undefined): void {
 }
 
 describe("the quick start of the README, in an empty cluster", () => {
-  let said: string | undefined;
+  let output: string | undefined;
 
-  test.each(commandsOf("README.md", "Quick start"))("$page:$line", async (block) => {
-    said = await shell?.run(block);
+  test.each(documentedCommands("README.md", "Quick start"))("$page:$line", async (block) => {
+    output = await shell?.run(block);
   });
 
-  test("ends with a job that is counting", () => expectCounting(said));
+  test("ends with a job that is counting", () => expectCounting(output));
 });
 
 describe("a real Prometheus with the chart's PodMonitors", () => {
@@ -126,12 +131,12 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     prometheus = await deployPrometheus(clusterHost, ofKind(rendered, "PodMonitor") as unknown as PodMonitor[]);
   });
 
-  const valuesOf = async (expression: string) => (await prometheus?.query(expression)) ?? [];
+  const querySamples = async (expression: string) => (await prometheus?.query(expression)) ?? [];
   const untilFound = (expression: string) =>
     until(
       expression,
-      async () => ((await valuesOf(expression)).length > 0 ? valuesOf(expression) : undefined),
-      patiently,
+      async () => ((await querySamples(expression)).length > 0 ? querySamples(expression) : undefined),
+      waitOptions,
     );
 
   test("shows the operator and every member as targets that are up", async () => {
@@ -142,7 +147,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
       const targets = ((await prometheus?.targets()) ?? []).filter(ours);
       return targets.length === 4 && targets.every(({ health }) => health === "up") ? targets : undefined;
     };
-    const targets = await until("four targets that are up", up, patiently);
+    const targets = await until("four targets that are up", up, waitOptions);
     const names = targets.map(({ labels: { pod } }) => pod?.replace(/^jet-operator-.*/, "the operator"));
     expect(names.sort()).toEqual(["orders-0", "orders-1", "orders-2", "the operator"]);
   });
@@ -160,12 +165,12 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     const emitted =
       'com_hazelcast_jet_Metrics_emittedCount{jet_operator_io_cluster="orders",tag1=~".*jobName=count.*"}';
     const perMember = `sum by (pod) (${emitted}) > 0`;
-    const found = async () => ((await valuesOf(perMember)).length === 3 ? true : undefined);
-    await until("what the job emitted on each of three members", found, patiently);
+    const found = async () => ((await querySamples(perMember)).length === 3 ? true : undefined);
+    await until("what the job emitted on each of three members", found, waitOptions);
   });
 
   /** Substitutes the variables as Grafana does. The rate interval is longer than the scrape interval. */
-  const filledIn = (expression: string) =>
+  const substituteVariables = (expression: string) =>
     expression.replaceAll(/\$(namespace|cluster)\b/g, ".*").replaceAll("$__rate_interval", "2m");
 
   test("has a series for each query of the chart's dashboard", { timeout: 900_000 }, async () => {
@@ -181,7 +186,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     // The archive query has a series only after a stop, which may not have happened yet.
     const [archives, others] = [true, false].map((is) => queries.filter(({ expr }) => expr.includes("archive") === is));
     expect(archives).toHaveLength(1);
-    for (const { expr } of others ?? []) await untilFound(filledIn(expr));
+    for (const { expr } of others ?? []) await untilFound(substituteVariables(expr));
   });
 
   test("is admitted to the metrics by its label, while other pods reach neither a member nor the operator", async () => {
@@ -193,9 +198,9 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     const metrics = [`${member?.status.podIP}:8080/metrics`, `${operator?.status.podIP}:8080/metrics`];
     const others = [`${member?.status.podIP}:5701/hazelcast/health`, `${operator?.status.podIP}:8081/healthz`];
     const reached = async (pod: string, urls: readonly string[]) => {
-      const tries = await Promise.all(urls.map((url) => strangers?.shell(pod, fetching(url))));
+      const tries = await Promise.all(urls.map((url) => strangers?.shell(pod, fetchCommand(url))));
       // The shell may report the timeout before it prints the result.
-      expect(tries.filter((said) => !/(^|\n)(reached|cut off)\n$/.test(said ?? ""))).toEqual([]);
+      expect(tries.filter((output) => !/(^|\n)(reached|cut off)\n$/.test(output ?? ""))).toEqual([]);
       return urls.filter((_, index) => tries[index]?.endsWith("reached\n"));
     };
     expect(await reached("scraper", metrics)).toEqual(metrics);
@@ -214,7 +219,7 @@ interface Panel {
  * Returns a command that fetches the URL. A NetworkPolicy drops packets instead of rejecting them, so a blocked request
  * ends only by timeout.
  */
-const fetching = (url: string) =>
+const fetchCommand = (url: string) =>
   `(timeout 20 wget -q -O /dev/null http://${url}) >/dev/null 2>&1 && echo reached || echo cut off`;
 
 describe("an upgrade to an operator with a different pod template", () => {
@@ -224,10 +229,10 @@ describe("an upgrade to an operator with a different pod template", () => {
     const pending = await until(
       "the pending template",
       async () => (await cluster()).status?.pendingTemplate,
-      patiently,
+      waitOptions,
     );
     expect(pending.reason).toContain(annotation.restartAt);
-    await countsOn();
+    await expectJobProgress();
     expect(await memberIds()).toEqual(before);
     expect(await readyStatus()).toBe("True");
   });
@@ -235,7 +240,7 @@ describe("an upgrade to an operator with a different pod template", () => {
   test("leaves nothing pending after it is reverted", async () => {
     await release.upgrade([]);
     const settled = async () => ((await cluster()).status?.pendingTemplate === undefined ? true : undefined);
-    await until("nothing to be pending", settled, patiently);
+    await until("nothing to be pending", settled, waitOptions);
   });
 });
 
@@ -243,7 +248,7 @@ describe("uninstalling the operator", () => {
   test("leaves the JetCluster, its members, and the job running", async () => {
     const before = await memberIds();
     await release.uninstall();
-    await countsOn();
+    await expectJobProgress();
     expect(await memberIds()).toEqual(before);
     expect((await cluster()).metadata.name).toBe("orders");
   });
@@ -251,36 +256,35 @@ describe("uninstalling the operator", () => {
   test("lets a reinstalled operator take over the cluster unchanged", async () => {
     const before = await memberIds();
     await release.install();
-    const [scale] = commandsOf("docs/quick-start.md", "Scale up");
+    const [scale] = documentedCommands("docs/quick-start.md", "Scale up");
     expectCounting(await shell?.run(scale!));
     expect((await cluster()).status?.readyMembers).toBe(5);
     expect((await memberIds()).slice(0, 3)).toEqual(before);
-    await countsOn();
+    await expectJobProgress();
   });
 });
 
 describe("docs/quick-start.md", () => {
-  let said: string | undefined;
+  let output: string | undefined;
 
-  test.each(commandsOf("docs/quick-start.md", "Stop and start the cluster"))("$page:$line", async (block) => {
-    said = await shell?.run(block);
+  test.each(documentedCommands("docs/quick-start.md", "Stop and start the cluster"))("$page:$line", async (block) => {
+    output = await shell?.run(block);
   });
 
   test("shows a job that resumes where it stopped", async () => {
-    expectCounting(said);
-    await countsOn();
+    expectCounting(output);
+    await expectJobProgress();
   });
 
-  test.each(["Inspect the cluster", "Clean up"].flatMap((heading) => commandsOf("docs/quick-start.md", heading)))(
-    "$page:$line",
-    async (block) => {
-      await shell?.run(block);
-    },
-  );
+  test.each(
+    ["Inspect the cluster", "Clean up"].flatMap((heading) => documentedCommands("docs/quick-start.md", heading)),
+  )("$page:$line", async (block) => {
+    await shell?.run(block);
+  });
 
   test("removes all objects of the cluster", async () => {
     const left = ["get", "jetclusters,statefulsets,pvc,jobs", "-n", shop, "-o", "name"];
     const gone = async () => ((await clusterHost.kubectl(left)) === "" ? true : undefined);
-    await until("nothing to be left of the cluster", gone, patiently);
+    await until("nothing to be left of the cluster", gone, waitOptions);
   });
 });

@@ -1,15 +1,15 @@
 import { isIP } from "node:net";
 import type { V1Service } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { port } from "../../src/api/names.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, down, up } from "../cluster/cluster.ts";
 import { type IpFamily, ipv6 } from "../cluster/ip-families.ts";
 import { until } from "../cluster/run.ts";
-import { archived, cleanCluster, nextReader } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader } from "./archived-clusters.ts";
 import { type EngineClient, startClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
-import { engineImages, testedEngines } from "./engines.ts";
+import { waitForProgressSince } from "./counting-job.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
@@ -34,13 +34,13 @@ let reader: EngineClient;
 let progress: JobProgress;
 
 function spec(network: JetClusterSpecInput["network"], more: JetClusterSpecInput = {}): JetClusterSpecInput {
-  const base = archived(labels);
+  const base = archiveModeSpec(labels);
   return { replicas: 3, version, ...base, network: { ...base.network, ...network }, backup: { keep: 2 }, ...more };
 }
 
-async function kubernetesWith(ipFamilies: readonly IpFamily[]): Promise<void> {
+async function startKubernetes(ipFamilies: readonly IpFamily[]): Promise<void> {
   await up({ ipFamilies }, console.log);
-  await engineImages(version);
+  await importEngineImage(version);
   const values = ["--set=networkPolicy.egress.enabled=true", "--set=rbac.externalAccess=true"];
   operator = await installOperator({ name: "families", watches: [namespace], values });
   cluster = await cleanCluster(namespace, name);
@@ -51,7 +51,7 @@ afterEach(async ({ task }) => {
 });
 afterAll(() => down({ purge: true }, console.log));
 
-async function readyWith(ipVersion: 4 | 6): Promise<void> {
+async function expectReadyWithIpVersion(ipVersion: 4 | 6): Promise<void> {
   const addresses = ((await cluster.ready(3)).status?.members ?? []).map(({ address = "" }) => address);
   expect(addresses.map(isIP)).toEqual([ipVersion, ipVersion, ipVersion]);
 }
@@ -63,13 +63,13 @@ async function startJob(): Promise<void> {
   progress = await waitForCount(reader, { count: 100, keys, timeoutMillis: 120_000 });
 }
 
-async function jobGoesOn(): Promise<void> {
+async function expectJobProgress(): Promise<void> {
   reader = await nextReader(reader, { namespace, labels, engine });
   // Wait twice, because the restored map may already be ahead of the last count.
-  progress = await countedOn(reader, await countedOn(reader, progress));
+  progress = await waitForProgressSince(reader, await waitForProgressSince(reader, progress));
 }
 
-async function blockedBy(reason: string) {
+async function waitForStalledBlocker(reason: string) {
   const { status } = await cluster.waitFor(reason, (now) => condition(now, "Stalled")?.reason === reason);
   return status?.blockedBy?.find(({ check }) => check === reason);
 }
@@ -81,17 +81,17 @@ const eventually = (what: string, holds: () => Promise<boolean>) =>
   until(what, async () => (await holds()) || undefined, { timeoutMillis: 120_000, everyMillis: 500 });
 
 describe("in an IPv6-only Kubernetes cluster", () => {
-  beforeAll(() => kubernetesWith(["IPv6"]));
+  beforeAll(() => startKubernetes(["IPv6"]));
 
   test("a cluster without ipFamily starts no pod, and the status names the field", async () => {
     await cluster.apply(spec({}));
-    expect((await blockedBy("ChildRefused"))?.remedy).toMatch(/spec\.network\.ipFamily.*IPv6/);
+    expect((await waitForStalledBlocker("ChildRefused"))?.remedy).toMatch(/spec\.network\.ipFamily.*IPv6/);
     expect(await cluster.pods()).toEqual([]);
   });
 
   test("with ipFamily set, members form a cluster, serve metrics and run a job", async () => {
     await cluster.apply(spec({ ipFamily: "IPv6" }));
-    await readyWith(6);
+    await expectReadyWithIpVersion(6);
     const metrics = `${cluster.at("pods", `${name}-0`)}:${port.metrics}/proxy/metrics`;
     expect(await cluster.api.request("GET", metrics)).toContain("jvm_");
     await startJob();
@@ -113,15 +113,15 @@ describe("in an IPv6-only Kubernetes cluster", () => {
   test("the status reports an exception that is outside its ipBlock", async () => {
     const ipBlock = { cidr: ipv6.podRange, except: ["2001:db8::/96"] };
     await cluster.apply(spec({ ipFamily: "IPv6", clients: [{ ipBlock }] }));
-    expect((await blockedBy("ChildRefused"))?.observed).toContain("2001:db8::/96");
+    expect((await waitForStalledBlocker("ChildRefused"))?.observed).toContain("2001:db8::/96");
   });
 
   test("a change to IPv4 is refused before any member stops, and can be reverted", async () => {
     const before = await podUids();
     await cluster.apply(spec({ ipFamily: "IPv4" }));
-    expect((await blockedBy("IPFamilyUnavailable"))?.remedy).toContain("spec.network.ipFamily");
+    expect((await waitForStalledBlocker("IPFamilyUnavailable"))?.remedy).toContain("spec.network.ipFamily");
     await cluster.apply(spec({ ipFamily: "IPv6" }));
-    await readyWith(6);
+    await expectReadyWithIpVersion(6);
     expect(await podUids()).toEqual(before);
   });
 
@@ -135,15 +135,15 @@ describe("in an IPv6-only Kubernetes cluster", () => {
     await cluster.apply(spec({ ipFamily: "IPv6" }, { suspend: true }));
     await cluster.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
     await cluster.apply(spec({ ipFamily: "IPv6" }));
-    await readyWith(6);
-    await jobGoesOn();
+    await expectReadyWithIpVersion(6);
+    await expectJobProgress();
   });
 });
 
 describe("in a dual-stack Kubernetes cluster whose primary family is IPv6", () => {
-  beforeAll(() => kubernetesWith(["IPv6", "IPv4"]));
+  beforeAll(() => startKubernetes(["IPv6", "IPv4"]));
 
-  async function bothFamiliesConnect(): Promise<void> {
+  async function expectBothFamiliesConnect(): Promise<void> {
     const addresses = (await service(name))?.clusterIPs ?? [];
     expect(addresses.map(isIP)).toEqual([6, 4]);
     for (const address of addresses) await eventually(address, () => reader.canConnect(address, port.member));
@@ -151,18 +151,18 @@ describe("in a dual-stack Kubernetes cluster whose primary family is IPv6", () =
 
   test("IPv4 members pass probes over IPv6 and accept connections of both families", async () => {
     await cluster.apply(spec({ ipFamily: "IPv4" }));
-    await readyWith(4);
+    await expectReadyWithIpVersion(4);
     await startJob();
-    await bothFamiliesConnect();
+    await expectBothFamiliesConnect();
   });
 
   test("a change to IPv6 restarts all members together, and keeps the job", async () => {
     await cluster.apply(spec({ ipFamily: "IPv6" }));
     await cluster.waitFor("the stop", ({ status }) => status?.operation?.kind === "Stop");
-    await readyWith(6);
+    await expectReadyWithIpVersion(6);
     expect((await service(`${name}-members`))?.ipFamilies).toEqual(["IPv6"]);
-    await jobGoesOn();
-    await bothFamiliesConnect();
+    await expectJobProgress();
+    await expectBothFamiliesConnect();
   });
 
   test("enabling externalAccess replaces the members, which then advertise their node's IPv6 address", async () => {
@@ -174,6 +174,6 @@ describe("in a dual-stack Kubernetes cluster whose primary family is IPv6", () =
       expect(publicAddress).toBe(`[${ipv6.node}]:${nodePort}`);
       await eventually(`${publicAddress}`, () => reader.canConnect(ipv6.node, nodePort));
     }
-    await jobGoesOn();
+    await expectJobProgress();
   });
 });

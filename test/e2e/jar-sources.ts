@@ -12,7 +12,7 @@ import type { TestedCluster } from "./jet-clusters.ts";
 export const jarsImage = "localhost/own-jars:1";
 export const jarKinds = ["image", "claim", "url"] as const;
 
-function jarOf(kind: string): Promise<string> {
+function buildJar(kind: string): Promise<string> {
   return cachedPath(`jar-from-${kind}`, contentKey([kind]), ".jar", async (target, work) => {
     writeFileSync(join(work, `${kind}.txt`), `from ${kind}`);
     await run(["jar", "--create", "--file", target, "-C", work, `${kind}.txt`]);
@@ -21,7 +21,7 @@ function jarOf(kind: string): Promise<string> {
 
 async function importImage(): Promise<void> {
   const busybox = await busyboxRecipe();
-  const jars = await Promise.all(jarKinds.map(jarOf));
+  const jars = await Promise.all(jarKinds.map(buildJar));
   const build: typeof busybox.build = (root, ...rest) => {
     for (const [index, kind] of jarKinds.entries()) {
       mkdirSync(join(root, "jars", kind), { recursive: true });
@@ -65,7 +65,7 @@ export async function serveJars(cluster: TestedCluster) {
     timeoutMillis: 200_000,
   });
   const sha256 = createHash("sha256")
-    .update(readFileSync(await jarOf("url")))
+    .update(readFileSync(await buildJar("url")))
     .digest("hex");
   return {
     image: { name: "of-image", image: { reference: jarsImage, path: "/jars/image" } },

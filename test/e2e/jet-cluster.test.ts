@@ -1,17 +1,17 @@
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFailed, test } from "vitest";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { run, until } from "../cluster/run.ts";
-import { requestsOf } from "./api-requests.ts";
+import { readAuditedRequests } from "./api-requests.ts";
 import { type EngineClient, startClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
-import { engineImages, testedEngines } from "./engines.ts";
+import { waitForProgressSince } from "./counting-job.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
 import { sampleHealth } from "./health-sampler.ts";
 import { condition, startMillis, type TestedCluster, testedCluster } from "./jet-clusters.ts";
-import { departures, goneTogether, wrongDepartures } from "./leaving.ts";
+import { findSimultaneousDepartures, findUnsafeDepartures, readDepartures } from "./leaving.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 import { type Sample, sample } from "./sampler.ts";
@@ -25,7 +25,7 @@ const client = { "jet-e2e/client": "yes" };
 const keys = 10;
 const { JET_TEST_REST_SECONDS: restSeconds = "120" } = process.env;
 /** How long an idle cluster is observed for unexpected activity. */
-const restMillis = Number(restSeconds) * 1_000;
+const idleMillis = Number(restSeconds) * 1_000;
 
 let operator: Release;
 
@@ -67,8 +67,8 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
   });
   const address = () => `orders.${namespace}.svc.cluster.local:5701`;
 
-  async function jobGoesOn(): Promise<void> {
-    progress = await countedOn(reader, progress, { more: 300 });
+  async function expectJobProgress(): Promise<void> {
+    progress = await waitForProgressSince(reader, progress, { more: 300 });
   }
 
   /**
@@ -80,7 +80,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
   }
 
   beforeAll(async () => {
-    await engineImages(version);
+    await importEngineImage(version);
     cluster = testedCluster(namespace, "orders");
     await removeAll();
   });
@@ -190,7 +190,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     const between = samples.filter(({ at }) => at >= from && at < back);
     expect(between.length).toBeGreaterThan(3);
     expect(between.filter(({ ready }) => ready === "True")).toEqual([]);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("resumes a job without auto-scaling, which a member loss suspends, once all members are back", async () => {
@@ -209,8 +209,8 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await cluster.ready(3);
     const resumed = await cluster.waitFor("the job to go on", runs, 120_000);
     expect(condition(resumed, "JobsHealthy")?.status).toBe("True");
-    await countedOn(reader, before, { map: "fixed" });
-    await jobGoesOn();
+    await waitForProgressSince(reader, before, { map: "fixed" });
+    await expectJobProgress();
   }, 900_000);
 
   test("causes no writes or lists by the operator while idle", async () => {
@@ -218,20 +218,20 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     // The jobs of an idle cluster are polled every 30 s. Wait until the status reflects the outcome of the previous
     // test.
     await new Promise((resolve) => setTimeout(resolve, 45_000));
-    let seen: ReturnType<typeof requestsOf> = [];
-    const stray = () => seen.filter(({ verb, resource }) => verb !== "watch" && resource !== "leases");
+    let seen: ReturnType<typeof readAuditedRequests> = [];
+    const unexpectedRequests = () => seen.filter(({ verb, resource }) => verb !== "watch" && resource !== "leases");
     // If the machine stalls for ten seconds, the operator loses its lease, restarts, and lists everything once. Measure
     // again in that case.
     let restarted = true;
     for (let periods = 0; restarted && periods < 3; periods += 1) {
       const before = await operator.restarts();
       const since = Date.now();
-      await new Promise((resolve) => setTimeout(resolve, restMillis));
-      seen = requestsOf(operator.user, since);
+      await new Promise((resolve) => setTimeout(resolve, idleMillis));
+      seen = readAuditedRequests(operator.user, since);
       restarted = (await operator.restarts()) !== before;
     }
     expect(seen.filter(({ resource }) => resource === "leases").length).toBeGreaterThan(0);
-    expect(stray()).toEqual([]);
+    expect(unexpectedRequests()).toEqual([]);
     const resident = await residentBytes();
     console.log(`operator at rest: ${(resident / 1e6).toFixed(1)} MB resident`);
     expect(resident).toBeLessThan(110e6);
@@ -252,15 +252,15 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect((await cluster.pods()).map(({ metadata }) => metadata.uid)).toEqual(
       before.map(({ metadata }) => metadata.uid),
     );
-    await jobGoesOn();
+    await expectJobProgress();
 
     await cluster.kubectl("annotate", "jetcluster", "orders", `${annotation.restartAt}=now`);
-    await cluster.waitFor("the members to be replaced", rolledOut, 3 * startMillis);
+    await cluster.waitFor("the members to be replaced", isRolledOut, 3 * startMillis);
     await cluster.ready(3);
     const after = await cluster.pods();
     for (const pod of after) expect(pod.spec.containers[0]!.image).toBe(renamed);
     for (const { metadata } of after) expect(before.map((pod) => pod.metadata.uid)).not.toContain(metadata.uid);
-    await jobGoesOn();
+    await expectJobProgress();
     await operator.upgrade([]);
   }, 2_400_000);
 
@@ -270,7 +270,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(grown.status).toMatchObject({ replicas: 5, quorum: { base: 5, needed: 3, live: 5 } });
     const uuids = grown.status?.members?.map(({ uuid }) => uuid).sort();
     for (const pod of await cluster.pods()) expect((await cluster.view(pod.metadata.name)).uuids).toEqual(uuids);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("scales down from 5 to 3 one member at a time, only while all members are safe, and keeps the job's count", async () => {
@@ -280,15 +280,15 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
       await cluster.apply(spec(3));
       const { status } = await cluster.ready(3);
       expect(status).toMatchObject({ replicas: 3, quorum: { base: 3, needed: 2, live: 3 } });
-      await jobGoesOn();
+      await expectJobProgress();
     } finally {
       await health.stop();
     }
     const samples = await health.stop();
-    const left = departures(operator.user, cluster, since);
+    const left = readDepartures(operator.user, cluster, since);
     expect(left.map(({ pods }) => pods)).toEqual([["orders-4"], ["orders-3"]]);
-    expect(wrongDepartures(left, samples, [5, 4])).toEqual([]);
-    expect(goneTogether(samples, left)).toEqual([]);
+    expect(findUnsafeDepartures(left, samples, [5, 4])).toEqual([]);
+    expect(findSimultaneousDepartures(samples, left)).toEqual([]);
   });
 
   test("recreates a manually deleted StatefulSet at the same size, and adopts its members", async () => {
@@ -306,7 +306,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     expect(made.spec.replicas).toBe(before.length);
     await cluster.ready(before.length);
     expect((await cluster.pods()).map(({ metadata }) => metadata.uid)).toEqual(before);
-    await jobGoesOn();
+    await expectJobProgress();
   });
 
   test("saves the job's state on deletion, and removes every child object except the volume", async () => {
@@ -325,7 +325,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
   });
 });
 
-function rolledOut({ status, metadata }: Awaited<ReturnType<TestedCluster["read"]>>): boolean {
+function isRolledOut({ status, metadata }: Awaited<ReturnType<TestedCluster["read"]>>): boolean {
   return (
     metadata.annotations?.[annotation.restartAt] !== undefined &&
     status?.pendingTemplate === undefined &&

@@ -1,10 +1,10 @@
-import type { Condition, JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { apiVersion, group, kind, label, version } from "../../src/api/names.ts";
+import type { Condition, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { apiVersion, group, kind, label, version } from "../../src/api/jetcluster/names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import type { EnginePod } from "./member-processes.ts";
-import { type MemberView, viewOf } from "./member-views.ts";
+import { type MemberView, readMemberView } from "./member-views.ts";
 
 interface MemberPod extends EnginePod {
   readonly metadata: {
@@ -62,12 +62,12 @@ export interface TestedCluster {
  * Spec fields for a cluster whose deletion is not under test. Nothing is saved, and no volume remains for the next
  * cluster with the same name.
  */
-export const throwAway = {
+export const disposableSpec = {
   deletion: { graceful: false },
   persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
 } as const satisfies JetClusterSpecInput;
 
-const frugalOptions = ["-XX:TieredStopAtLevel=1", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2"];
+const lowCpuJvmOptions = ["-XX:TieredStopAtLevel=1", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2"];
 
 /**
  * Adds settings that reduce the engine's CPU usage. With a small job on two processors, members spend two thirds of
@@ -75,7 +75,7 @@ const frugalOptions = ["-XX:TieredStopAtLevel=1", "-Djava.util.concurrent.ForkJo
  * starting a thread for each response. Three members use 8.4 s of CPU in 10 s by default, and 3.2 s with these settings
  * (docs/decisions/0031).
  */
-export function frugal(spec: JetClusterSpecInput): JetClusterSpecInput {
+export function withLowCpuSettings(spec: JetClusterSpecInput): JetClusterSpecInput {
   const { jvm, config } = spec;
   const idle = {
     "jet.idle.cooperative.max.microseconds": "20000",
@@ -83,7 +83,7 @@ export function frugal(spec: JetClusterSpecInput): JetClusterSpecInput {
   };
   return {
     ...spec,
-    jvm: { ...jvm, options: [...frugalOptions, ...(jvm?.options ?? [])] },
+    jvm: { ...jvm, options: [...lowCpuJvmOptions, ...(jvm?.options ?? [])] },
     config: { ...config, properties: { ...idle, ...config?.properties } },
   };
 }
@@ -98,9 +98,9 @@ export function testedCluster(namespace: string, name: string): TestedCluster {
   const read = async () => (await api.request("GET", path)) as JetCluster;
   const kubectl = (...args: readonly string[]) => clusterHost.kubectl(["-n", namespace, ...args]);
   const at = (collection: string, object: string) => objectPath(namespace, collection, object);
-  const pods = () => podsOf(api, namespace, name);
+  const pods = () => listMemberPods(api, namespace, name);
   const manifest = (spec: JetClusterSpecInput) =>
-    JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, spec: frugal(spec) });
+    JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, spec: withLowCpuSettings(spec) });
   const waitFor: TestedCluster["waitFor"] = (what, holds, timeoutMillis = startMillis) =>
     waitForStatus(`${namespace}/${name}: ${what}`, read, holds, timeoutMillis);
   return {
@@ -109,7 +109,7 @@ export function testedCluster(namespace: string, name: string): TestedCluster {
     async apply(spec) {
       await clusterHost.kubectl(["apply", "-f", "-"], { input: manifest(spec) });
     },
-    view: (pod) => viewOf(api, namespace, pod),
+    view: (pod) => readMemberView(api, namespace, pod),
     ready: (members, timeoutMillis) =>
       waitFor(`Ready with ${members} members`, (cluster) => isReady(cluster, members), timeoutMillis),
     async remove(timeoutMillis = 300_000) {
@@ -139,10 +139,10 @@ export function condition(cluster: JetCluster, type: string): Condition | undefi
 }
 
 function isReady(cluster: JetCluster, members: number): boolean {
-  const said = condition(cluster, "Ready");
+  const readyCondition = condition(cluster, "Ready");
   return (
-    said?.status === "True" &&
-    said.observedGeneration === cluster.metadata.generation &&
+    readyCondition?.status === "True" &&
+    readyCondition.observedGeneration === cluster.metadata.generation &&
     cluster.status?.readyMembers === members &&
     cluster.status.members?.length === members
   );
@@ -167,7 +167,7 @@ async function waitForStatus(
   }
 }
 
-async function podsOf(api: KubeApi, namespace: string, name: string): Promise<MemberPod[]> {
+async function listMemberPods(api: KubeApi, namespace: string, name: string): Promise<MemberPod[]> {
   const selector = encodeURIComponent(`${label.cluster}=${name}`);
   const list = await api.request("GET", `/api/v1/namespaces/${namespace}/pods?labelSelector=${selector}`);
   return [...(list as { items: MemberPod[] }).items].sort((a, b) => a.metadata.name.localeCompare(b.metadata.name));

@@ -2,23 +2,28 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import type { Forecast } from "../../src/core/forecast/forecast.ts";
+import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import type { Forecast } from "../../src/jetcluster/core/forecast/forecast.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { userShell } from "../integration/cli/user-shell.ts";
-import { archived } from "./archived-clusters.ts";
+import { archiveModeSpec } from "./archived-clusters.ts";
 import type { EngineVersion } from "./engines.ts";
-import { type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 
 /** The labels of the client pods that the cluster admits. */
 
 const labels = { "jet-e2e/client": "yes" };
 
-export const smallSpec = (version: EngineVersion) => ({ ...throwAway, ...archived(labels), replicas: 3, version });
+export const smallSpec = (version: EngineVersion) => ({
+  ...disposableSpec,
+  ...archiveModeSpec(labels),
+  replicas: 3,
+  version,
+});
 
 /** Returns the connection settings for both the sample job and a client. */
-export function targetOf({ name, namespace }: TestedCluster, version: EngineVersion) {
+export function connectionTarget({ name, namespace }: TestedCluster, version: EngineVersion) {
   const engine = { clusterName: name, address: `${name}.${namespace}.svc.cluster.local:5701` };
   return { ...engine, engine, namespace, version, labels };
 }
@@ -26,13 +31,13 @@ export function targetOf({ name, namespace }: TestedCluster, version: EngineVers
 export const podUids = async (cluster: TestedCluster) => (await cluster.pods()).map(({ metadata }) => metadata.uid);
 
 /** Waits until `status.blockedBy` has an entry whose `observed` field contains this text. */
-export async function obstacleNaming(cluster: TestedCluster, text: string): Promise<BlockedBy> {
+export async function waitForBlockerContaining(cluster: TestedCluster, text: string): Promise<BlockedBy> {
   const find = ({ status }: JetCluster) => status?.blockedBy?.find(({ observed }) => observed.includes(text));
   return find(await cluster.waitFor(text, (now) => find(now) !== undefined, 240_000))!;
 }
 
 /** Waits for the cluster's first Warning event with this reason, and returns the messages of all such events. */
-export function warningsOf(cluster: TestedCluster, reason: string): Promise<string[]> {
+export function waitForWarnings(cluster: TestedCluster, reason: string): Promise<string[]> {
   const selector = `--field-selector=type=Warning,reason=${reason},involvedObject.name=${cluster.name}`;
   const messages = async () => {
     const { items } = JSON.parse(await cluster.kubectl("get", "events", selector, "-o=json"));
@@ -42,7 +47,7 @@ export function warningsOf(cluster: TestedCluster, reason: string): Promise<stri
 }
 
 /** Returns the reason of each step that `kubectl jet plan` predicts for this spec. */
-export async function plannedFor(cluster: TestedCluster, spec: JetClusterSpecInput): Promise<string[]> {
+export async function plannedStepReasons(cluster: TestedCluster, spec: JetClusterSpecInput): Promise<string[]> {
   const shell = userShell(clusterHost.kubeconfigPath);
   try {
     const file = join(shell.directory, "cluster.json");
@@ -55,7 +60,7 @@ export async function plannedFor(cluster: TestedCluster, spec: JetClusterSpecInp
 }
 
 /** Runs the kubectl command at the end of a message, as a user would. */
-export async function runCommandOf(message = ""): Promise<void> {
+export async function runSuggestedCommand(message = ""): Promise<void> {
   const shell = userShell(clusterHost.kubeconfigPath);
   await shell.run(message.slice(message.lastIndexOf("kubectl "))).finally(() => shell.end());
 }

@@ -34,16 +34,16 @@ interface View {
 
 const api = connect(adminKubeconfig);
 
-async function ask(url: string): Promise<{ status: number; body: string }> {
+async function httpGet(url: string): Promise<{ status: number; body: string }> {
   const answer = await fetch(url, { signal: AbortSignal.timeout(3_000) });
   return { status: answer.status, body: await answer.text() };
 }
 
-async function viewOf(pod: Pod, knowsReady: boolean): Promise<View | undefined> {
+async function readView(pod: Pod, hasReadyEndpoint: boolean): Promise<View | undefined> {
   const engine = `http://${pod.status.podIP}:5701/hazelcast`;
   try {
-    const ready = !knowsReady || (await ask(`${engine}/health/ready`)).status === 200;
-    const { members } = JSON.parse((await ask(`${engine}/rest/cluster`)).body) as { members: { uuid: string }[] };
+    const ready = !hasReadyEndpoint || (await httpGet(`${engine}/health/ready`)).status === 200;
+    const { members } = JSON.parse((await httpGet(`${engine}/rest/cluster`)).body) as { members: { uuid: string }[] };
     return { pod: pod.metadata.name, ready, members: members.map(({ uuid }) => uuid).sort() };
   } catch {
     return undefined;
@@ -51,7 +51,7 @@ async function viewOf(pod: Pod, knowsReady: boolean): Promise<View | undefined> 
 }
 
 /** Counts the disjoint clusters among the views of the joined members. */
-function separateClusters(views: readonly View[]): number {
+function countDisjointClusters(views: readonly View[]): number {
   const seen: (readonly string[])[] = [];
   for (const { members } of views.filter((view) => view.ready && view.members.length > 0)) {
     if (!seen.some((other) => other.some((uuid) => members.includes(uuid)))) seen.push(members);
@@ -61,7 +61,7 @@ function separateClusters(views: readonly View[]): number {
 
 async function start(image: string, size: number, variant: JoinVariant, name: string): Promise<object> {
   const began = Date.now();
-  const knowsReady = !image.includes("jet");
+  const hasReadyEndpoint = !image.includes("jet");
   for (const { path, body } of joinObjects({ namespace, name, image, size, variant }))
     await api.request("POST", path, body);
   const result = { image, variant, size, mostClusters: 0, splitMillis: 0, clustersAtEnd: 0, allRunning: 0, oneView: 0 };
@@ -73,10 +73,10 @@ async function start(image: string, size: number, variant: JoinVariant, name: st
     };
     const running = list.items.filter(({ status }) => status.phase === "Running" && status.podIP);
     if (running.length === size) result.allRunning ||= Date.now() - began;
-    const views = (await Promise.all(running.map((pod) => viewOf(pod, knowsReady)))).filter(
+    const views = (await Promise.all(running.map((pod) => readView(pod, hasReadyEndpoint)))).filter(
       (view) => view !== undefined,
     );
-    result.clustersAtEnd = separateClusters(views);
+    result.clustersAtEnd = countDisjointClusters(views);
     result.mostClusters = Math.max(result.mostClusters, result.clustersAtEnd);
     if (result.clustersAtEnd > 1) result.splitMillis += Date.now() - before;
     before = Date.now();

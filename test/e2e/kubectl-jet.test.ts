@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { type UserShell, userShell } from "../integration/cli/user-shell.ts";
-import { condition, testedCluster, throwAway } from "./jet-clusters.ts";
+import { condition, disposableSpec, testedCluster } from "./jet-clusters.ts";
 import { operatorFor } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -15,8 +15,8 @@ const namespace = "jet-e2e-why";
 const version = "5.7.0";
 const where = { namespace, name: "shop" };
 const cluster = testedCluster(namespace, where.name);
-const mistaken = {
-  ...throwAway,
+const brokenSpec = {
+  ...disposableSpec,
   ...{ replicas: 1, backupCount: 0, version },
   resources: { requests: { cpu: "50m", memory: "900Gi" }, limits: { memory: "900Gi" } },
   image: { tag: `${version}-typo`, pullPolicy: "Never" as const },
@@ -36,7 +36,7 @@ beforeAll(async () => {
   await cluster.kubectl("create", "quota", "few", "--hard=services=0");
   // Until the quota controller has processed the quota, the API server rejects every request with a different message.
   await cluster.kubectl("wait", "resourcequota", "few", "--for=jsonpath={.status.hard.services}=0", "--timeout=1m");
-  await cluster.apply(mistaken);
+  await cluster.apply(brokenSpec);
 });
 afterAll(async () => {
   shell?.end();
@@ -44,7 +44,7 @@ afterAll(async () => {
   await operator?.end();
 });
 
-interface Answer {
+interface CommandInput {
   /** A sed expression that stands in for the user's edit in the editor that the command opens. */
   readonly edit?: string;
   /** The text to pass to the command's standard input. */
@@ -52,7 +52,7 @@ interface Answer {
 }
 
 /** Waits for the problem, runs the suggested command, and waits until the problem is no longer reported. */
-async function solve(check: string, seen: RegExp, { edit, type }: Answer = {}): Promise<void> {
+async function solve(check: string, seen: RegExp, { edit, type }: CommandInput = {}): Promise<void> {
   const command = await shell.commandFor(where, check, seen);
   await shell.run(type === undefined ? command : `echo '${type}' | ${command}`, edit);
   const isGone = async () => {
@@ -68,7 +68,8 @@ const patch = (spec: object) =>
 test("resolves a quota that does not allow a Service", () =>
   solve("ChildRefused", /exceeded quota: few/, { edit: "'s/services: .0./services: 9/'" }));
 
-test("resolves a memory request that no node can satisfy", () => solve("PodsNotReady", /Insufficient memory/, { edit: "s/900Gi/400Mi/" }));
+test("resolves a memory request that no node can satisfy", () =>
+  solve("PodsNotReady", /Insufficient memory/, { edit: "s/900Gi/400Mi/" }));
 
 test("resolves a missing image", () => solve("PodsNotReady", /ErrImageNeverPull/, { edit: "s/-typo//" }));
 
@@ -85,8 +86,8 @@ test("resolves a misspelled engine setting", async () => {
 test("resolves a forgotten pause, and shows the command in the text output too", async () => {
   await cluster.kubectl("annotate", "jetcluster", where.name, "jet-operator.io/paused=true");
   const command = await shell.commandFor(where, "Paused", /paused/);
-  const said = await shell.run(`kubectl jet why shop -n ${namespace} || test $? = 3`);
-  expect(said.split("\n")).toContainEqual(expect.stringMatching(new RegExp(`^  Run +${command}$`)));
+  const output = await shell.run(`kubectl jet why shop -n ${namespace} || test $? = 3`);
+  expect(output.split("\n")).toContainEqual(expect.stringMatching(new RegExp(`^  Run +${command}$`)));
   await solve("Paused", /paused/);
 });
 

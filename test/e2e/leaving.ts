@@ -3,7 +3,7 @@
  * safe.
  */
 
-import { requestsOf } from "./api-requests.ts";
+import { readAuditedRequests } from "./api-requests.ts";
 import type { HealthSample } from "./health-sampler.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
@@ -16,7 +16,7 @@ export interface Departure {
   readonly goneAt: number | undefined;
 }
 
-interface Operation {
+interface PatchOperation {
   readonly op: string;
   readonly path: string;
   readonly value?: unknown;
@@ -26,17 +26,17 @@ interface Operation {
  * Reads from the audit log, in order, the writes with which a user such as the operator has removed members since the
  * given time.
  */
-export function departures(user: string, { namespace, name }: TestedCluster, since: number): Departure[] {
-  const gone = requestsOf("system:node:", since).filter(
+export function readDepartures(user: string, { namespace, name }: TestedCluster, since: number): Departure[] {
+  const gone = readAuditedRequests("system:node:", since).filter(
     (request) => request.namespace === namespace && request.resource === "pods" && request.code === 200,
   );
-  return requestsOf(user, since)
+  return readAuditedRequests(user, since)
     .filter((request) => request.namespace === namespace && (request.code ?? 500) < 300)
     .flatMap(({ verb, resource, name: object = "", at, body }) => {
       if (verb === "delete" && resource === "pods") return [{ at, pods: [object] }];
       if (verb === "create" && resource === "pods/eviction") return [{ at, pods: [object] }];
       if (verb !== "patch" || resource !== "statefulsets" || object !== name) return [];
-      const [from, to] = scaled(body as readonly Operation[]);
+      const [from, to] = replicaChange(body as readonly PatchOperation[]);
       return from > to ? [{ at, pods: ordinals(to, from).map((ordinal) => `${name}-${ordinal}`) }] : [];
     })
     .map((leaving) => {
@@ -46,7 +46,7 @@ export function departures(user: string, { namespace, name }: TestedCluster, sin
     });
 }
 
-const scaled = (patch: readonly Operation[]): [from: number, to: number] => {
+const replicaChange = (patch: readonly PatchOperation[]): [from: number, to: number] => {
   const value = (op: string) => patch.find((each) => each.op === op && each.path === "/spec/replicas")?.value;
   const from = Number(value("test") ?? 0);
   return [from, Number(value("replace") ?? from)];
@@ -63,7 +63,7 @@ const recentMillis = 5_000;
  * write, because it may have become safe between its last sample and the operator's poll.
  * @param size the number of members before each departure, in order.
  */
-export function wrongDepartures(
+export function findUnsafeDepartures(
   all: readonly Departure[],
   samples: readonly HealthSample[],
   size: readonly number[],
@@ -72,20 +72,22 @@ export function wrongDepartures(
     const earlier = all.slice(0, index);
     const before = earlier.at(-1);
     const step = `${pods.join(", ")} at ${new Date(at).toISOString()}`;
-    const heard = samples
+    const recentSamples = samples
       .filter(({ answeredAt }) => answeredAt <= at && answeredAt > at - recentMillis)
       .filter((sample) => !earlier.some((departure) => hasLeft(sample, departure)));
-    const asked = [...new Set(heard.map(({ uid }) => uid))];
-    const unsafe = asked.filter((uid) => {
-      const last = heard.findLast((sample) => sample.uid === uid);
+    const respondingUids = [...new Set(recentSamples.map(({ uid }) => uid))];
+    const unsafe = respondingUids.filter((uid) => {
+      const last = recentSamples.findLast((sample) => sample.uid === uid);
       const next = samples.find((sample) => sample.uid === uid && sample.askedAt >= at);
       return last?.safe === false && next?.safe !== true;
     });
     return [
       ...(pods.length > 1 ? [`${step}: ${pods.length} at once`] : []),
       ...(before && (before.goneAt ?? Number.POSITIVE_INFINITY) > at ? [`${step}: ${before.pods[0]} was there`] : []),
-      ...(asked.length < (size[index] ?? 0) ? [`${step}: only ${asked.length} of ${size[index]} members heard`] : []),
-      ...unsafe.map((uid) => `${step}: ${heard.find((sample) => sample.uid === uid)?.pod} said unsafe`),
+      ...(respondingUids.length < (size[index] ?? 0)
+        ? [`${step}: only ${respondingUids.length} of ${size[index]} members heard`]
+        : []),
+      ...unsafe.map((uid) => `${step}: ${recentSamples.find((sample) => sample.uid === uid)?.pod} said unsafe`),
     ];
   });
 }
@@ -97,7 +99,7 @@ const hasLeft = ({ pod, answeredAt }: HealthSample, { pods, goneAt = 0 }: Depart
  * Returns one message for each time that a member's view shrank by more than one between two of its samples.
  * @param all the departures. A member that is leaving sees all others disappear at once, so its samples are ignored.
  */
-export function goneTogether(samples: readonly HealthSample[], all: readonly Departure[]): string[] {
+export function findSimultaneousDepartures(samples: readonly HealthSample[], all: readonly Departure[]): string[] {
   const leaves = ({ pod, answeredAt }: HealthSample) =>
     all.some(({ pods, at, goneAt = 0 }) => pods.includes(pod) && answeredAt >= at && answeredAt <= goneAt);
   const last = new Map<string, HealthSample>();

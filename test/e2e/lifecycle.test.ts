@@ -1,14 +1,14 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { annotation, label } from "../../src/api/names.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, label } from "../../src/api/jetcluster/names.ts";
 import { up } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
-import { requestsOf } from "./api-requests.ts";
+import { readAuditedRequests } from "./api-requests.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";
-import { engineImages, testedEngines } from "./engines.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
 import { sampleHealth } from "./health-sampler.ts";
-import { condition, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
-import { departures, goneTogether, wrongDepartures } from "./leaving.ts";
+import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
+import { findSimultaneousDepartures, findUnsafeDepartures, readDepartures } from "./leaving.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
 /**
@@ -37,7 +37,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
 
   /** Lossless restart is disabled, because the acceptances that a full stop then requires are part of these tests. */
   const spec = (replicas: number, more: Partial<JetClusterSpecInput> = {}): JetClusterSpecInput => ({
-    ...throwAway,
+    ...disposableSpec,
     losslessRestart: { mode: "Disabled" },
     replicas,
     version,
@@ -54,7 +54,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
   };
 
   beforeAll(async () => {
-    await engineImages(version);
+    await importEngineImage(version);
     cluster = testedCluster(namespace, "orders");
     await cluster.remove();
   });
@@ -68,7 +68,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
   });
 
   /** Waits until `status.blockedBy` has an entry for this check, and returns the entry. */
-  async function heldUpBy(check: string) {
+  async function waitForBlocker(check: string) {
     const found = ({ status }: JetCluster) => status?.blockedBy?.find((reason) => reason.check === check);
     const held = await cluster.waitFor(check, (now) => found(now) !== undefined, 120_000);
     return found(held)!;
@@ -102,13 +102,13 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
   }
 
   /** Runs the command in a remedy, as a user would. */
-  async function follow(remedy: string): Promise<void> {
+  async function runRemedy(remedy: string): Promise<void> {
     const [, words = ""] = /kubectl (annotate .*)$/.exec(remedy) ?? [];
     await cluster.kubectl(...words.split(" "));
   }
 
   /** Expects each pattern to match the events that `kubectl describe` prints. Columns are separated by ` | `. */
-  async function expectTold(...lines: readonly RegExp[]): Promise<void> {
+  async function expectEvents(...lines: readonly RegExp[]): Promise<void> {
     const text = await cluster.kubectl("describe", "jetcluster", "orders");
     const events = text.slice(text.indexOf("\nEvents:")).replace(/ {2,}/g, " | ");
     for (const line of lines) expect(events).toMatch(line);
@@ -134,10 +134,10 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
       await health.stop();
     }
     const samples = await health.stop();
-    const left = departures(operator.user, cluster, since);
+    const left = readDepartures(operator.user, cluster, since);
     expect(left.map((each) => each.pods)).toEqual([["orders-4"], ["orders-3"]]);
-    expect(wrongDepartures(left, samples, [5, 4])).toEqual([]);
-    expect(goneTogether(samples, left)).toEqual([]);
+    expect(findUnsafeDepartures(left, samples, [5, 4])).toEqual([]);
+    expect(findSimultaneousDepartures(samples, left)).toEqual([]);
     const stayed = ["orders-0", "orders-1", "orders-2"];
     for (const pod of stayed) {
       const seen = await membershipLog(pod);
@@ -145,7 +145,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
       // The master's log shows that each member requested its shutdown and left before the next one did.
       if (pod === first) expect(seen.join(" "), pod).toMatch(/5 leaves 4 leaves 3 /);
     }
-    await expectTold(
+    await expectEvents(
       /Normal \| ScalingDown \|.*\b5\b.*\b3\b.*\b4\b/,
       /Normal \| ScalingDown \|.*\b4\b.*\b3\b.*\b3\b/,
       /Normal \| ScaledDown \|.*\b3\b/,
@@ -157,19 +157,21 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
 
   test("only updates the status of a paused cluster, and reports a PASSIVE state set by the user once it is unpaused", async () => {
     await annotate(annotation.paused, "true");
-    await heldUpBy("Paused");
+    await waitForBlocker("Paused");
     const since = Date.now();
     await cluster.apply(spec(3));
     await setClusterState("passive");
     await cluster.waitFor("PASSIVE in status", ({ status }) => status?.clusterState === "PASSIVE", 120_000);
-    const written = requestsOf(operator.user, since).filter(({ verb }) => !["get", "list", "watch"].includes(verb));
+    const written = readAuditedRequests(operator.user, since).filter(
+      ({ verb }) => !["get", "list", "watch"].includes(verb),
+    );
     expect(written.map(({ resource }) => resource).filter((resource) => resource !== "leases")).toEqual(
       expect.arrayContaining(["jetclusters/status"]),
     );
     const besides = ["leases", "events", "jetclusters/status"];
     expect(written.filter(({ resource }) => !besides.includes(resource))).toEqual([]);
     await cluster.kubectl("annotate", "jetcluster", "orders", `${annotation.paused}-`);
-    const { observed, remedy } = await heldUpBy("ForeignClusterState");
+    const { observed, remedy } = await waitForBlocker("ForeignClusterState");
     expect(observed).toContain("PASSIVE");
     expect(remedy).toContain("change-state");
     await new Promise((resolve) => setTimeout(resolve, 5_000));
@@ -182,8 +184,8 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     const back = Date.now();
     await setClusterState("active");
     await cluster.ready(3);
-    expect(departures(operator.user, cluster, since).filter(({ at }) => at < back)).toEqual([]);
-    await expectTold(/Warning \| Paused \|.*jet-operator\.io\/paused/, /Warning \| ForeignClusterState \|.*PASSIVE/);
+    expect(readDepartures(operator.user, cluster, since).filter(({ at }) => at < back)).toEqual([]);
+    await expectEvents(/Warning \| Paused \|.*jet-operator\.io\/paused/, /Warning \| ForeignClusterState \|.*PASSIVE/);
     await job?.goesOn();
   });
 
@@ -207,13 +209,13 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     } finally {
       await health.stop();
     }
-    const left = departures(operator.user, cluster, since);
+    const left = readDepartures(operator.user, cluster, since);
     expect(left.map((each) => each.pods[0]).sort()).toEqual(["orders-0", "orders-1", "orders-2"]);
     expect(left.at(-1)?.pods).toEqual([last]);
-    expect(wrongDepartures(left, await health.stop(), [3, 3, 3])).toEqual([]);
+    expect(findUnsafeDepartures(left, await health.stop(), [3, 3, 3])).toEqual([]);
     expect((await pods()).filter((uid) => before.includes(uid))).toEqual([]);
     await job?.goesOn();
-    await expectTold(
+    await expectEvents(
       /Normal \| WriteTemplate \|/,
       /Normal \| SuspendJob \|.* counter \(/,
       /Normal \| MemberReplaced \|.* orders-\d/,
@@ -224,8 +226,8 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
 
   test("loses only one non-master pod to a bad image, reports the cause, and recovers when the spec is reverted", async () => {
     await cluster.apply(spec(3));
-    const lead = await master();
-    expect(lead).not.toBe("orders-0");
+    const masterPod = await master();
+    expect(masterPod).not.toBe("orders-0");
     const since = Date.now();
     const repository = "registry.invalid/none";
     await cluster.apply(spec(3, { image: { repository } }));
@@ -238,24 +240,24 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
       const { reason, message = "" } = condition(now, "JobsHealthy") ?? {};
       return reason === "JobsNotRunning" && /counter \(.*\b3\b/.test(message);
     });
-    const [first, ...others] = departures(operator.user, cluster, since);
+    const [first, ...others] = readDepartures(operator.user, cluster, since);
     expect(others).toEqual([]);
-    expect(first?.pods).not.toEqual([lead]);
+    expect(first?.pods).not.toEqual([masterPod]);
     await cluster.apply(spec(3));
     await cluster.ready(3);
-    const again = departures(operator.user, cluster, since);
+    const again = readDepartures(operator.user, cluster, since);
     expect(again.map((each) => each.pods)).toEqual([first?.pods, first?.pods]);
     await job?.goesOn();
   });
 
   test("refuses a scale-down that would strand a protected job, and reports the job and the remedy", async () => {
     await cluster.apply(spec(1));
-    const { observed, remedy } = await heldUpBy("JobsWouldStrand");
+    const { observed, remedy } = await waitForBlocker("JobsWouldStrand");
     expect(observed).toMatch(/counter \(.*\) .*\b3\b/);
     expect(remedy).toMatch(/\b3\b/);
     expect(remedy.includes("quorumRefresh")).toBe(refreshesQuorum);
     expect(await replicas()).toBe(3);
-    await expectTold(/Warning \| JobsWouldStrand \|.*counter \(.*\) .*\b3\b/);
+    await expectEvents(/Warning \| JobsWouldStrand \|.*counter \(.*\) .*\b3\b/);
     await cluster.apply(spec(3));
     await cluster.ready(3);
     await job?.goesOn();
@@ -268,13 +270,13 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     const lost = await cluster.waitFor("StateLost", (now) => condition(now, "StateLost")?.status === "True");
     expect(condition(lost, "JobsHealthy")).toMatchObject({ status: "False", reason: "StateLost" });
     expect(condition(lost, "JobsHealthy")?.message).toContain("counter");
-    const { remedy } = await heldUpBy("StateLost");
+    const { remedy } = await waitForBlocker("StateLost");
     expect(condition(await cluster.read(), "Ready")?.status).not.toBe("True");
-    await follow(remedy);
-    const well = await cluster.ready(3);
-    expect(condition(well, "StateLost")?.status).toBe("False");
-    expect(well.status?.jobs ?? []).toEqual([]);
-    await expectTold(/Warning \| StateLost \|.* counter/);
+    await runRemedy(remedy);
+    const recovered = await cluster.ready(3);
+    expect(condition(recovered, "StateLost")?.status).toBe("False");
+    expect(recovered.status?.jobs ?? []).toEqual([]);
+    await expectEvents(/Warning \| StateLost \|.* counter/);
   });
 
   // For other engine versions, the scale-down test above checks that the remedy does not offer quorumRefresh.
@@ -289,9 +291,9 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
       } finally {
         await health.stop();
       }
-      const left = departures(operator.user, cluster, since);
+      const left = readDepartures(operator.user, cluster, since);
       expect(left.map((each) => each.pods)).toEqual([["orders-2"], ["orders-1"]]);
-      expect(wrongDepartures(left, await health.stop(), [3, 2])).toEqual([]);
+      expect(findUnsafeDepartures(left, await health.stop(), [3, 2])).toEqual([]);
       await cluster.waitFor("the job to run", ({ status }) =>
         Boolean(
           status?.jobs?.some((each) => each.name === "counter" && each.status === "RUNNING" && each.quorum === 1),
@@ -300,7 +302,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
       await job.goesOn();
       await job.stop();
       job = undefined;
-      await expectTold(
+      await expectEvents(
         /Normal \| SetJobProtection \|.*counter \(.*\boff\b/,
         /Normal \| SetJobProtection \|.*counter \(.*\bon\b/,
         /Normal \| ScaledDown \|.*\b1\b/,
@@ -313,9 +315,9 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     await cluster.ready(1);
     const before = await pods();
     await annotate(annotation.restartAt, "two");
-    const { remedy } = await heldUpBy("NotLossless");
+    const { remedy } = await waitForBlocker("NotLossless");
     expect(await pods()).toEqual(before);
-    await follow(remedy);
+    await runRemedy(remedy);
     await until(
       "another pod",
       async () => {
@@ -324,8 +326,8 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
       },
       { timeoutMillis: 300_000 },
     );
-    const well = await cluster.ready(1);
-    expect(condition(well, "StateLost")?.status).toBe("False");
-    await expectTold(/Warning \| NotLossless \|.*losslessRestart\.mode/, /Normal \| Stopping \|/);
+    const recovered = await cluster.ready(1);
+    expect(condition(recovered, "StateLost")?.status).toBe("False");
+    await expectEvents(/Warning \| NotLossless \|.*losslessRestart\.mode/, /Normal \| Stopping \|/);
   });
 });

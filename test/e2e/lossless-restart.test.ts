@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
-import { type Ledger, readLedger } from "../../src/core/ledger.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
+import { type Ledger, readLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { restartComponent } from "../cluster/components.ts";
 import { watch } from "../cluster/kube-watch.ts";
@@ -31,7 +31,7 @@ const spec: JetClusterSpecInput = {
   resources: { requests: { cpu: "20m", memory: "64Mi" }, limits: { memory: "200Mi" } },
 };
 const minutes = (count: number) => count * 60_000;
-const soon = { timeoutMillis: minutes(2), everyMillis: 300 };
+const waitOptions = { timeoutMillis: minutes(2), everyMillis: 300 };
 
 let cluster: TestedCluster;
 let operator: OperatorProcess | undefined;
@@ -69,38 +69,38 @@ async function ledger(): Promise<Ledger | undefined> {
 }
 
 /** Returns a sorted list with `name uid volume` for every PVC. */
-async function claims(): Promise<string[]> {
+async function listPvcs(): Promise<string[]> {
   const columns = "custom-columns=NAME:.metadata.name,UID:.metadata.uid,VOLUME:.spec.volumeName";
   const lines = await cluster.kubectl("get", "persistentvolumeclaims", "--no-headers", "-o", columns);
   return lines.split("\n").filter(Boolean).sort();
 }
 
-async function who() {
+async function readIdentity() {
   const views = await Promise.all(ordinals.map((ordinal) => cluster.view(podName(ordinal))));
   const { clusterId } = await fake().facts(podName(0));
-  return { members: views[0]!.uuids, clusterId, claims: await claims() };
+  return { members: views[0]!.uuids, clusterId, claims: await listPvcs() };
 }
 
-async function theJob(): Promise<Job> {
+async function readJob(): Promise<Job> {
   const [job] = await fake().jobs(podName(0));
   return job!;
 }
 
 /** Waits until the job is running and has then saved a snapshot with a higher count. */
-async function jobGoesOn(): Promise<Job> {
+async function waitForJobProgress(): Promise<Job> {
   const running = await until(
     "the job to run",
-    async () => ((await theJob()).status === "RUNNING" ? theJob() : undefined),
-    soon,
+    async () => ((await readJob()).status === "RUNNING" ? readJob() : undefined),
+    waitOptions,
   );
   const before = running.snapshot?.value ?? 0;
   return until(
     "the job to count on",
     async () => {
-      const now = await theJob();
+      const now = await readJob();
       return now.status === "RUNNING" && (now.snapshot?.value ?? 0) > before ? now : undefined;
     },
-    soon,
+    waitOptions,
   );
 }
 
@@ -108,7 +108,7 @@ async function jobGoesOn(): Promise<Job> {
  * Expects that nothing was lost or repeated: there is one execution for each start, and each one resumed where the
  * previous one ended.
  */
-function expectOnce(job: Job, executions: number): void {
+function expectExactlyOnce(job: Job, executions: number): void {
   expect(job.executions.map(({ id }) => id)).toEqual(Array.from({ length: executions }, (_, index) => index + 1));
   for (const [index, execution] of job.executions.entries()) {
     expect(execution.from).toBe(index === 0 ? 0 : job.executions[index - 1]!.to);
@@ -116,19 +116,19 @@ function expectOnce(job: Job, executions: number): void {
   expect(job.resumes).toBe(0);
 }
 
-async function stopped(): Promise<void> {
+async function expectStopped(): Promise<void> {
   await cluster.waitFor(
     "the stop to end",
     ({ status }) => status?.replicas === 0 && status.operation === undefined && status.lastOperation?.kind === "Stop",
   );
   expect(await cluster.pods()).toEqual([]);
   expect(await ledger()).toMatchObject({ formedSize: size, stopped: { lossless: true } });
-  expect(await claims()).toEqual(identity.claims);
+  expect(await listPvcs()).toEqual(identity.claims);
 }
 
-async function startedAgain(): Promise<void> {
+async function expectRestarted(): Promise<void> {
   await cluster.ready(size, minutes(3));
-  expect(await who()).toEqual(identity);
+  expect(await readIdentity()).toEqual(identity);
   expect((await ledger())?.lastOperation).toMatchObject({ kind: "Start", result: "Succeeded" });
 }
 
@@ -137,20 +137,20 @@ async function startedAgain(): Promise<void> {
  * @param meanwhile runs before the new operator is started.
  * @returns the step at which the operator actually died.
  */
-async function killedAt(step: string, meanwhile?: () => Promise<void>): Promise<string | undefined> {
+async function killOperatorAt(step: string, meanwhile?: () => Promise<void>): Promise<string | undefined> {
   const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
-  const stepOf = (text: string | undefined) => {
+  const parseStep = (text: string | undefined) => {
     const reading = readLedger(text);
     return reading.kind === "ledger" ? reading.ledger.operation?.step : undefined;
   };
   let reached = false;
   const sets = watch(cluster.api, path, () => {
     if (reached) return;
-    reached = sets.items().some((set) => stepOf(set.metadata.annotations?.[annotation.ledger]) === step);
+    reached = sets.items().some((set) => parseStep(set.metadata.annotations?.[annotation.ledger]) === step);
     if (reached) void operator?.kill();
   });
   const probe = () => Promise.resolve(reached ? true : undefined);
-  await until(`step ${step}`, probe, soon).finally(() => sets.stop());
+  await until(`step ${step}`, probe, waitOptions).finally(() => sets.stop());
   await operator?.kill();
   const died = (await ledger())?.operation?.step;
   await meanwhile?.();
@@ -162,20 +162,20 @@ test("forms a cluster of three members, each with its own volume, and runs a job
   await cluster.apply(spec);
   await cluster.ready(size, minutes(3));
   await fake().submit({ name: "counter", protection: true });
-  await jobGoesOn();
-  identity = await who();
+  await waitForJobProgress();
+  identity = await readIdentity();
   expect(identity.members).toHaveLength(size);
   expect(identity.claims).toHaveLength(size);
 });
 
 test("restores the same cluster when the operator is killed at each step of a stop and a start", async () => {
   await cluster.apply({ ...spec, suspend: true });
-  const deaths = [await killedAt("Quiescing"), await killedAt("Halting")];
-  await stopped();
+  const deaths = [await killOperatorAt("Quiescing"), await killOperatorAt("Halting")];
+  await expectStopped();
   await cluster.apply(spec);
-  deaths.push(await killedAt("Joining"), await killedAt("Activating"));
-  await startedAgain();
-  expectOnce(await jobGoesOn(), 2);
+  deaths.push(await killOperatorAt("Joining"), await killOperatorAt("Activating"));
+  await expectRestarted();
+  expectExactlyOnce(await waitForJobProgress(), 2);
   expect(deaths).toEqual(["Quiescing", "Halting", "Joining", "Activating"]);
 });
 
@@ -184,10 +184,10 @@ test("restores the same members after replicas 0, despite a kubelet restart, a c
   await until(
     "the pods to be let go",
     async () => ((await ledger())?.operation?.step === "Halting" ? true : undefined),
-    soon,
+    waitOptions,
   );
   await restartComponent("kubelet");
-  await stopped();
+  await expectStopped();
   await operator?.kill();
   await cluster.kubectl("patch", "jetcluster", name, "--subresource=status", "--type=merge", "-p", '{"status":null}');
   await cluster.kubectl("delete", "statefulset", name, "--wait=true");
@@ -195,13 +195,13 @@ test("restores the same members after replicas 0, despite a kubelet restart, a c
   await cluster.waitFor("a status", ({ status }) => status?.conditions !== undefined);
   expect(await cluster.pods()).toEqual([]);
   await cluster.apply(spec);
-  await startedAgain();
-  expectOnce(await jobGoesOn(), 3);
+  await expectRestarted();
+  expectExactlyOnce(await waitForJobProgress(), 3);
 });
 
 test("blocks the start and reports a missing volume without touching the others, and starts once the volume is restored", async () => {
   await cluster.apply({ ...spec, suspend: true });
-  await stopped();
+  await expectStopped();
   const claim = `data-${podName(1)}`;
   const volume = (await cluster.kubectl("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}")).trim();
   const labels = await cluster.kubectl("get", "pvc", claim, "-o", "jsonpath={.metadata.labels}");
@@ -215,7 +215,7 @@ test("blocks the start and reports a missing volume without touching the others,
   expect(waiting.status?.blockedBy?.[0]?.observed).toContain(claim);
   expect(waiting.status?.replicas).toBe(0);
   expect(await cluster.pods()).toEqual([]);
-  expect(await claims()).toEqual(identity.claims.filter((line) => !line.startsWith(`${claim} `)));
+  expect(await listPvcs()).toEqual(identity.claims.filter((line) => !line.startsWith(`${claim} `)));
   await clusterHost.kubectl(["patch", "pv", volume, "--type=json", "-p", '[{"op":"remove","path":"/spec/claimRef"}]']);
   const restored = {
     apiVersion: "v1",
@@ -227,10 +227,10 @@ test("blocks the start and reports a missing volume without touching the others,
   await clusterHost.kubectl(["patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}']);
   await cluster.ready(size, minutes(3));
   // The PVC is new, but the volume is the same.
-  identity = { ...identity, claims: await claims() };
+  identity = { ...identity, claims: await listPvcs() };
   expect(identity.claims.map((line) => line.split(/\s+/)[2])).toContain(volume);
-  await startedAgain();
-  expectOnce(await jobGoesOn(), 4);
+  await expectRestarted();
+  expectExactlyOnce(await waitForJobProgress(), 4);
 });
 
 test("reports a stop that is blocked by a member refusing PASSIVE, and is ACTIVE with a running job after the stop is reverted", async () => {
@@ -248,19 +248,19 @@ test("reports a stop that is blocked by a member refusing PASSIVE, and is ACTIVE
   );
   await cluster.ready(size);
   expect((await cluster.read()).status?.clusterState).toBe("ACTIVE");
-  await jobGoesOn();
-  expect(await who()).toEqual(identity);
+  await waitForJobProgress();
+  expect(await readIdentity()).toEqual(identity);
   await fake().control(podName(2), { refusePassive: false });
 });
 
 test("stops a running cluster gracefully on deletion, and restores it when it is recreated with the same name", async () => {
-  const before = await theJob();
+  const before = await readJob();
   await cluster.remove(minutes(3));
-  expect(await claims()).toEqual(identity.claims);
+  expect(await listPvcs()).toEqual(identity.claims);
   // Recreate the cluster with a different size. It must still start with the members that were stopped.
   const again: JetClusterSpecInput = { ...spec, deletion: { timeoutSeconds: 30 } };
   await cluster.apply({ ...again, replicas: size + 2 });
-  const died = await killedAt("Joining", async () => {
+  const died = await killOperatorAt("Joining", async () => {
     const set = (await cluster.api.request("GET", cluster.at("apps/statefulsets", name))) as {
       spec: { replicas: number };
     };
@@ -269,14 +269,14 @@ test("stops a running cluster gracefully on deletion, and restores it when it is
   });
   expect(died).toBe("Joining");
   await cluster.ready(size, minutes(3));
-  expect(await who()).toEqual(identity);
-  const after = await jobGoesOn();
+  expect(await readIdentity()).toEqual(identity);
+  const after = await waitForJobProgress();
   expect(after.executions.length).toBe(before.executions.length + 1);
   expect(after.executions.at(-1)!.from).toBe(after.executions.at(-2)!.to);
 });
 
 test("deletes a JetCluster with a frozen engine promptly, keeps its PVCs, and restores it when it is recreated", async () => {
-  const before = await theJob();
+  const before = await readJob();
   const pods = await cluster.pods();
   expect(signalMembers(pods, "SIGSTOP")).toBe(true);
   const began = Date.now();
@@ -284,22 +284,22 @@ test("deletes a JetCluster with a frozen engine promptly, keeps its PVCs, and re
   await until(
     "the JetCluster to be gone",
     async () => ((await isGone(cluster.api, cluster.path)) ? true : undefined),
-    soon,
+    waitOptions,
   );
   // The spec's deletion timeout is 30 seconds. The limit only has to distinguish that from the grace period of eleven
   // minutes.
   expect(Date.now() - began).toBeLessThan(minutes(2));
-  expect(await claims()).toEqual(identity.claims);
+  expect(await listPvcs()).toEqual(identity.claims);
   const terminating = async () =>
     (await cluster.pods()).every(({ metadata }) => metadata.deletionTimestamp !== undefined) ? true : undefined;
-  await until("the pods to be let go", terminating, soon);
+  await until("the pods to be let go", terminating, waitOptions);
   // Kill the members as the kubelet would at the end of the grace period, eleven minutes later.
   expect(signalMembers(pods, "SIGKILL")).toBe(true);
-  await until("the pods to be gone", async () => ((await cluster.pods()).length === 0 ? true : undefined), soon);
+  await until("the pods to be gone", async () => ((await cluster.pods()).length === 0 ? true : undefined), waitOptions);
   await cluster.apply(spec);
   await cluster.ready(size, minutes(3));
-  expect(await who()).toEqual(identity);
-  const after = await jobGoesOn();
+  expect(await readIdentity()).toEqual(identity);
+  const after = await waitForJobProgress();
   // No final snapshot was possible, so the job resumed once from the last periodic snapshot.
   expect(after.executions.length).toBe(before.executions.length + 1);
   expect(after.executions.at(-1)!.from).toBeGreaterThanOrEqual(before.snapshot!.value);

@@ -5,24 +5,28 @@ import { run } from "../cluster/run.ts";
  * Lists everything on this machine that belongs to the disposable cluster with this name prefix and these address
  * ranges, as `kind: what` lines. It inspects the machine itself instead of the cluster's records.
  */
-export async function tracesOf(id: string, stateDirectory: string, ranges: readonly string[]): Promise<string[]> {
+export async function findClusterTraces(
+  id: string,
+  stateDirectory: string,
+  ranges: readonly string[],
+): Promise<string[]> {
   const named = new RegExp(`\\b${id}[0-9]?\\b`);
   const starts = ranges.map((range) => range.replace(/(\.0)*\/\d+$/, "."));
   const lines = async (...argv: string[]) => (await run(argv)).split("\n");
-  const mine = (line: string) => named.test(line) || starts.some((start) => line.includes(start));
+  const belongsToCluster = (line: string) => named.test(line) || starts.some((start) => line.includes(start));
   return [
-    ...(await lines("ip", "netns")).filter(mine).map((line) => `network namespace: ${line}`),
-    ...(await lines("ip", "-o", "link")).filter(mine).map((line) => `link: ${line}`),
-    ...(await lines("ip", "route", "show", "table", "all")).filter(mine).map((line) => `route: ${line}`),
-    ...(await lines("nft", "list", "ruleset")).filter(mine).map((line) => `packet rule: ${line}`),
+    ...(await lines("ip", "netns")).filter(belongsToCluster).map((line) => `network namespace: ${line}`),
+    ...(await lines("ip", "-o", "link")).filter(belongsToCluster).map((line) => `link: ${line}`),
+    ...(await lines("ip", "route", "show", "table", "all")).filter(belongsToCluster).map((line) => `route: ${line}`),
+    ...(await lines("nft", "list", "ruleset")).filter(belongsToCluster).map((line) => `packet rule: ${line}`),
     ...["/run/netns", "/etc/netns"].flatMap((directory) =>
       namesIn(directory)
-        .filter(mine)
+        .filter(belongsToCluster)
         .map((name) => `file: ${directory}/${name}`),
     ),
     ...namesIn("/sys/fs/cgroup").flatMap((hierarchy) =>
       namesIn(`/sys/fs/cgroup/${hierarchy}`)
-        .filter(mine)
+        .filter(belongsToCluster)
         .map((name) => `cgroup: ${hierarchy}/${name}`),
     ),
     ...processes(stateDirectory, id),

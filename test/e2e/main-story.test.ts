@@ -3,20 +3,20 @@
  * the one before.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
+import { waitForNewProgress } from "./counting-job.ts";
 import { condition, testedCluster } from "./jet-clusters.ts";
-import { smallSpec, targetOf } from "./job-cluster.ts";
+import { connectionTarget, smallSpec } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
 const version = "5.7.0";
 const cluster = testedCluster("jet-e2e-story", "orders");
-const target = targetOf(cluster, version);
+const target = connectionTarget(cluster, version);
 const stock = { entries: 1_000, length: 1_000 };
 const keys = 10;
 
@@ -54,7 +54,7 @@ test("an even number of members is rejected", async () => {
 test.each([5, 3])("scaling to %i members keeps the job's state", async (replicas) => {
   await apply({ replicas });
   await cluster.ready(replicas);
-  progress = await countsOn(reader, progress);
+  progress = await waitForNewProgress(reader, progress);
 });
 
 test("a stop leaves no member running", async () => {
@@ -67,6 +67,6 @@ test("a start restores the map and resumes the job with no update lost or repeat
   await apply({ suspend: false });
   await cluster.ready(3);
   reader = await nextReader(reader, target);
-  await countsOn(reader, progress);
+  await waitForNewProgress(reader, progress);
   expect(await reader.differing("stock", stock)).toBe(0);
 });

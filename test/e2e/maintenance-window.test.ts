@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { requestsOf } from "./api-requests.ts";
+import { readAuditedRequests } from "./api-requests.ts";
 import { newestEngine, testedEngines } from "./engines.ts";
-import { condition, startMillis, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { condition, disposableSpec, startMillis, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { operatorFor } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
 const namespace = "jet-e2e-windows";
 const [version = newestEngine] = testedEngines;
 const spec = {
-  ...{ replicas: 3, version, ...throwAway },
+  ...{ replicas: 3, version, ...disposableSpec },
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },
 };
 
@@ -45,7 +45,7 @@ test("a rollout starts when its maintenance window opens, and until then the clu
 
   const isRolledOut = ({ status }: typeof waiting) => status?.lastOperation?.kind === "Roll" && !status.operation;
   await cluster.waitFor("the members to be replaced", isRolledOut, 3 * startMillis);
-  const replaced = requestsOf(operator.user, since).filter(
+  const replaced = readAuditedRequests(operator.user, since).filter(
     (each) => each.verb === "delete" && each.resource === "pods",
   );
   expect(replaced.map(({ name }) => name).sort()).toEqual(["orders-0", "orders-1", "orders-2"]);

@@ -18,9 +18,9 @@ export function engineProcesses(pods: readonly EnginePod[], proc = "/proc"): rea
   const containers = pods.map(engineContainer);
   const found = new Map<string, number>();
   for (const pid of readdirSync(proc).filter((name) => /^\d+$/.test(name))) {
-    const groups = textOf(join(proc, pid, "cgroup"));
+    const groups = readProcFile(join(proc, pid, "cgroup"));
     const container = containers.find((id) => id !== undefined && groups.includes(id));
-    if (container !== undefined && isFirstAndAlive(textOf(join(proc, pid, "status"))))
+    if (container !== undefined && isFirstAndAlive(readProcFile(join(proc, pid, "status"))))
       found.set(container, Number(pid));
   }
   const pids = containers.flatMap((id) => found.get(id ?? "") ?? []);
@@ -34,7 +34,7 @@ export function engineProcesses(pods: readonly EnginePod[], proc = "/proc"): rea
  */
 export function signalMembers(pods: readonly EnginePod[], signal: NodeJS.Signals): boolean {
   const first = engineProcesses(pods);
-  for (const pid of first ? processesOf(pods) : []) {
+  for (const pid of first ? listContainerPids(pods) : []) {
     try {
       process.kill(pid, signal);
     } catch {
@@ -48,13 +48,13 @@ export function signalMembers(pods: readonly EnginePod[], signal: NodeJS.Signals
  * Lists the PIDs in the engine containers, with each container's first process last. When that process exits, the
  * kernel kills the others, and their PIDs may be reused.
  */
-function processesOf(pods: readonly EnginePod[]): readonly number[] {
+function listContainerPids(pods: readonly EnginePod[]): readonly number[] {
   const containers = pods.flatMap((pod) => engineContainer(pod) ?? []);
-  const isOfOne = (pid: string) => {
-    const groups = textOf(join("/proc", pid, "cgroup"));
+  const isInContainer = (pid: string) => {
+    const groups = readProcFile(join("/proc", pid, "cgroup"));
     return containers.some((id) => groups.includes(id));
   };
-  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isOfOne(name));
+  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isInContainer(name));
   return pids.map(Number).sort((a, b) => b - a);
 }
 
@@ -73,7 +73,7 @@ function isFirstAndAlive(status: string): boolean {
 }
 
 /** Returns an empty string if the process has exited. */
-function textOf(file: string): string {
+function readProcFile(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch {

@@ -1,4 +1,4 @@
-import { port } from "../../src/api/names.ts";
+import { port } from "../../src/api/jetcluster/names.ts";
 import type { KubeApi } from "../cluster/kube-watch.ts";
 
 /** One member's view of the cluster. */
@@ -21,7 +21,7 @@ interface RestMember {
  * NetworkPolicy. It does not use the operator's client, so that the two results can be compared.
  * @throws if the member does not respond.
  */
-export async function viewOf(api: KubeApi, namespace: string, pod: string): Promise<MemberView> {
+export async function readMemberView(api: KubeApi, namespace: string, pod: string): Promise<MemberView> {
   const path = `/api/v1/namespaces/${namespace}/pods/${pod}:${port.member}/proxy/hazelcast/rest/cluster`;
   const { members } = (await api.request("GET", path)) as { members: readonly RestMember[] };
   const own = members.find(({ localMember }) => localMember);

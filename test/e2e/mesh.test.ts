@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
+import { waitForProgressSince } from "./counting-job.ts";
 import { newestEngine as version } from "./engines.ts";
-import { condition, type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { condition, disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
@@ -18,7 +18,13 @@ const labels = { "jet-e2e/client": "yes" };
 const engine = { clusterName: name, address: `${name}.${namespace}.svc.cluster.local:5701` };
 const keys = 10;
 const content = { entries: 2_000, length: 100 };
-const spec: JetClusterSpecInput = { replicas: 3, version, ...archived(labels), ...throwAway, backup: { keep: 2 } };
+const spec: JetClusterSpecInput = {
+  replicas: 3,
+  version,
+  ...archiveModeSpec(labels),
+  ...disposableSpec,
+  backup: { keep: 2 },
+};
 
 let operator: Release;
 let cluster: TestedCluster;
@@ -41,11 +47,11 @@ afterAll(async () => {
   await operator.end();
 });
 
-async function nothingIsLost(): Promise<void> {
+async function expectNothingLost(): Promise<void> {
   expect(condition(await cluster.ready(3), "StateLost")?.status).not.toBe("True");
   reader = await nextReader(reader, { namespace, labels, engine });
   // Wait twice, because the map may be ahead of the last count even if the job is not running.
-  progress = await countedOn(reader, await countedOn(reader, progress));
+  progress = await waitForProgressSince(reader, await waitForProgressSince(reader, progress));
   expect(await reader.differing("kept", content)).toBe(0);
 }
 
@@ -70,7 +76,7 @@ describe("with a native sidecar", () => {
 
   test("a member is replaced", async () => {
     await replaceMember(`${name}-1`);
-    await nothingIsLost();
+    await expectNothingLost();
   });
 
   test("a backup Job completes", async () => {
@@ -83,7 +89,7 @@ describe("with a native sidecar", () => {
     await cluster.apply({ ...spec, suspend: true });
     await cluster.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
     await cluster.apply(spec);
-    await nothingIsLost();
+    await expectNothingLost();
   });
 });
 
@@ -91,13 +97,13 @@ describe("with a plain sidecar", () => {
   test("a member whose proxy starts late starts alone and then merges into the cluster", async () => {
     sidecar = { kind: "plain", startSeconds: 45 };
     await replaceMember(`${name}-2`);
-    await nothingIsLost();
+    await expectNothingLost();
     expect(await cluster.kubectl("logs", `${name}-2`, "-c", "engine")).toContain("is MERGED");
   });
 
   test("no state is lost when a member's proxy exits before the member", async () => {
     sidecar = { kind: "native", startSeconds: 0 };
     await replaceMember(`${name}-2`);
-    await nothingIsLost();
+    await expectNothingLost();
   });
 });

@@ -1,16 +1,16 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 import { read } from "../unit/docs/pages.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import { createSecrets, startBucket, type TestedBucket } from "./bucket.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
-import { engineImages, newestEngine } from "./engines.ts";
-import { condition, type TestedCluster, throwAway } from "./jet-clusters.ts";
+import { waitForNewProgress } from "./counting-job.ts";
+import { importEngineImage, newestEngine } from "./engines.ts";
+import { condition, disposableSpec, type TestedCluster } from "./jet-clusters.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
@@ -23,7 +23,7 @@ import { spareKubernetes } from "./spare-kubernetes.ts";
 const namespaces = { old: "jet-e2e-bucket-a", new: "jet-e2e-bucket-b" };
 const client = { "jet-e2e/client": "yes" };
 const keys = 10;
-const addressOf = (name: string, namespace: string) => `${name}.${namespace}.svc.cluster.local:5701`;
+const serviceAddress = (name: string, namespace: string) => `${name}.${namespace}.svc.cluster.local:5701`;
 
 let operator: Release;
 let bucket: TestedBucket;
@@ -36,17 +36,17 @@ let failed = false;
 
 const spec = (more: JetClusterSpecInput): JetClusterSpecInput => ({
   version: newestEngine,
-  ...archived(client),
-  ...throwAway,
+  ...archiveModeSpec(client),
+  ...disposableSpec,
   ...more,
 });
 
-const backingUp = (more: JetClusterSpecInput["backup"] = {}) =>
+const specWithBackup = (more: JetClusterSpecInput["backup"] = {}) =>
   spec({ replicas: 3, backup: { keep: 2, keepDays: 1, to: { s3: bucket.s3() }, ...more } });
-const readerOf = ({ name, namespace }: TestedCluster) => ({
+const readerOptions = ({ name, namespace }: TestedCluster) => ({
   namespace,
   labels: client,
-  engine: { clusterName: name, address: addressOf(name, namespace) },
+  engine: { clusterName: name, address: serviceAddress(name, namespace) },
 });
 
 /** Runs a backup Job from the CronJob, as the schedule does, and waits until it succeeds. */
@@ -57,13 +57,13 @@ async function backUp(job: string): Promise<void> {
   await until(`the backup ${job}`, isDone, { timeoutMillis: 300_000, everyMillis: 2_000 });
 }
 
-async function inBucket(): Promise<number[]> {
+async function generationsInBucket(): Promise<number[]> {
   const numbers = (await bucket.keys()).flatMap((key) => /generation-(\d+)-\w+\/./.exec(key)?.[1] ?? []);
   return [...new Set(numbers)].map(Number).sort((a, b) => a - b);
 }
 
 /** Lists the generations of the valid backups on the volume, using the pod from the example. */
-async function onVolume(): Promise<number[]> {
+async function generationsOnVolume(): Promise<number[]> {
   const { reference } = await ensureImage("operator", console.log);
   const input = read("examples/look-at-archive.yaml")
     .replace(/image: \S+/, `image: ${reference}`)
@@ -71,17 +71,17 @@ async function onVolume(): Promise<number[]> {
     .replace("[verify, /archive]", "[verify, /archive/backups]");
   await clusterHost.kubectl(["create", "-n", before.namespace, "-f", "-"], { input });
   await before.kubectl("wait", "pod/look-at-archive", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=2m");
-  const said = await before.kubectl("logs", "look-at-archive");
+  const output = await before.kubectl("logs", "look-at-archive");
   await before.kubectl("delete", "pod", "look-at-archive");
-  return [...said.matchAll(/Generation (\d+): good/g)].map(([, number]) => Number(number)).sort((a, b) => a - b);
+  return [...output.matchAll(/Generation (\d+): good/g)].map(([, number]) => Number(number)).sort((a, b) => a - b);
 }
 
 /**
  * Expects that the job resumes with no update lost or repeated, and that every write confirmed before the last backup
  * began is present.
  */
-async function expectAllBack(client: EngineClient): Promise<void> {
-  await countsOn(client, progress);
+async function expectRestored(client: EngineClient): Promise<void> {
+  await waitForNewProgress(client, progress);
   const there = new Map(await client.entries("written"));
   expect(confirmed.filter((key) => there.get(key) !== key)).toEqual([]);
 }
@@ -89,7 +89,7 @@ async function expectAllBack(client: EngineClient): Promise<void> {
 beforeAll(async () => {
   await up({}, console.log);
   operator = await installOperator({ name: "bucket", watches: Object.values(namespaces) });
-  await engineImages(newestEngine);
+  await importEngineImage(newestEngine);
   bucket = await startBucket();
   before = await cleanCluster(namespaces.old, "ledger");
   after = await cleanCluster(namespaces.new, "recovered");
@@ -115,7 +115,7 @@ test("uploads a backup to the bucket, and keeps a valid backup on the volume whe
     namespace,
     version: newestEngine,
     clusterName: name,
-    address: addressOf(name, namespace),
+    address: serviceAddress(name, namespace),
     labels: client,
   };
   await submitSampleJob(clusterHost, target, { name: "counter", keys, snapshotMillis: 1_000, protected: false });
@@ -128,7 +128,7 @@ test("uploads a backup to the bucket, and keeps a valid backup on the volume whe
     (now) => condition(now, "BackedUp")?.reason === "LastBackupFailed" && now.status?.archive !== undefined,
   );
   expect(condition(refused, "BackedUp")?.message).toMatch(/InvalidAccessKeyId|AccessDenied|credentials/);
-  await before.apply(backingUp());
+  await before.apply(specWithBackup());
   const template = "jsonpath={.spec.jobTemplate.spec.template.spec.volumes[*].secret.secretName}";
   await until(
     "the CronJob's other Secret",
@@ -173,7 +173,7 @@ test("keeps the newest of twelve backups, an hour's worth at five-minute interva
   expect(status?.archive).toMatchObject({ generation: 14, ...status?.backupInBucket });
   expect(confirmed).not.toEqual([]);
   // The backup that was recorded when the last one began is also kept. That is 12 if the operator had not seen 13 yet.
-  for (const kept of [await inBucket(), await onVolume()])
+  for (const kept of [await generationsInBucket(), await generationsOnVolume()])
     expect([
       [13, 14],
       [12, 13, 14],
@@ -181,37 +181,37 @@ test("keeps the newest of twelve backups, an hour's worth at five-minute interva
 }, 1_200_000);
 
 test("restores the newest backup with one command after all members are killed, and uploads no backup of the empty cluster", async () => {
-  const kept = await inBucket();
+  const kept = await generationsInBucket();
   await before.kubectl("delete", "pods", "-l", `jet-operator.io/cluster=${before.name}`, "--grace-period=0", "--force");
   const { status } = await before.waitFor("the loss", (now) => condition(now, "StateLost")?.status === "True");
-  const isTold = async () =>
+  const isCronJobUpdated = async () =>
     !(await before.kubectl("get", "cronjobs", "-o", "json")).includes("--cluster-id") || undefined;
-  await until("the CronJob to know of the loss", isTold, { timeoutMillis: 60_000, everyMillis: 1_000 });
+  await until("the CronJob to know of the loss", isCronJobUpdated, { timeoutMillis: 60_000, everyMillis: 1_000 });
   await backUp("of-nothing");
-  expect(await inBucket()).toEqual(kept);
-  const asked = status?.blockedBy?.find(({ check }) => check === "StateLost");
-  expect(asked?.remedy).toContain(status?.backupInBucket?.copiedSince);
-  await before.kubectl(...(asked?.command ?? "").split(" ").slice(1));
+  expect(await generationsInBucket()).toEqual(kept);
+  const blocker = status?.blockedBy?.find(({ check }) => check === "StateLost");
+  expect(blocker?.remedy).toContain(status?.backupInBucket?.copiedSince);
+  await before.kubectl(...(blocker?.command ?? "").split(" ").slice(1));
   await before.ready(3);
-  reader = await nextReader(reader, readerOf(before));
-  await expectAllBack(reader);
+  reader = await nextReader(reader, readerOptions(before));
+  await expectRestored(reader);
 }, 900_000);
 
 test("does not delay a stop for a backup, and takes the next backup after the start", async () => {
-  await before.apply(backingUp({ bytesPerSecond: "100k" }));
+  await before.apply(specWithBackup({ bytesPerSecond: "100k" }));
   await before.kubectl("create", "job", `--from=cronjob/${before.name}-backup`, "slow");
-  await before.apply({ ...backingUp(), suspend: true });
+  await before.apply({ ...specWithBackup(), suspend: true });
   const stopped = await before.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
   expect(stopped.status?.archive?.copiedSince).toBeUndefined();
   expect(stopped.status?.backupInBucket).toBeDefined();
-  await before.apply(backingUp({ schedule: "* * * * *" }));
+  await before.apply(specWithBackup({ schedule: "* * * * *" }));
   await before.ready(3);
   await before.waitFor(
     "a backup",
     (now) => now.status?.archive?.location !== undefined && condition(now, "BackedUp")?.status === "True",
   );
-  reader = await nextReader(reader, readerOf(before));
-  await expectAllBack(reader);
+  reader = await nextReader(reader, readerOptions(before));
+  await expectRestored(reader);
 }, 900_000);
 
 test("restores the backup into a new cluster with a different name, namespace and size", async () => {
@@ -223,8 +223,8 @@ test("restores the backup into a new cluster with a different name, namespace an
   await after.apply(spec({ replicas: 1, restoreFrom: { s3 } }));
   const { status } = await after.ready(1);
   expect(status?.jobs).toMatchObject([{ name: "counter", status: "RUNNING" }]);
-  reader = await nextReader(reader, readerOf(after));
-  await expectAllBack(reader);
+  reader = await nextReader(reader, readerOptions(after));
+  await expectRestored(reader);
 }, 900_000);
 
 test("restores the backup in another Kubernetes cluster that has only the bucket's objects", async () => {
@@ -238,22 +238,22 @@ test("restores the backup in another Kubernetes cluster that has only the bucket
   const cluster = await other.cleanCluster("jet-e2e-elsewhere", "moved");
   await createSecrets(cluster);
   const s3 = { ...replica.s3(), prefix: `${before.namespace}/${before.name}` };
-  await cluster.apply({ ...archived(client), replicas: 1, restoreFrom: { s3 } });
+  await cluster.apply({ ...archiveModeSpec(client), replicas: 1, restoreFrom: { s3 } });
   const { status } = await cluster.ready(1);
   expect(status).toMatchObject({ version: newestEngine, jobs: [{ name: "counter", status: "RUNNING" }] });
-  await expectAllBack(await other.nextReader(undefined, readerOf(cluster)));
+  await expectRestored(await other.nextReader(undefined, readerOptions(cluster)));
 }, 1_200_000);
 
 test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resubmitted", async () => {
   await removeWithVolumes(after);
-  await engineImages("4.5.4");
-  const ofPredecessor = await inBucket();
+  await importEngineImage("4.5.4");
+  const earlierGenerations = await generationsInBucket();
   const { name, namespace } = before;
   const old = {
     namespace,
     version: "4.5.4",
     clusterName: name,
-    address: addressOf(name, namespace),
+    address: serviceAddress(name, namespace),
     labels: client,
   } as const;
   const job = { name: "elder", map: "elder", keys, snapshotMillis: 1_000 };
@@ -268,7 +268,7 @@ test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resu
   await before.waitFor("the bucket", (now) => now.status?.archive?.location !== undefined);
   // This cluster has the same name and prefix as the first one, and its retention must not delete the first cluster's
   // backups.
-  expect(await inBucket()).toEqual([1, ...ofPredecessor]);
+  expect(await generationsInBucket()).toEqual([1, ...earlierGenerations]);
   await reader.stop();
   reader = undefined;
   await removeWithVolumes(before);
@@ -283,8 +283,8 @@ test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resu
   await after.ready(1);
   const clusterName = after.name;
   const target = { namespace: after.namespace, version: newestEngine, clusterName, labels: client } as const;
-  const address = addressOf(after.name, after.namespace);
+  const address = serviceAddress(after.name, after.namespace);
   await submitSampleJob(clusterHost, { ...target, address }, { ...job, fromState: true });
   reader = await nextReader(reader, { namespace: after.namespace, labels: client, engine: { clusterName, address } });
-  await countsOn(reader, counted, job.map);
+  await waitForNewProgress(reader, counted, job.map);
 }, 1_200_000);

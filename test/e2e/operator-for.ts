@@ -1,5 +1,5 @@
 import { up } from "../cluster/cluster.ts";
-import { type EngineVersion, engineImages } from "./engines.ts";
+import { type EngineVersion, importEngineImage } from "./engines.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import type { RunningOperator } from "./running-operator.ts";
@@ -13,7 +13,7 @@ export async function operatorFor(
   { name, version }: { readonly name: string; readonly version: EngineVersion },
 ): Promise<Release> {
   await up({}, console.log);
-  await engineImages(version);
+  await importEngineImage(version);
   return await installOperator({ name, watches: [namespace] });
 }
 

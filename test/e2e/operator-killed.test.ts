@@ -1,14 +1,14 @@
 import process from "node:process";
 import { afterAll, beforeAll, expect, onTestFailed, test } from "vitest";
-import type { JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { createRandom } from "../sim/model/random.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";
-import { engineImages, testedEngines } from "./engines.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
 import { sampleHealth } from "./health-sampler.ts";
-import { condition, startMillis, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
-import { departures, goneTogether, wrongDepartures } from "./leaving.ts";
+import { condition, disposableSpec, startMillis, type TestedCluster, testedCluster } from "./jet-clusters.ts";
+import { findSimultaneousDepartures, findUnsafeDepartures, readDepartures } from "./leaving.ts";
 import { type OperatorProcess, startOperatorProcess } from "./operator-process.ts";
 import { applyDefinitions, restrictedNamespace } from "./operator-release.ts";
 
@@ -29,7 +29,7 @@ let operator: OperatorProcess | undefined;
 let job: CountingJob | undefined;
 
 const spec = (more: Partial<JetClusterSpecInput> = {}): JetClusterSpecInput => ({
-  ...throwAway,
+  ...disposableSpec,
   replicas: 3,
   version,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
@@ -54,7 +54,7 @@ const edits: readonly (() => Promise<unknown>)[] = [
 
 beforeAll(async () => {
   await up({}, console.log);
-  await engineImages(version);
+  await importEngineImage(version);
   await restrictedNamespace(namespace);
   await applyDefinitions();
   cluster = testedCluster(namespace, "orders");
@@ -92,13 +92,13 @@ test(`killed ${kills} times in a script of edits, the operator leaves what it wo
   expect(condition(end, "StateLost")?.status).toBe("False");
   expect(end.status).toMatchObject({ replicas: 3, updatedMembers: 3, quorum: { base: 3, needed: 2, live: 3 } });
   expect(await template()).toEqual(before);
-  const left = departures(user, cluster, since);
+  const left = readDepartures(user, cluster, since);
   // The scale-down from five members comes before any rolling update, because size changes have priority.
   expect(left.slice(0, 2).map(({ pods }) => pods)).toEqual([["orders-4"], ["orders-3"]]);
   const sizes = left.map((_, index) => Math.max(5 - index, 3));
-  expect(wrongDepartures(left, samples, sizes)).toEqual([]);
+  expect(findUnsafeDepartures(left, samples, sizes)).toEqual([]);
   expect(left.length).toBeGreaterThanOrEqual(2 + 3);
-  expect(goneTogether(samples, left)).toEqual([]);
+  expect(findSimultaneousDepartures(samples, left)).toEqual([]);
 }, 2_400_000);
 
 /**

@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { join } from "node:path";
 import process from "node:process";
 import { userKubeconfig } from "../cluster/certificates.ts";
-import { Hopeless, until } from "../cluster/run.ts";
+import { PermanentFailure, until } from "../cluster/run.ts";
 
 const sources = join(import.meta.dirname, "../../src/main.ts");
-const leadMillis = 240_000;
+const leaderTimeoutMillis = 240_000;
 /** The number of log characters that are kept. */
 const logLength = 10_000;
 
@@ -24,7 +24,7 @@ interface OperatorCommand {
 }
 
 /** This is more than the number of times that an overloaded machine lets the lease expire during a long test. */
-const mostRestarts = 20;
+const maxRestarts = 20;
 
 /**
  * Runs the operator from source for one namespace, as the API server user `user` with full permissions. The lease is
@@ -51,11 +51,11 @@ export async function startOperatorProcess(
   const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
   const supervised = supervise({ ...command, argv: [...command.argv, ...flags] });
   const isLeading = () => {
-    if (supervised.givenUp) throw new Hopeless("it ends again and again");
+    if (supervised.givenUp) throw new PermanentFailure("it ends again and again");
     return Promise.resolve(supervised.log().includes(" identity=") ? true : undefined);
   };
   try {
-    await until("the operator to lead", isLeading, { timeoutMillis: leadMillis });
+    await until("the operator to lead", isLeading, { timeoutMillis: leaderTimeoutMillis });
   } catch (error) {
     await supervised.kill();
     throw new Error(`${String(error)}\n${supervised.log()}`, { cause: error });
@@ -67,11 +67,11 @@ function supervise({
   argv: [program = "", ...args],
   env,
 }: OperatorCommand): OperatorProcess & { readonly givenUp: boolean } {
-  let said = "";
-  let wanted = true;
+  let logTail = "";
+  let shouldRun = true;
   let restarts = 0;
-  const hear = (text: string) => {
-    said = `${said}${text}`.slice(-logLength);
+  const appendLog = (text: string) => {
+    logTail = `${logTail}${text}`.slice(-logLength);
   };
   const start = () => {
     // In its own session, the process gets its own share of CPU time from the kernel instead of sharing one with all
@@ -81,11 +81,11 @@ function supervise({
       stdio: ["ignore", "ignore", "pipe"],
       detached: true,
     });
-    child.stderr.setEncoding("utf8").on("data", hear);
+    child.stderr.setEncoding("utf8").on("data", appendLog);
     child.once("exit", (code, signal) => {
-      if (!wanted || restarts === mostRestarts) return;
+      if (!shouldRun || restarts === maxRestarts) return;
       restarts += 1;
-      hear(`the operator ended with ${code ?? signal} and is started again\n`);
+      appendLog(`the operator ended with ${code ?? signal} and is started again\n`);
       running = start();
     });
     return child;
@@ -95,16 +95,16 @@ function supervise({
   process.once("exit", endWithTests);
   return {
     async kill() {
-      wanted = false;
+      shouldRun = false;
       process.off("exit", endWithTests);
       if (running.exitCode !== null || running.signalCode !== null) return;
       const ended = once(running, "exit");
       running.kill("SIGKILL");
       await ended;
     },
-    log: () => said,
+    log: () => logTail,
     get givenUp() {
-      return restarts === mostRestarts;
+      return restarts === maxRestarts;
     },
   };
 }

@@ -3,7 +3,7 @@ import { chart, helm } from "../cluster/helm.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
-import { jetClustersServed } from "../integration/api/served.ts";
+import { waitForJetClusterApi } from "../integration/api/served.ts";
 import { type Manifest, objectsIn } from "../unit/chart/manifests.ts";
 import { type RunningOperator, runningOperator } from "./running-operator.ts";
 
@@ -58,7 +58,7 @@ export async function installOperator(options: ReleaseOptions): Promise<Release>
   const scope =
     watches.length === 0 ? [] : [`--set=scope.namespaces={${watches.join(",")}}`, "--set=rbac.aggregate=false"];
   const settings = [`--set=fullnameOverride=${name}`, ...image, ...scope];
-  const release = releaseOf({ name, namespace, watches, settings, values });
+  const release = releaseHandle({ name, namespace, watches, settings, values });
   await uninstallAll(name);
   await release.install();
   return release;
@@ -81,7 +81,7 @@ export async function uninstallAll(name: string): Promise<void> {
 }
 
 /** Returns a handle on a release that exists or is about to be installed. */
-export function releaseOf({ name, namespace, watches, settings, values }: KnownRelease): Release {
+export function releaseHandle({ name, namespace, watches, settings, values }: KnownRelease): Release {
   const run = (command: readonly string[], extra: readonly string[] = []) =>
     helm([...command, `--namespace=${namespace}`, ...extra], clusterHost.kubeconfigPath);
   const operator = runningOperator(connect(clusterHost.kubeconfigPath), namespace, name);
@@ -136,7 +136,7 @@ export async function updateDefinitions(): Promise<void> {
 /** Applies the CRDs for an operator that is not installed by the chart. Resolves when JetClusters can be created. */
 export async function applyDefinitions(): Promise<void> {
   await clusterHost.kubectl(["apply", "--server-side", "--force-conflicts", "-f", `${chart}/crds`]);
-  await jetClustersServed(clusterHost.kubectl);
+  await waitForJetClusterApi(clusterHost.kubectl);
 }
 
 /**
@@ -162,21 +162,21 @@ export async function removeWithClusters(namespace: string): Promise<void> {
 async function removeClusters(namespace: string): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/apis/jet-operator.io/v1beta1/namespaces/${namespace}/jetclusters`;
-  if (!(await ifThere(api.request("GET", path)))) return;
+  if (!(await succeedsUnlessMissing(api.request("GET", path)))) return;
   const { items } = (await api.request("GET", path)) as { items: { metadata: { name: string } }[] };
   for (const { metadata } of items) {
     await api.request("DELETE", `${path}/${metadata.name}`);
     const body = { metadata: { finalizers: null } };
-    await ifThere(api.request("PATCH", `${path}/${metadata.name}`, body, "application/merge-patch+json"));
+    await succeedsUnlessMissing(api.request("PATCH", `${path}/${metadata.name}`, body, "application/merge-patch+json"));
   }
 }
 
 async function removeNamespace(name: string): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/api/v1/namespaces/${name}`;
-  if (!(await ifThere(api.request("DELETE", path)))) return;
+  if (!(await succeedsUnlessMissing(api.request("DELETE", path)))) return;
   await killPods(api, path);
-  const gone = async () => ((await ifThere(api.request("GET", path))) ? undefined : true);
+  const gone = async () => ((await succeedsUnlessMissing(api.request("GET", path))) ? undefined : true);
   await until(`namespace ${name} to be gone`, gone, { timeoutMillis: 300_000, everyMillis: 1_000 });
 }
 
@@ -184,14 +184,14 @@ async function removeNamespace(name: string): Promise<void> {
 async function killPods(api: KubeApi, namespacePath: string): Promise<void> {
   const { items } = (await api.request("GET", `${namespacePath}/pods`)) as { items: { metadata: { name: string } }[] };
   for (const { metadata } of items) {
-    await ifThere(api.request("DELETE", `${namespacePath}/pods/${metadata.name}?gracePeriodSeconds=1`));
+    await succeedsUnlessMissing(api.request("DELETE", `${namespacePath}/pods/${metadata.name}?gracePeriodSeconds=1`));
   }
 }
 
 /** Returns false if the request fails with 404. */
-async function ifThere(answer: Promise<unknown>): Promise<boolean> {
+async function succeedsUnlessMissing(response: Promise<unknown>): Promise<boolean> {
   try {
-    await answer;
+    await response;
     return true;
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return false;

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { OutsideHost } from "../cluster/outside.ts";
-import { Hopeless, until } from "../cluster/run.ts";
+import { PermanentFailure, until } from "../cluster/run.ts";
 import { mavenArtifact } from "../images/maven.ts";
 import { newestEngine } from "./engines.ts";
 
@@ -53,10 +53,10 @@ function startWriter(host: OutsideHost, argv: readonly string[]): Writer {
   }
   return {
     async goesOn() {
-      const wanted = written + 30;
+      const targetCount = written + 30;
       const hasWritten = async () => {
-        if (child.exitCode !== null) throw new Hopeless(`${argv[0]} ended after ${written} writes:\n${log}`);
-        if (written < wanted) throw new Error(`${written} writes:\n${log}`);
+        if (child.exitCode !== null) throw new PermanentFailure(`${argv[0]} ended after ${written} writes:\n${log}`);
+        if (written < targetCount) throw new Error(`${written} writes:\n${log}`);
         return true;
       };
       await until(`${argv[0]} to write`, hasWritten, { timeoutMillis: 180_000 });

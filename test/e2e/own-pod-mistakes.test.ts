@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";
 import { newestEngine as version } from "./engines.ts";
 import { jarsImage, serveJars } from "./jar-sources.ts";
 import { type TestedCluster, testedCluster } from "./jet-clusters.ts";
-import { obstacleNaming, podUids, smallSpec, targetOf } from "./job-cluster.ts";
+import { connectionTarget, podUids, smallSpec, waitForBlockerContaining } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -26,7 +26,7 @@ beforeAll(async () => {
   await serveJars(cluster);
   await cluster.kubectl("create", "secret", "generic", "warehouse", `--from-literal=password=${canary}`);
   await cluster.ready(3);
-  job = await startCountingJob(targetOf(cluster, version), { name: "count" });
+  job = await startCountingJob(connectionTarget(cluster, version), { name: "count" });
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
 afterAll(() => operator?.end());
@@ -75,7 +75,7 @@ const mistakes: readonly (readonly [
 test.each(mistakes)("%s", async (_, edit, named, remedy, replaced) => {
   const before = await podUids(cluster);
   await cluster.apply({ ...smallSpec(version), ...edit });
-  expect((await obstacleNaming(cluster, named)).remedy).toContain(remedy);
+  expect((await waitForBlockerContaining(cluster, named)).remedy).toContain(remedy);
   expect(await cluster.kubectl("get", "jetclusters,pods,events", "-o=json")).not.toContain(canary);
   if (edit.podTemplate) {
     const joined = (state: { state: string }) => state.state === "Joined";

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import * as firstRelease from "../fixtures/planners/f63df2d.mjs";
 import { naming } from "../naming.ts";
 import { nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";
 import { testedEngines } from "./engines.ts";
-import { createFactStore, fact, factMap, factStoreClasses } from "./fact-store.ts";
+import { createFactStore, factMap, factStoreClasses, readMemberFact } from "./fact-store.ts";
 import { jarKinds, jarsImage, serveJars } from "./jar-sources.ts";
 import { condition, type TestedCluster, testedCluster } from "./jet-clusters.ts";
-import { plannedFor, podUids, runCommandOf, smallSpec, targetOf } from "./job-cluster.ts";
+import { connectionTarget, plannedStepReasons, podUids, runSuggestedCommand, smallSpec } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import { operatorImage, type Release } from "./operator-release.ts";
 
@@ -81,7 +81,7 @@ beforeAll(async () => {
     "--from-literal=HZ_CLUSTERNAME=other",
   );
   await cluster.ready(3);
-  job = await startCountingJob(targetOf(cluster, version), { name: "count" });
+  job = await startCountingJob(connectionTarget(cluster, version), { name: "count" });
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
 afterAll(() => operator?.end());
@@ -98,14 +98,14 @@ test("applies all changes in one rolling update as the plan predicted, and the j
     },
   };
   expect(await ledgerForFirstRelease()).toBe("ledger");
-  const told = await plannedFor(cluster, spec);
-  expect(told.filter((reason) => ["MemberReplaced", "Stopping"].includes(reason))).toEqual(
+  const plannedReasons = await plannedStepReasons(cluster, spec);
+  expect(plannedReasons.filter((reason) => ["MemberReplaced", "Stopping"].includes(reason))).toEqual(
     Array(3).fill("MemberReplaced"),
   );
   await cluster.apply(spec);
   expect((await cluster.ready(3)).status?.lastOperation).toMatchObject({ kind: "Roll", result: "Succeeded" });
   await job.goesOn();
-  client = await nextReader(undefined, targetOf(cluster, version));
+  client = await nextReader(undefined, connectionTarget(cluster, version));
 });
 
 test("marks the ledger as too new for an older operator, which would remove these settings", async () => {
@@ -113,16 +113,16 @@ test("marks the ledger as too new for an older operator, which would remove thes
 });
 
 test.each(jarKinds)("the MapStore from a ConfigMap finds the jar from the %s", async (kind) => {
-  expect(await fact(client, "resource", `${kind}.txt`)).toBe(`from ${kind}`);
+  expect(await readMemberFact(client, "resource", `${kind}.txt`)).toBe(`from ${kind}`);
 });
 
 test("gives members the settings of the pod template, except variables that override the spec", async () => {
-  expect(await fact(client, "file", "/shared/init")).toBe("prepared");
-  expect(await fact(client, "file", "/shared/sidecar")).toBe("beside");
-  expect(await fact(client, "file", "/etc/hosts")).toContain("warehouse");
-  expect(await fact(client, "file", "/etc/resolv.conf")).toContain("ndots:2");
-  expect(await fact(client, "variable", "REGION")).toBe("north");
-  expect(await fact(client, "variable", "HZ_CLUSTERNAME")).toBeNull();
+  expect(await readMemberFact(client, "file", "/shared/init")).toBe("prepared");
+  expect(await readMemberFact(client, "file", "/shared/sidecar")).toBe("beside");
+  expect(await readMemberFact(client, "file", "/etc/hosts")).toContain("warehouse");
+  expect(await readMemberFact(client, "file", "/etc/resolv.conf")).toContain("ndots:2");
+  expect(await readMemberFact(client, "variable", "REGION")).toBe("north");
+  expect(await readMemberFact(client, "variable", "HZ_CLUSTERNAME")).toBeNull();
   const [pod] = await cluster.pods();
   expect(pod).toMatchObject({ metadata: { labels: { team: "shop" } }, spec: { terminationGracePeriodSeconds: 180 } });
   expect(pod?.spec.containers[0]).toMatchObject({
@@ -132,7 +132,7 @@ test("gives members the settings of the pod template, except variables that over
 });
 
 test("passes the password to the MapStore unchanged, and leaks it to no object, event or log", async () => {
-  expect(await fact(client, "property", "login")).toBe(`shop:${password}`);
+  expect(await readMemberFact(client, "property", "login")).toBe(`shop:${password}`);
   const logs = await cluster.kubectl("logs", "-l=team=shop", "--all-containers", "--tail=-1");
   expect(logs).toContain("login=shop:***");
   const objects = await cluster.kubectl("get", "jetclusters,configmaps,statefulsets,pods,events", "-o=json");
@@ -154,9 +154,9 @@ test("reports a changed Secret with the command that rolls it out to the members
   const { message } = condition(changed, "SecretsCurrent")!;
   expect(message).toEqual(naming("warehouse-password"));
   expect(await podUids(cluster)).toEqual(before);
-  await runCommandOf(message);
+  await runSuggestedCommand(message);
   await cluster.waitFor("the rollout", ({ status }) => status?.operation?.kind === "Roll");
   expect(condition(await cluster.ready(3), "SecretsCurrent")?.status).toBe("True");
-  expect(await fact(client, "property", "login")).toBe("shop:another one");
+  expect(await readMemberFact(client, "property", "login")).toBe("shop:another one");
   await job.goesOn();
 });

@@ -11,9 +11,9 @@ import { packNpmPackage } from "../../scripts/release/npm-package.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { binary } from "../cluster/control-plane.ts";
 import { run } from "../cluster/run.ts";
-import { jetClustersServed } from "../integration/api/served.ts";
-import { engineImages, newestEngine } from "./engines.ts";
-import { testedCluster, throwAway } from "./jet-clusters.ts";
+import { waitForJetClusterApi } from "../integration/api/served.ts";
+import { importEngineImage, newestEngine } from "./engines.ts";
+import { disposableSpec, testedCluster } from "./jet-clusters.ts";
 import { startOperatorProcess } from "./operator-process.ts";
 
 const repository = join(import.meta.dirname, "../..");
@@ -23,7 +23,7 @@ let work: string;
 beforeAll(async () => {
   work = mkdtempSync(join(tmpdir(), "packages-"));
   await up({}, console.log);
-  await engineImages(newestEngine);
+  await importEngineImage(newestEngine);
 });
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
@@ -71,7 +71,7 @@ describe.each([
       ["kubectl", "apply", "--server-side", "--force-conflicts", "-f", "node_modules/jet-operator/crds"],
       shell,
     );
-    await jetClustersServed(clusterHost.kubectl);
+    await waitForJetClusterApi(clusterHost.kubectl);
     await clusterHost.kubectl(["create", "namespace", namespace]);
     const command = { argv: ["jet-operator"], env: shell.env };
     const operator = await startOperatorProcess(`from-${from}`, namespace, { "archive-image": "none/none:1" }, command);
@@ -80,7 +80,7 @@ describe.each([
     try {
       // The operator runs outside the pod network here, so a NetworkPolicy would keep it out.
       await cluster.apply({
-        ...throwAway,
+        ...disposableSpec,
         replicas: 1,
         losslessRestart: { mode: "Disabled" },
         network: { policy: "None" },

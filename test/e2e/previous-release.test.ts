@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { nextReader } from "./archived-clusters.ts";
 import { createSecrets, startBucket, type TestedBucket } from "./bucket.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
+import { waitForNewProgress } from "./counting-job.ts";
 import { newestEngine } from "./engines.ts";
 import { type TestedCluster, testedCluster } from "./jet-clusters.ts";
-import { podUids, smallSpec, targetOf } from "./job-cluster.ts";
+import { connectionTarget, podUids, smallSpec } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 import { switchToCurrent, switchToRelease } from "./released-chart.ts";
@@ -34,7 +34,7 @@ let progress: JobProgress;
 
 async function connectTo(cluster: TestedCluster): Promise<EngineClient> {
   await cluster.ready(1);
-  client = await nextReader(client, targetOf(cluster, newestEngine));
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
   return client;
 }
 
@@ -47,7 +47,7 @@ beforeAll(async () => {
   const backup = { to: { s3: bucket.s3() } };
   await stopped.apply(spec({ backup }));
   const writer = await connectTo(stopped);
-  await submitSampleJob(clusterHost, targetOf(stopped, newestEngine), {
+  await submitSampleJob(clusterHost, connectionTarget(stopped, newestEngine), {
     name: "count",
     keys: 10,
     snapshotMillis: 1_000,
@@ -83,7 +83,7 @@ test("a cluster that the previous release stopped starts from its archive, with 
   const reader = await connectTo(stopped);
   expect(await reader.differing("orders", content)).toBe(0);
   expect((await reader.everythingHeld()).contents.queue).toHaveLength(100);
-  await countsOn(reader, progress);
+  await waitForNewProgress(reader, progress);
   expect((await stopped.read()).status?.pendingTemplate).toBeUndefined();
   await stopped.remove();
 });
@@ -92,7 +92,7 @@ test("a new cluster starts from the backup that the previous release uploaded", 
   await recovered.apply(spec({ restoreFrom: { s3: { ...bucket.s3(), prefix: `${namespace}/stopped` } } }));
   const reader = await connectTo(recovered);
   expect(await reader.differing("orders", content)).toBe(0);
-  await countsOn(reader, progress);
+  await waitForNewProgress(reader, progress);
 });
 
 test("the member that ran during the upgrade still has not restarted", async () => {

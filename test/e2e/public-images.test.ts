@@ -1,13 +1,13 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { memoryLimitVariable } from "../../src/core/desired/heap.ts";
-import { passwdPart } from "../../src/core/desired/passwd.ts";
-import { ownedFieldsDiffer } from "../../src/kube/owned-fields.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { memoryLimitVariable } from "../../src/jetcluster/core/desired/pod/heap.ts";
+import { passwdPart } from "../../src/jetcluster/core/desired/pod/passwd.ts";
+import { ownedFieldsDiffer } from "../../src/kube/client/owned-fields.ts";
 import { desiredContext } from "../unit/core/desired/desired-fixture.ts";
 import { serveJars } from "./jar-sources.ts";
-import { type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
-import { obstacleNaming } from "./job-cluster.ts";
+import { disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
+import { waitForBlockerContaining } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -32,7 +32,7 @@ beforeAll(async () => {
     metadata: { name: "memory" },
     spec: { limits: [{ type: "Container", default: { memory: "500Mi" }, defaultRequest: { memory: "300Mi" } }] },
   });
-  spec = { ...throwAway, version, replicas: 1, losslessRestart: { mode: "Disabled" }, classPath: [url] };
+  spec = { ...disposableSpec, version, replicas: 1, losslessRestart: { mode: "Disabled" }, classPath: [url] };
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
 afterAll(() => operator?.end());
@@ -41,7 +41,7 @@ test("the status of a member that cannot start has the cause, and neither the tr
   // With licenseKeySecretRef, the cluster would need an Enterprise image.
   const containers = [{ name: "engine", envFrom: [{ secretRef: { name: "license" } }] }];
   await cluster.apply({ ...spec, jvm: { options: ["-XX:+NoSuchOption"] }, podTemplate: { spec: { containers } } });
-  const { observed } = await obstacleNaming(cluster, "exit code 1");
+  const { observed } = await waitForBlockerContaining(cluster, "exit code 1");
   expect(observed).toContain("exit code 1: Unrecognized VM option 'NoSuchOption'");
   const objects = await cluster.kubectl("get", "jetclusters,pods,events", "-o=json");
   expect(objects).not.toContain(licenseKey);

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { run, until } from "../cluster/run.ts";
-import { engineImages } from "./engines.ts";
-import { condition, startMillis, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { importEngineImage } from "./engines.ts";
+import { condition, disposableSpec, startMillis, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
 /**
@@ -16,28 +16,28 @@ const namespaces = { quota: "jet-e2e-quota", others: "jet-e2e-refused" };
 const storageClass = "jet-e2e-missing";
 const version = "5.7.0";
 const resources = { requests: { cpu: "50m", memory: "200Mi" }, limits: { memory: "400Mi" } };
-const single = { ...throwAway, replicas: 1, backupCount: 0, version, resources };
+const single = { ...disposableSpec, replicas: 1, backupCount: 0, version, resources };
 
 let operator: Release | undefined;
 let image: string;
-const crowded = testedCluster(namespaces.quota, "crowded");
-const homeless = testedCluster(namespaces.others, "homeless");
-const diskless = testedCluster(namespaces.others, "diskless");
+const overQuota = testedCluster(namespaces.quota, "crowded");
+const unschedulable = testedCluster(namespaces.others, "homeless");
+const withoutVolume = testedCluster(namespaces.others, "diskless");
 
 beforeAll(async () => {
   await up({}, console.log);
-  image = await engineImages(version);
+  image = await importEngineImage(version);
   operator = await installOperator({ name: "refused", watches: Object.values(namespaces) });
-  for (const cluster of [crowded, homeless, diskless]) await cluster.remove();
+  for (const cluster of [overQuota, unschedulable, withoutVolume]) await cluster.remove();
   await removeVolume();
   await setQuota({ services: "1", pods: "1" });
-  await crowded.apply({ ...throwAway, replicas: 3, version, resources });
-  await homeless.apply({ ...single, resources: { requests: { memory: "900Gi" }, limits: { memory: "900Gi" } } });
-  await diskless.apply(await onMissingClass());
+  await overQuota.apply({ ...disposableSpec, replicas: 3, version, resources });
+  await unschedulable.apply({ ...single, resources: { requests: { memory: "900Gi" }, limits: { memory: "900Gi" } } });
+  await withoutVolume.apply(await specWithMissingStorageClass());
 });
 afterAll(async () => {
-  await crowded.kubectl("delete", "resourcequota", "few", "--ignore-not-found");
-  for (const cluster of [crowded, homeless, diskless]) await cluster.remove();
+  await overQuota.kubectl("delete", "resourcequota", "few", "--ignore-not-found");
+  for (const cluster of [overQuota, unschedulable, withoutVolume]) await cluster.remove();
   await operator?.end();
   await removeVolume();
 });
@@ -48,9 +48,9 @@ async function setQuota(hard: Readonly<Record<string, string>>): Promise<void> {
   await clusterHost.kubectl(["apply", "-n", namespaces.quota, "-f", "-"], { input });
 }
 
-async function onMissingClass(): Promise<JetClusterSpecInput> {
-  await diskless.kubectl("delete", "secret", "license", "--ignore-not-found");
-  await diskless.kubectl("create", "secret", "generic", "license", "--from-literal=key=none");
+async function specWithMissingStorageClass(): Promise<JetClusterSpecInput> {
+  await withoutVolume.kubectl("delete", "secret", "license", "--ignore-not-found");
+  await withoutVolume.kubectl("create", "secret", "generic", "license", "--from-literal=key=none");
   return {
     ...single,
     image: { repository: image.replace(/:[^:/]*$/, "") },
@@ -82,44 +82,56 @@ async function makeVolume(): Promise<void> {
 }
 
 async function removeVolume(): Promise<void> {
-  await diskless.kubectl("delete", "pvc", "data-diskless-0", "--ignore-not-found");
+  await withoutVolume.kubectl("delete", "pvc", "data-diskless-0", "--ignore-not-found");
   await clusterHost.kubectl(["delete", "pv", storageClass, "--ignore-not-found"]);
 }
 
-const blocks = ({ status }: JetCluster, check: string, said: RegExp): BlockedBy | undefined =>
-  status?.blockedBy?.find((by) => by.check === check && said.test(by.observed));
+const findBlocker = ({ status }: JetCluster, check: string, pattern: RegExp): BlockedBy | undefined =>
+  status?.blockedBy?.find((blocker) => blocker.check === check && pattern.test(blocker.observed));
 
 /** Waits until `status.blockedBy` has a matching entry, and returns the entry. */
-async function named(cluster: TestedCluster, check: string, said: RegExp): Promise<BlockedBy> {
-  const seen = await cluster.waitFor(`${check} with ${said}`, (now) => blocks(now, check, said) !== undefined, 180_000);
-  return blocks(seen, check, said)!;
+async function waitForBlocker(cluster: TestedCluster, check: string, pattern: RegExp): Promise<BlockedBy> {
+  const seen = await cluster.waitFor(
+    `${check} with ${pattern}`,
+    (now) => findBlocker(now, check, pattern) !== undefined,
+    180_000,
+  );
+  return findBlocker(seen, check, pattern)!;
 }
 
 test("reports a child object that a quota rejects, and creates no pod without it", async () => {
-  const by = await named(crowded, "ChildRefused", /Service\/crowded\S*: .*exceeded quota: few/);
-  expect(by.remedy).toContain("ResourceQuota");
-  const now = await crowded.read();
+  const blocker = await waitForBlocker(overQuota, "ChildRefused", /Service\/crowded\S*: .*exceeded quota: few/);
+  expect(blocker.remedy).toContain("ResourceQuota");
+  const now = await overQuota.read();
   expect(condition(now, "Ready")).toMatchObject({ status: "False", reason: "ChildRefused" });
   expect(condition(now, "Stalled")).toMatchObject({ status: "True", reason: "ChildRefused" });
-  expect(await crowded.kubectl("get", "statefulsets,pods", "-o", "name")).toBe("");
+  expect(await overQuota.kubectl("get", "statefulsets,pods", "-o", "name")).toBe("");
   await setQuota({ services: "5", pods: "1" });
 });
 
 test("reports the scheduler's message for each reason that makes a pod unschedulable", async () => {
-  const room = await named(homeless, "PodsNotReady", /homeless-0: Unschedulable: .*Insufficient memory/);
-  expect(room.remedy).toContain("spec.resources");
-  await homeless.apply({ ...single, scheduling: { nodeSelector: { "jet-e2e/none": "yes" } } });
-  const label = await named(homeless, "PodsNotReady", /homeless-0: Unschedulable: .*node affinity\/selector/);
+  const memoryBlocker = await waitForBlocker(
+    unschedulable,
+    "PodsNotReady",
+    /homeless-0: Unschedulable: .*Insufficient memory/,
+  );
+  expect(memoryBlocker.remedy).toContain("spec.resources");
+  await unschedulable.apply({ ...single, scheduling: { nodeSelector: { "jet-e2e/none": "yes" } } });
+  const label = await waitForBlocker(
+    unschedulable,
+    "PodsNotReady",
+    /homeless-0: Unschedulable: .*node affinity\/selector/,
+  );
   expect(label.remedy).toContain("spec.scheduling");
 });
 
 test("reports an OOM-killed member with its memory limit instead of waiting silently", async () => {
-  await homeless.apply({
+  await unschedulable.apply({
     ...single,
     resources: { requests: { cpu: "50m", memory: "50Mi" }, limits: { memory: "90Mi" } },
   });
-  const by = await named(homeless, "PodsNotReady", /homeless-0: .*90Mi.*OOMKilled/);
-  expect(by.remedy).toContain("spec.resources.limits.memory");
+  const blocker = await waitForBlocker(unschedulable, "PodsNotReady", /homeless-0: .*90Mi.*OOMKilled/);
+  expect(blocker.remedy).toContain("spec.resources.limits.memory");
 });
 
 const eviction = { "eviction-policy": "LRU", "max-size-policy": "PER_NODEE" };
@@ -131,46 +143,50 @@ test.each<[string, JetClusterSpecInput, RegExp]>([
     /: PER_NODEE is not a valid enum value; .*map\/stock\/eviction\/max-size-policy/,
   ],
 ])("reports the original error for a setting that %s rejects", async (_, setting, words) => {
-  await homeless.apply({ ...single, ...setting });
-  const by = await named(homeless, "PodsNotReady", words);
-  expect(by.observed).toMatch(/homeless-0: .*\b\d: /);
-  expect(by.remedy).toContain("spec.config");
-  expect(by.command).toBe(`kubectl edit jetcluster -n ${namespaces.others} homeless`);
+  await unschedulable.apply({ ...single, ...setting });
+  const blocker = await waitForBlocker(unschedulable, "PodsNotReady", words);
+  expect(blocker.observed).toMatch(/homeless-0: .*\b\d: /);
+  expect(blocker.remedy).toContain("spec.config");
+  expect(blocker.command).toBe(`kubectl edit jetcluster -n ${namespaces.others} homeless`);
 });
 
 test("stops reporting the setting once it is corrected", async () => {
-  await homeless.apply(single);
-  await homeless.waitFor("other pods", (now) => !blocks(now, "PodsNotReady", /NoSuchOption|PER_NODEE/));
+  await unschedulable.apply(single);
+  await unschedulable.waitFor("other pods", (now) => !findBlocker(now, "PodsNotReady", /NoSuchOption|PER_NODEE/));
 });
 
 test("reports why a PVC does not bind, and proceeds once a volume exists", async () => {
-  const by = await named(diskless, "PodsNotReady", new RegExp(`data-diskless-0\\b.*: .*${storageClass}.* not found`));
-  expect(by.observed).toMatch(/diskless-0: Unschedulable/);
-  expect(by.remedy).toContain("kubectl describe persistentvolumeclaim");
+  const blocker = await waitForBlocker(
+    withoutVolume,
+    "PodsNotReady",
+    new RegExp(`data-diskless-0\\b.*: .*${storageClass}.* not found`),
+  );
+  expect(blocker.observed).toMatch(/diskless-0: Unschedulable/);
+  expect(blocker.remedy).toContain("kubectl describe persistentvolumeclaim");
   await makeVolume();
   const bound = async () => {
-    const phase = await diskless.kubectl("get", "pvc", "data-diskless-0", "-o", "jsonpath={.status.phase}");
+    const phase = await withoutVolume.kubectl("get", "pvc", "data-diskless-0", "-o", "jsonpath={.status.phase}");
     return phase === "Bound" ? true : undefined;
   };
   await until("the claim to be bound", bound, { timeoutMillis: 180_000, everyMillis: 1_000 });
-  await diskless.waitFor(
+  await withoutVolume.waitFor(
     "nothing said of the volume",
-    (now) => !blocks(now, "PodsNotReady", /data-diskless-0|Unschedulable/),
+    (now) => !findBlocker(now, "PodsNotReady", /data-diskless-0|Unschedulable/),
   );
 });
 
 test("reports pods that a quota rejects, and forms the cluster once the quota is raised", async () => {
-  const by = await named(crowded, "PodsNotReady", /crowded-[0-2]: FailedCreate: .*exceeded quota: few/);
-  expect(by.remedy).toMatch(/ResourceQuota/);
-  expect((await crowded.pods()).length).toBe(1);
+  const blocker = await waitForBlocker(overQuota, "PodsNotReady", /crowded-[0-2]: FailedCreate: .*exceeded quota: few/);
+  expect(blocker.remedy).toMatch(/ResourceQuota/);
+  expect((await overQuota.pods()).length).toBe(1);
   await setQuota({ services: "5", pods: "5" });
   // After so many rejections, Kubernetes backs off for minutes unless the StatefulSet changes.
-  await crowded.kubectl("annotate", "statefulset", "crowded", "jet-e2e/room=yes");
-  const { status } = await crowded.ready(3, startMillis);
+  await overQuota.kubectl("annotate", "statefulset", "crowded", "jet-e2e/room=yes");
+  const { status } = await overQuota.ready(3, startMillis);
   expect(status?.blockedBy).toBeUndefined();
 });
 
 test("forms the cluster whose pod was unschedulable", async () => {
-  const { status } = await homeless.ready(1);
+  const { status } = await unschedulable.ready(1);
   expect(status?.blockedBy).toBeUndefined();
 });

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { clusterHost } from "../cluster/cluster.ts";
 import { chart, helm } from "../cluster/helm.ts";
 import { cachedImage } from "../images/image-cache.ts";
-import { releasedOperatorRecipe, releasedSources } from "../images/released-operator.ts";
+import { extractReleasedSources, releasedOperatorRecipe } from "../images/released-operator.ts";
 import { operatorImage } from "./operator-release.ts";
 
 /** A Helm release of the operator that watches one namespace. */
@@ -28,7 +28,7 @@ export async function switchToCurrent(installation: Installation): Promise<void>
 
 /** Runs `helm upgrade` to the chart and the image of an earlier commit, whose sources are unpacked into `directory`. */
 export async function switchToRelease(installation: Installation, commit: string, directory: string): Promise<void> {
-  await releasedSources(commit, directory);
+  await extractReleasedSources(commit, directory);
   const { reference, tar } = await cachedImage(releasedOperatorRecipe(commit), console.log);
   await clusterHost.importImage(tar);
   const [repository, tag] = reference.split(":");

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { up } from "../cluster/cluster.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";
-import { engineImages } from "./engines.ts";
+import { importEngineImage } from "./engines.ts";
 import { type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { helmIn, switchToCurrent, switchToRelease } from "./released-chart.ts";
@@ -42,7 +42,7 @@ const rollback = () => helmIn(installation, "rollback", name);
 
 beforeAll(async () => {
   await up({}, console.log);
-  await engineImages(version);
+  await importEngineImage(version);
   operator = await installOperator({ name, watches: [namespace] });
   await switchToRelease(installation, firstRelease, sources);
   cluster = testedCluster(namespace, "orders");

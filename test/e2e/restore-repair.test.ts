@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { shopJar } from "../integration/archive/shop-classes.ts";
 import { type UserShell, userShell } from "../integration/cli/user-shell.ts";
@@ -9,7 +9,7 @@ import { createSecrets, startBucket, type TestedBucket } from "./bucket.ts";
 import type { EngineClient } from "./clients.ts";
 import { newestEngine } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
-import { obstacleNaming, smallSpec, targetOf, warningsOf } from "./job-cluster.ts";
+import { connectionTarget, smallSpec, waitForBlockerContaining, waitForWarnings } from "./job-cluster.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -49,7 +49,7 @@ const stopped = () => cluster.waitFor("the stop", ({ status }) => status?.replic
 
 async function connected(): Promise<EngineClient> {
   await cluster.ready(1);
-  client = await nextReader(client, targetOf(cluster, newestEngine));
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
   return client;
 }
 
@@ -101,7 +101,7 @@ test("a failed backup is reported by the plugin, with a command that works, unti
 test("a stop requires an acceptance before it drops entries that a write-behind store has not written, and lists what it dropped", async () => {
   for (const map of ["queued", "loaded"]) await client?.fill(map, content);
   await apply({ suspend: true });
-  const obstacle = await obstacleNaming(cluster, "map queued has 100 entries");
+  const obstacle = await waitForBlockerContaining(cluster, "map queued has 100 entries");
   await cluster.waitFor("the question", ({ status }) => status?.blockedBy?.[0]?.check === "UnwrittenEntries");
   expect(await client?.size("queued"), obstacle.observed).toBe(100);
   await plugin("accept shop lose-data");
@@ -110,12 +110,14 @@ test("a stop requires an acceptance before it drops entries that a write-behind 
   await cluster.kubectl("delete", "pod", "shop-0", "--grace-period=1", "--ignore-not-found");
   const dropped = naming("unwritten entries/queued", "map/loaded");
   expect((await stopped()).status?.lastOperation).toMatchObject({ kind: "Stop", message: dropped });
-  expect(await warningsOf(cluster, "DataDropped")).toEqual([dropped]);
+  expect(await waitForWarnings(cluster, "DataDropped")).toEqual([dropped]);
 });
 
 test("a corrected spec repairs a failed restore without any other step", async () => {
   await apply({}, impossibleIndex);
-  expect(await obstacleNaming(cluster, "map orders cannot be restored")).toMatchObject({ check: "RestoreFailed" });
+  expect(await waitForBlockerContaining(cluster, "map orders cannot be restored")).toMatchObject({
+    check: "RestoreFailed",
+  });
   await apply({});
   expect(await (await connected()).differing("orders", content)).toBe(0);
   expect((await cluster.read()).status?.lastOperation).toMatchObject({ kind: "Start", message: naming("map/loaded") });
@@ -123,7 +125,7 @@ test("a corrected spec repairs a failed restore without any other step", async (
 
 test("the user can accept a start without a map that cannot be restored", async () => {
   await apply({}, impossibleIndex);
-  await obstacleNaming(cluster, "map orders cannot be restored");
+  await waitForBlockerContaining(cluster, "map orders cannot be restored");
   await plugin("accept shop lose-data");
   expect(await (await connected()).differing("others", content)).toBe(0);
   const message = naming("not restored", "map/orders");

@@ -52,10 +52,10 @@ export function runningOperator(
       return lines().then(String, String);
     },
     async leads() {
-      const probe = async () => (isMaster(await metrics()) ? true : undefined);
+      const probe = async () => (isLeader(await metrics()) ? true : undefined);
       await until("the operator to lead", probe, { timeoutMillis: 120_000, everyMillis: 500 });
     },
   };
 }
 
-const isMaster = (metrics: string) => /^leader_election_master_status\{[^}]*\} 1$/m.test(metrics);
+const isLeader = (metrics: string) => /^leader_election_master_status\{[^}]*\} 1$/m.test(metrics);

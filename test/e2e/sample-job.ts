@@ -3,7 +3,7 @@ import type { Progress } from "../cluster/binaries.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage, type ImageName } from "../images/images.ts";
-import { type EngineLine, sampleJobJar } from "../images/sample-job.ts";
+import { type EngineProduct, sampleJobJar } from "../images/sample-job.ts";
 import type { ClientHost, EngineClient } from "./clients.ts";
 
 /** The settings with which a user connects to the cluster. */
@@ -68,17 +68,24 @@ export async function submitSampleJob(
   progress: Progress = () => undefined,
 ): Promise<void> {
   const from = fromState ? ["-s", job.name] : [];
-  const words = ["-v", "-t", `${target.clusterName}@${target.address}`, ...from, jarPath, ...argumentsOf(job)];
-  await commandLine(host, target, { name: `submit-${job.name}`, words: ["submit", ...words] }, progress);
+  const words = ["-v", "-t", `${target.clusterName}@${target.address}`, ...from, jarPath, ...sampleJobArguments(job)];
+  await runEngineCli(host, target, { name: `submit-${job.name}`, words: ["submit", ...words] }, progress);
 }
 
 /**
  * Submits the sample job with a command from `status.jobsToSubmit`, in which JAR stands for the jar and its arguments.
  * @throws as `submitSampleJob` does.
  */
-export async function submitAsTold(host: ClientHost, target: JobTarget, told: string, job: SampleJob): Promise<void> {
-  const [, ...words] = told.split(" ").flatMap((word) => (word === "JAR" ? [jarPath, ...argumentsOf(job)] : [word]));
-  await commandLine(host, target, { name: `submit-${job.name}`, words }, () => undefined);
+export async function submitWithStatusCommand(
+  host: ClientHost,
+  target: JobTarget,
+  statusCommand: string,
+  job: SampleJob,
+): Promise<void> {
+  const [, ...words] = statusCommand
+    .split(" ")
+    .flatMap((word) => (word === "JAR" ? [jarPath, ...sampleJobArguments(job)] : [word]));
+  await runEngineCli(host, target, { name: `submit-${job.name}`, words }, () => undefined);
 }
 
 /**
@@ -87,10 +94,10 @@ export async function submitAsTold(host: ClientHost, target: JobTarget, told: st
  */
 export async function suspendJob(host: ClientHost, target: JobTarget, job: string): Promise<void> {
   const words = ["suspend", "-t", `${target.clusterName}@${target.address}`, job];
-  await commandLine(host, target, { name: `suspend-${job}`, words }, () => undefined);
+  await runEngineCli(host, target, { name: `suspend-${job}`, words }, () => undefined);
 }
 
-async function commandLine(
+async function runEngineCli(
   host: ClientHost,
   target: JobTarget,
   { name, words }: { readonly name: string; readonly words: readonly string[] },
@@ -98,14 +105,14 @@ async function commandLine(
 ): Promise<void> {
   const api = connect(host.kubeconfigPath);
   const base = `/api/v1/namespaces/${target.namespace}`;
-  const command = [lineOf(target) === "platform" ? "hz-cli" : "jet", ...words];
+  const command = [engineFamily(target) === "platform" ? "hz-cli" : "jet", ...words];
   const pod = await jarPod(host, target, { name, command }, progress);
   try {
     await api.request("POST", `${base}/pods`, pod);
-    await until(`the pod ${name} to end`, () => ended(api, `${base}/pods/${name}`), {
+    await until(`the pod ${name} to end`, () => terminalPhase(api, `${base}/pods/${name}`), {
       timeoutMillis: commandMillis,
       everyMillis: 500,
-    }).then((phase) => succeeded(api, `${base}/pods/${name}`, phase));
+    }).then((phase) => assertSucceeded(api, `${base}/pods/${name}`, phase));
   } finally {
     await removeJarPod(host, target.namespace, name);
   }
@@ -127,13 +134,13 @@ export const jarPath = "/job/sample-job.jar";
 export async function jarPod(host: ClientHost, target: JobTarget, { name, command }: JarPod, progress: Progress) {
   const image = await ensureImage(imageNames[target.version], progress);
   await host.importImage(image.tar);
-  const jar = readFileSync(await sampleJobJar(lineOf(target), progress)).toString("base64");
+  const jar = readFileSync(await sampleJobJar(engineFamily(target), progress)).toString("base64");
   const configMaps = `/api/v1/namespaces/${target.namespace}/configmaps`;
   await connect(host.kubeconfigPath).request("POST", configMaps, {
     metadata: { name },
     binaryData: { [jarFile]: jar },
   });
-  return podFor(name, image.reference, command, target);
+  return jarPodManifest(name, image.reference, command, target);
 }
 
 export async function removeJarPod(host: ClientHost, namespace: string, name: string): Promise<void> {
@@ -149,19 +156,19 @@ const imageNames: Record<JobTarget["version"], ImageName> = {
 
 const jarFile = "sample-job.jar";
 
-export const lineOf = ({ version }: JobTarget): EngineLine => (version.startsWith("5.") ? "platform" : "jet");
+export const engineFamily = ({ version }: JobTarget): EngineProduct => (version.startsWith("5.") ? "platform" : "jet");
 
 /** Formats the fields as command-line arguments for the job. */
-export function argumentsOf(job: SampleJob): string[] {
+export function sampleJobArguments(job: SampleJob): string[] {
   return Object.entries(job).map(([field, value]) => `${field}=${value}`);
 }
 
-async function ended(api: KubeApi, path: string): Promise<string | undefined> {
+async function terminalPhase(api: KubeApi, path: string): Promise<string | undefined> {
   const { status } = (await api.request("GET", path)) as { status: { phase?: string } };
   return status.phase === "Succeeded" || status.phase === "Failed" ? status.phase : undefined;
 }
 
-async function succeeded(api: KubeApi, path: string, phase: string): Promise<void> {
+async function assertSucceeded(api: KubeApi, path: string, phase: string): Promise<void> {
   if (phase === "Succeeded") return;
   const log = String(await api.request("GET", `${path}/log?tailLines=60`));
   throw new Error(`the engine's command line failed: ${log.trim()}`);
@@ -175,7 +182,7 @@ async function remove(api: KubeApi, path: string): Promise<void> {
   }
 }
 
-function podFor(name: string, image: string, command: readonly string[], target: JobTarget) {
+function jarPodManifest(name: string, image: string, command: readonly string[], target: JobTarget) {
   return {
     metadata: { name, labels: target.labels ?? {} },
     spec: {
@@ -224,11 +231,11 @@ function podFor(name: string, image: string, command: readonly string[], target:
  * @throws Error if a value was not written by the sample job.
  */
 async function readProgress(client: EngineClient, map = "out"): Promise<JobProgress | undefined> {
-  return progressOf((await client.entries(map)).map(([, value]) => value));
+  return computeJobProgress((await client.entries(map)).map(([, value]) => value));
 }
 
 /** Computes the progress from the map's values, which have the form `n:count:ok|BAD:origin`. */
-export function progressOf(values: readonly unknown[]): JobProgress | undefined {
+export function computeJobProgress(values: readonly unknown[]): JobProgress | undefined {
   if (values.length === 0) return undefined;
   const entries = values.map(parseEntry);
   const origin = Math.max(...entries.map((entry) => entry.origin));
@@ -255,14 +262,14 @@ function parseEntry(value: unknown): { number: number; ok: boolean; origin: numb
  */
 export async function waitForCount(
   client: EngineClient,
-  wanted: { readonly count: number; readonly keys: number; readonly map?: string; readonly timeoutMillis: number },
+  expected: { readonly count: number; readonly keys: number; readonly map?: string; readonly timeoutMillis: number },
 ): Promise<JobProgress> {
   return until(
-    `the job to count ${wanted.count}`,
+    `the job to count ${expected.count}`,
     async () => {
-      const now = await readProgress(client, wanted.map);
-      return now && now.count >= wanted.count && now.keys >= wanted.keys ? now : undefined;
+      const now = await readProgress(client, expected.map);
+      return now && now.count >= expected.count && now.keys >= expected.keys ? now : undefined;
     },
-    { timeoutMillis: wanted.timeoutMillis, everyMillis: 500 },
+    { timeoutMillis: expected.timeoutMillis, everyMillis: 500 },
   );
 }

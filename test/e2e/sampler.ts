@@ -1,5 +1,5 @@
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import { until } from "../cluster/run.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 
@@ -66,7 +66,7 @@ export function sample(cluster: TestedCluster, size: number): Sampler {
   };
   const running = Promise.all([
     repeat(async (at) => void samples.status.push(await takeSample(cluster, at))),
-    repeat(async (at) => void samples.views.push({ at, whole: await isWhole(cluster, size) })),
+    repeat(async (at) => void samples.views.push({ at, whole: await hasCompleteView(cluster, size) })),
   ]);
   running.catch(() => undefined);
   return {
@@ -84,7 +84,7 @@ export function sample(cluster: TestedCluster, size: number): Sampler {
 }
 
 async function takeSample(cluster: TestedCluster, at: number): Promise<Sample> {
-  const endpoints = await endpointsOf(cluster);
+  const endpoints = await readEndpoints(cluster);
   const [jetCluster, pods, formed] = await Promise.all([
     cluster.api.request("GET", cluster.path) as Promise<JetCluster>,
     cluster.pods(),
@@ -104,7 +104,7 @@ async function takeSample(cluster: TestedCluster, at: number): Promise<Sample> {
   };
 }
 
-async function endpointsOf({ api, namespace, name }: TestedCluster): Promise<string[]> {
+async function readEndpoints({ api, namespace, name }: TestedCluster): Promise<string[]> {
   const selector = encodeURIComponent(`kubernetes.io/service-name=${name}`);
   const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=${selector}`;
   const { items } = (await api.request("GET", path)) as {
@@ -121,13 +121,13 @@ async function isFormed({ api, at, name }: TestedCluster): Promise<boolean> {
   return ledger !== undefined && (JSON.parse(ledger) as { formedSize?: number }).formedSize !== undefined;
 }
 
-const answerMillis = 3_000;
+const responseTimeoutMillis = 3_000;
 
-async function isWhole(cluster: TestedCluster, size: number): Promise<boolean> {
+async function hasCompleteView(cluster: TestedCluster, size: number): Promise<boolean> {
   const pods = await cluster.pods();
   const hosts = pods.map((pod) => pod.status.podIP ?? "").sort();
   if (pods.length !== size || hosts.includes("")) return false;
-  const views = await Promise.all(pods.map((pod) => soon(cluster.view(pod.metadata.name))));
+  const views = await Promise.all(pods.map((pod) => withResponseTimeout(cluster.view(pod.metadata.name))));
   return views.every((view) => view?.hosts.join() === hosts.join());
 }
 
@@ -135,7 +135,7 @@ async function isWhole(cluster: TestedCluster, size: number): Promise<boolean> {
  * Returns undefined if the request fails or takes too long. The API server's proxy waits a long time for a pod that no
  * longer exists.
  */
-function soon<T>(answer: Promise<T>): Promise<T | undefined> {
-  const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), answerMillis).unref());
-  return Promise.race([answer.catch(() => undefined), late]);
+function withResponseTimeout<T>(response: Promise<T>): Promise<T | undefined> {
+  const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), responseTimeoutMillis).unref());
+  return Promise.race([response.catch(() => undefined), late]);
 }

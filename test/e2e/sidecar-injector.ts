@@ -5,8 +5,8 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { V1Container, V1Pod } from "@kubernetes/client-node";
-import { label, managedBy } from "../../src/api/names.ts";
-import { createAuthority } from "../cluster/authority.ts";
+import { label, managedBy } from "../../src/api/jetcluster/names.ts";
+import { createCertificateAuthority } from "../cluster/authority.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { addresses, stateDirectory } from "../cluster/paths.ts";
 import { ensureImage } from "../images/images.ts";
@@ -29,15 +29,20 @@ export interface Sidecar {
 export async function injectSidecars(namespace: string, sidecar: () => Sidecar): Promise<() => Promise<void>> {
   const image = await ensureImage("mesh-proxy", console.log);
   await clusterHost.importImage(image.tar);
-  const authority = await createAuthority(join(stateDirectory, "injector"));
-  await authority.issue({ name: "injector", subject: "/CN=injector", alternatives: [`IP:${addresses.host}`] });
-  const read = (file: string) => readFileSync(authority.path(file));
-  const server = createServer({ cert: read("injector.crt"), key: read("injector.key") }, async (question, answer) => {
-    const { request, ...review } = (await json(question)) as { request: { uid: string; object: V1Pod } };
-    const patch = Buffer.from(JSON.stringify(patchOf(request.object, image.reference, sidecar()))).toString("base64");
-    const response = { uid: request.uid, allowed: true, patchType: "JSONPatch", patch };
-    answer.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
-  });
+  const ca = await createCertificateAuthority(join(stateDirectory, "injector"));
+  await ca.issue({ name: "injector", subject: "/CN=injector", alternatives: [`IP:${addresses.host}`] });
+  const read = (file: string) => readFileSync(ca.path(file));
+  const server = createServer(
+    { cert: read("injector.crt"), key: read("injector.key") },
+    async (httpRequest, httpResponse) => {
+      const { request, ...review } = (await json(httpRequest)) as { request: { uid: string; object: V1Pod } };
+      const patch = Buffer.from(JSON.stringify(injectionPatch(request.object, image.reference, sidecar()))).toString(
+        "base64",
+      );
+      const response = { uid: request.uid, allowed: true, patchType: "JSONPatch", patch };
+      httpResponse.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
+    },
+  );
   await once(server.listen(0, addresses.host), "listening");
   const url = `https://${addresses.host}:${(server.address() as AddressInfo).port}/`;
   const input = JSON.stringify(webhook(namespace, { url, caBundle: read("ca.crt").toString("base64") }));
@@ -50,7 +55,7 @@ export async function injectSidecars(namespace: string, sidecar: () => Sidecar):
   };
 }
 
-function patchOf({ spec }: V1Pod, image: string, { kind, startSeconds }: Sidecar) {
+function injectionPatch({ spec }: V1Pod, image: string, { kind, startSeconds }: Sidecar) {
   const redirect: V1Container = {
     ...{ name: "mesh-init", image, command: ["nft", "-f", "/redirection.nft"] },
     securityContext: { runAsUser: 0, runAsNonRoot: false, capabilities: { add: ["NET_ADMIN"] } },

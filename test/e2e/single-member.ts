@@ -38,14 +38,14 @@ export async function startSingleMember(host: ClientHost, version: JobTarget["ve
     await api.request("DELETE", `/api/v1/namespaces/${namespace}`);
   };
   try {
-    await until("the service account", () => api.request("GET", path("serviceaccounts/default")), aWhile);
+    await until("the service account", () => api.request("GET", path("serviceaccounts/default")), waitOptions);
     await api.request("POST", path("configmaps"), {
       metadata: { name: "engine" },
       data: { "hazelcast.yaml": config(version) },
     });
     await api.request("POST", path("services"), service);
     await api.request("POST", path("pods"), pod(image.reference, version));
-    const address = await until("the engine's pod", () => runningAddress(api, path("pods/engine")), aWhile);
+    const address = await until("the engine's pod", () => runningAddress(api, path("pods/engine")), waitOptions);
     const target = { namespace, version, clusterName, address: `engine.${namespace}.svc.cluster.local:5701` };
     return { api, namespace, address, target, stop };
   } catch (error) {
@@ -54,7 +54,7 @@ export async function startSingleMember(host: ClientHost, version: JobTarget["ve
   }
 }
 
-const aWhile = { timeoutMillis: 180_000, everyMillis: 500 };
+const waitOptions = { timeoutMillis: 180_000, everyMillis: 500 };
 const restricted = {
   "pod-security.kubernetes.io/enforce": "restricted",
   "pod-security.kubernetes.io/enforce-version": "latest",

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
-import { label } from "../../src/api/names.ts";
+import { label } from "../../src/api/jetcluster/names.ts";
 import { until } from "../cluster/run.ts";
 import { testedEngines } from "./engines.ts";
-import { testedCluster, throwAway } from "./jet-clusters.ts";
+import { disposableSpec, testedCluster } from "./jet-clusters.ts";
 import { operatorFor } from "./operator-for.ts";
 
 const namespace = "jet-e2e-slow";
@@ -14,20 +14,20 @@ test.each(testedEngines)(
     onTestFinished(() => operator.end(), 600_000);
     const cluster = testedCluster(namespace, "slow");
     await cluster.apply({
-      ...throwAway,
+      ...disposableSpec,
       replicas: 3,
       version,
       losslessRestart: { mode: "Disabled" },
       resources: { requests: { cpu: "20m", memory: "300Mi" }, limits: { cpu: "100m", memory: "400Mi" } },
     });
-    const ofEachMember = (field: string) =>
+    const readContainerField = (field: string) =>
       cluster.kubectl(
         ...["get", "pods", "--selector", `${label.cluster}=slow`],
         ...["-o", `jsonpath={.items[*].status.containerStatuses[*].${field}}`],
       );
-    const allReady = async () => ((await ofEachMember("ready")) === "true true true" ? true : undefined);
+    const allReady = async () => ((await readContainerField("ready")) === "true true true" ? true : undefined);
     await until("all members to be ready", allReady, { timeoutMillis: 1_200_000, everyMillis: 2_000 });
-    expect(await ofEachMember("restartCount")).toBe("0 0 0");
+    expect(await readContainerField("restartCount")).toBe("0 0 0");
   },
   1_800_000,
 );

@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { JetCluster, JetClusterStatus } from "../../src/api/jet-cluster.ts";
-import { annotation, port } from "../../src/api/names.ts";
+import type { JetCluster, JetClusterStatus } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, port } from "../../src/api/jetcluster/names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { restartComponent } from "../cluster/components.ts";
 import { watch } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
-import { requestsOf } from "./api-requests.ts";
-import { engineImages, newestEngine, testedEngines } from "./engines.ts";
-import { holdings } from "./holdings.ts";
-import { condition, isGone, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { readAuditedRequests } from "./api-requests.ts";
+import { importEngineImage, newestEngine, testedEngines } from "./engines.ts";
+import { runHoldingsProgram } from "./holdings.ts";
+import { condition, disposableSpec, isGone, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { type EnginePod, signalMembers } from "./member-processes.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 
@@ -33,7 +33,7 @@ let westPod: string;
 
 beforeAll(async () => {
   await up({}, console.log);
-  await engineImages(version);
+  await importEngineImage(version);
   operator = await installOperator(release);
   [east, west] = namespaces.map((namespace) => testedCluster(namespace, "twin")) as [TestedCluster, TestedCluster];
   for (const each of [east, west]) await each.remove();
@@ -52,7 +52,7 @@ interface Meta {
   readonly spec: { readonly replicas?: number };
 }
 
-const uidsOf = async (cluster: TestedCluster) => (await cluster.pods()).map(({ metadata }) => metadata.uid);
+const podUids = async (cluster: TestedCluster) => (await cluster.pods()).map(({ metadata }) => metadata.uid);
 const read = async (collection: string, name: string) =>
   (await east.api.request("GET", east.at(collection, name))) as Meta;
 
@@ -68,7 +68,7 @@ test("two clusters of the same name in two namespaces form side by side, each wi
  * Manual edits to objects that the operator owns: the collection, the name, the JSON path that must be reverted, and
  * the new value.
  */
-const foreignEdits = [
+const manualEdits = [
   ["services", "twin", "/spec/selector", { app: "somebody-elses" }],
   ["services", "twin-members", "/spec/publishNotReadyAddresses", false],
   ["networking.k8s.io/networkpolicies", "twin", "/spec/ingress", [{}]],
@@ -76,15 +76,15 @@ const foreignEdits = [
   ["configmaps", "twin-config", "/data/hazelcast.yaml", "hazelcast: {}"],
 ] as const;
 
-test.each(foreignEdits)("reverts a manual edit of %s %s at %s", async (collection, name, path, value) => {
+test.each(manualEdits)("reverts a manual edit of %s %s at %s", async (collection, name, path, value) => {
   const keys = path.split("/").slice(1);
   const at = (object: unknown) => keys.reduce((inner, key) => (inner as Record<string, unknown>)[key], object);
-  const wanted = at(await read(collection, name));
+  const desired = at(await read(collection, name));
   const patch = [{ op: "replace", path, value }];
   await east.api.request("PATCH", east.at(collection, name), patch, "application/json-patch+json");
   await until(
     "the edit to be reverted",
-    async () => (JSON.stringify(at(await read(collection, name))) === JSON.stringify(wanted) ? true : undefined),
+    async () => (JSON.stringify(at(await read(collection, name))) === JSON.stringify(desired) ? true : undefined),
     { timeoutMillis: 60_000 },
   );
 });
@@ -102,23 +102,23 @@ test.each(["services", "networking.k8s.io/networkpolicies", "policy/poddisruptio
 );
 
 test("adopts children that lost their owner reference, as after restoring a backup, and changes nothing else", async () => {
-  const pods = await uidsOf(east);
+  const pods = await podUids(east);
   const children = [
     ...["apps/statefulsets", "services", "configmaps", "serviceaccounts"],
     ...["networking.k8s.io/networkpolicies", "policy/poddisruptionbudgets"],
   ].map((collection) => east.at(collection, collection === "configmaps" ? "twin-config" : "twin"));
-  const ownersOf = async (path: string) => ((await east.api.request("GET", path)) as Meta).metadata.ownerReferences;
-  const before = await Promise.all(children.map(ownersOf));
+  const readOwners = async (path: string) => ((await east.api.request("GET", path)) as Meta).metadata.ownerReferences;
+  const before = await Promise.all(children.map(readOwners));
   const patch = JSON.stringify({ metadata: { ownerReferences: null } });
   for (const path of children) await east.api.request("PATCH", path, JSON.parse(patch), "application/merge-patch+json");
   const areBack = async () => {
-    const owners = await Promise.all(children.map(ownersOf));
+    const owners = await Promise.all(children.map(readOwners));
     return JSON.stringify(owners) === JSON.stringify(before) ? true : undefined;
   };
   await until("the owners to be back", areBack, { timeoutMillis: 60_000 });
   expect(before.every((owners) => owners?.length === 1)).toBe(true);
   await east.ready(1);
-  expect(await uidsOf(east)).toEqual(pods);
+  expect(await podUids(east)).toEqual(pods);
 });
 
 test("a pod that is deleted in its first second exits immediately instead of using its grace period", async () => {
@@ -162,7 +162,7 @@ test("rewrites a ledger that was removed, and changes nothing else", async () =>
 });
 
 /** Records every status of the cluster from now on. */
-function followStatus(cluster: TestedCluster) {
+function recordStatuses(cluster: TestedCluster) {
   const told: JetClusterStatus[] = [];
   const clusters = watch(cluster.api, cluster.path.replace(/\/[^/]*$/, ""), () => {
     const now = clusters?.items().find(({ metadata }) => metadata.name === cluster.name) as JetCluster | undefined;
@@ -172,9 +172,9 @@ function followStatus(cluster: TestedCluster) {
 }
 
 test("recreates a StatefulSet that was deleted without its pod, and keeps the member in the status throughout", async () => {
-  const [pod] = await uidsOf(east);
+  const [pod] = await podUids(east);
   const { uid } = (await read("apps/statefulsets", "twin")).metadata;
-  const status = followStatus(east);
+  const status = recordStatuses(east);
   await east.kubectl("delete", "statefulset", "twin", "--cascade=orphan");
   await until(
     "another StatefulSet",
@@ -183,7 +183,7 @@ test("recreates a StatefulSet that was deleted without its pod, and keeps the me
   );
   await east.ready(1);
   status.stop();
-  expect(await uidsOf(east)).toEqual([pod]);
+  expect(await podUids(east)).toEqual([pod]);
   const told = status.told.map((each) => ({
     ...{ replicas: each.replicas, ready: each.readyMembers, members: each.members?.length },
     view: each.conditions?.find(({ type }) => type === "SingleView")?.status,
@@ -193,7 +193,7 @@ test("recreates a StatefulSet that was deleted without its pod, and keeps the me
 });
 
 test("a restarted operator writes no status if nothing has changed", async () => {
-  const rests = (cluster: TestedCluster) =>
+  const waitUntilIdle = (cluster: TestedCluster) =>
     cluster.waitFor(
       "rest",
       (now) =>
@@ -201,17 +201,17 @@ test("a restarted operator writes no status if nothing has changed", async () =>
         condition(now, "Reconciling")?.status === "False" &&
         now.status?.jobsSummary !== undefined,
     );
-  await Promise.all([east, west].map(rests));
+  await Promise.all([east, west].map(waitUntilIdle));
   const before = await Promise.all([east, west].map((cluster) => cluster.read()));
   const since = Date.now();
-  const followed = [east, west].map(followStatus);
+  const recordings = [east, west].map(recordStatuses);
   await clusterHost.kubectl(["delete", "pod", "-n", operator.namespace, await operator.pod()]);
   await operator.leads();
   // The operator trusts the job list only after it has read it twice.
   await new Promise((resolve) => setTimeout(resolve, 15_000));
-  for (const { stop } of followed) stop();
-  expect(followed.map(({ told }) => told.at(-1))).toEqual(before.map(({ status }) => status));
-  const written = requestsOf(operator.user, since).filter(({ resource }) => resource === "jetclusters/status");
+  for (const { stop } of recordings) stop();
+  expect(recordings.map(({ told }) => told.at(-1))).toEqual(before.map(({ status }) => status));
+  const written = readAuditedRequests(operator.user, since).filter(({ resource }) => resource === "jetclusters/status");
   expect(written).toEqual([]);
 });
 
@@ -241,19 +241,23 @@ test.each(["kube-apiserver", "etcd"])(
   "a restart of %s replaces neither the operator pod nor any member",
   async (component) => {
     const pod = await operator.pod();
-    const members = await Promise.all([east, west].map((each) => uidsOf(each)));
+    const members = await Promise.all([east, west].map((each) => podUids(each)));
     await restartComponent(component);
-    const soon = { timeoutMillis: 120_000 };
+    const waitOptions = { timeoutMillis: 120_000 };
     const isReady = async () => ((await east.api.request("GET", "/readyz")) === "ok" ? true : undefined);
-    await until("the API server", isReady, soon);
+    await until("the API server", isReady, waitOptions);
     const since = Date.now();
     const policy = east.at("networking.k8s.io/networkpolicies", "twin");
     // Retry the write, because the API server's readiness may date from before etcd stopped.
-    await until("a write", async () => (await east.api.request("DELETE", policy)) ?? true, soon);
-    await until("the operator to notice", async () => ((await isGone(east.api, policy)) ? undefined : true), soon);
+    await until("a write", async () => (await east.api.request("DELETE", policy)) ?? true, waitOptions);
+    await until(
+      "the operator to notice",
+      async () => ((await isGone(east.api, policy)) ? undefined : true),
+      waitOptions,
+    );
     expect(await operator.pod()).toBe(pod);
-    expect(requestsOf(operator.user, since).some(({ verb }) => verb === "patch")).toBe(true);
-    expect(await Promise.all([east, west].map((each) => uidsOf(each)))).toEqual(members);
+    expect(readAuditedRequests(operator.user, since).some(({ verb }) => verb === "patch")).toBe(true);
+    expect(await Promise.all([east, west].map((each) => podUids(each)))).toEqual(members);
   },
 );
 
@@ -295,21 +299,21 @@ test("a new JetCluster has the size in its spec, regardless of the size of an un
   const { stopped: _, ...stamp } = JSON.parse(metadata.annotations?.[annotation.stamp] ?? "{}");
   const running = JSON.stringify({ ...stamp, formedSize: 5, quorumBase: 5 });
   await east.kubectl("annotate", "--overwrite", "persistentvolumeclaim", claim, `${annotation.stamp}=${running}`);
-  await east.apply({ ...spec, ...throwAway });
+  await east.apply({ ...spec, ...disposableSpec });
   const made = async () => ((await isGone(east.api, east.at("apps/statefulsets", "twin"))) ? undefined : true);
   await until("its StatefulSet", made, { timeoutMillis: 60_000 });
   expect((await read("apps/statefulsets", "twin")).spec.replicas).toBe(1);
 });
 
-let throughStop: readonly JetClusterStatus[] = [];
+let statusesDuringRestart: readonly JetClusterStatus[] = [];
 
 test("the status lists before a stop exactly what is missing after it, for every data structure and processing guarantee", async () => {
   const open = { ...spec, network: { policy: "None" as const } };
   const address = `twin.${west.namespace}.svc.cluster.local:${port.member}`;
   const target = { namespace: west.namespace, version, clusterName: "twin", address };
   await west.apply(open);
-  await holdings(clusterHost, target, "fill");
-  const before = await holdings(clusterHost, target, "show");
+  await runHoldingsProgram(clusterHost, target, "fill");
+  const before = await runHoldingsProgram(clusterHost, target, "show");
   // Any edit makes the operator query the members again. Without one, that may take ten minutes.
   await west.apply({ ...open, deletion: { timeoutSeconds: 300 } });
   const told = await west.waitFor("what a stop would lose", ({ status }) =>
@@ -317,14 +321,14 @@ test("the status lists before a stop exactly what is missing after it, for every
   );
   expect(condition(told, "AllStateKept")).toMatchObject({ status: "False", reason: "StateNotKept" });
   expect(condition(told, "LosslessReady")).toMatchObject({ status: "True" });
-  const followed = followStatus(west);
+  const recordings = recordStatuses(west);
   await west.apply({ ...open, suspend: true });
   const stopped = await west.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
   await west.apply(open);
   await west.ready(1);
-  followed.stop();
-  throughStop = followed.told;
-  const after = await holdings(clusterHost, target, "show");
+  recordings.stop();
+  statusesDuringRestart = recordings.told;
+  const after = await runHoldingsProgram(clusterHost, target, "show");
   const missing = Object.keys(before).filter((each) => after[each] !== before[each]);
   expect(missing).toEqual(expect.arrayContaining(["job/none-0", "cache/sessions"]));
   for (const { status } of [told, stopped]) {
@@ -333,8 +337,8 @@ test("the status lists before a stop exactly what is missing after it, for every
 });
 
 test("the status never advises the user to revert the cluster state that the operator set during that stop and start", () => {
-  expect(throughStop.map(({ clusterState }) => clusterState)).toContain("PASSIVE");
-  const texts = throughStop.flatMap(({ conditions = [], blockedBy = [] }) => [
+  expect(statusesDuringRestart.map(({ clusterState }) => clusterState)).toContain("PASSIVE");
+  const texts = statusesDuringRestart.flatMap(({ conditions = [], blockedBy = [] }) => [
     ...conditions.flatMap(({ reason, message }) => [reason, message]),
     ...blockedBy.flatMap(({ check, remedy, command }) => [check, remedy, command]),
   ]);
@@ -351,7 +355,7 @@ test("a warning event and the next JetCluster with the same name report what a d
   const warning = async () =>
     (await west.kubectl("get", "events", "-o", "jsonpath={.items[*].message}", about)) || undefined;
   expect(await until("the warning", warning, { timeoutMillis: 30_000 })).toContain("exactly-once-0");
-  await west.apply({ ...open, ...throwAway });
+  await west.apply({ ...open, ...disposableSpec });
   const next = await west.waitFor("the loss in status", (now) => condition(now, "StateLost")?.status === "True");
   expect(condition(next, "StateLost")?.message).toContain("exactly-once-0");
 });

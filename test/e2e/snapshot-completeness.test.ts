@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { annotation, port } from "../../src/api/names.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, port } from "../../src/api/jetcluster/names.ts";
 import type { Answer } from "../../src/engine/answer.ts";
-import { createEngineJobs, type JobStatus } from "../../src/engine/jobs.ts";
+import { createEngineJobs, type JobStatus } from "../../src/engine/jobs/client.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { startClient } from "./clients.ts";
-import { condition, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { operatorFor } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 import { submitSampleJob, waitForCount } from "./sample-job.ts";
@@ -28,7 +28,7 @@ const job = { name: "ledger", keys: 20_000, stateBytes: 10_000, rate: 2_500, sna
  * fail.
  */
 const spec = (replicas: number) => ({
-  ...throwAway,
+  ...disposableSpec,
   replicas,
   version,
   backupCount: 0,
@@ -40,7 +40,7 @@ const spec = (replicas: number) => ({
 });
 const address = `${name}.${namespace}.svc.cluster.local:${port.member}`;
 /** The time allowed for 200 MB snapshots on a busy machine with two cores. */
-const patience = 400_000;
+const snapshotTimeoutMillis = 400_000;
 
 const jobs = createEngineJobs();
 const { signal } = new AbortController();
@@ -65,32 +65,36 @@ afterAll(async () => {
   await operator?.end();
 });
 
-const large = ({ status }: JetCluster) => status?.jobs?.find((each) => each.name === job.name);
+const findLargeJob = ({ status }: JetCluster) => status?.jobs?.find((each) => each.name === job.name);
 const checks = ({ status }: JetCluster) => status?.blockedBy?.map(({ check }) => check) ?? [];
-const refusedForIt = (seen: JetCluster) => checks(seen).includes("SnapshotIncomplete");
+const isBlockedByIncompleteSnapshot = (seen: JetCluster) => checks(seen).includes("SnapshotIncomplete");
 
 /** Returns the target for querying the only member directly, as a user would with the engine's CLI. */
-async function asked() {
+async function memberTarget() {
   const [pod] = await cluster.pods();
   return { address: { host: pod!.status.podIP!, port: port.member }, clusterName: name };
 }
 
-function known<T>(answer: Answer<T>): T {
+function unwrap<T>(answer: Answer<T>): T {
   if (!answer.known) throw new Error(answer.reason);
   return answer.value;
 }
 
-async function inStatus(wanted: JobStatus): Promise<void> {
+async function waitForJobStatus(expected: JobStatus): Promise<void> {
   const reached = async () => {
-    const list = known(await jobs.list(await asked(), signal));
-    return list.jobs.some((each) => each.name === job.name && each.status === wanted) ? true : undefined;
+    const list = unwrap(await jobs.list(await memberTarget(), signal));
+    return list.jobs.some((each) => each.name === job.name && each.status === expected) ? true : undefined;
   };
-  await until(`the job to be ${wanted}`, reached, { timeoutMillis: patience, everyMillis: 300 });
+  await until(`the job to be ${expected}`, reached, { timeoutMillis: snapshotTimeoutMillis, everyMillis: 300 });
 }
 
 test("reports how many snapshot entries the engine loses on one member", async () => {
-  const losing = await cluster.waitFor("the loss", (seen) => large(seen)?.snapshot?.state === "Incomplete", patience);
-  const { emitted = 0, stored = 0 } = large(losing)?.snapshot ?? {};
+  const losing = await cluster.waitFor(
+    "the loss",
+    (seen) => findLargeJob(seen)?.snapshot?.state === "Incomplete",
+    snapshotTimeoutMillis,
+  );
+  const { emitted = 0, stored = 0 } = findLargeJob(losing)?.snapshot ?? {};
   console.log(`${emitted} entries given to its snapshots, ${stored} stored`);
   expect(emitted).toBeGreaterThanOrEqual(job.keys);
   expect(stored).toBeLessThan(emitted);
@@ -102,7 +106,7 @@ test("reports how many snapshot entries the engine loses on one member", async (
 
 test("refuses a stop while the snapshot is incomplete, and gives a remedy", async () => {
   await cluster.apply({ ...spec(1), suspend: true });
-  const { status } = await cluster.waitFor("the refusal", refusedForIt, patience);
+  const { status } = await cluster.waitFor("the refusal", isBlockedByIncompleteSnapshot, snapshotTimeoutMillis);
   const refusal = status?.blockedBy?.find(({ check }) => check === "SnapshotIncomplete");
   expect(refusal?.observed).toContain("ledger (");
   expect(refusal?.remedy).toContain("lose-data");
@@ -113,7 +117,7 @@ test("refuses a stop while the snapshot is incomplete, and gives a remedy", asyn
 test("refuses a restart while the snapshot is incomplete", async () => {
   const [pod] = await cluster.pods();
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}=first`);
-  const { status } = await cluster.waitFor("the refusal", refusedForIt, patience);
+  const { status } = await cluster.waitFor("the refusal", isBlockedByIncompleteSnapshot, snapshotTimeoutMillis);
   expect(status?.blockedBy?.find(({ check }) => check === "SnapshotIncomplete")?.remedy).toContain("lose-data");
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}-`);
   await cluster.ready(1);
@@ -124,17 +128,17 @@ test("the missing entries are really lost: some keys restart from empty state af
   const reader = await startClient(clusterHost, { namespace, name: "reader", engine: { clusterName: name, address } });
   onTestFinished(() => reader.stop());
   await reader.waitConnected(60_000);
-  const { id } = large(await cluster.read())!;
+  const { id } = findLargeJob(await cluster.read())!;
   let bad = 0;
   // Most snapshots of this size lose entries, but not all.
   for (let attempt = 0; attempt < 6 && bad === 0; attempt += 1) {
-    const before = await waitForCount(reader, { count: 1, keys: job.keys, timeoutMillis: patience });
-    known(await jobs.suspend(await asked(), id, signal));
-    await inStatus("SUSPENDED");
-    known(await jobs.resume(await asked(), id, signal));
-    await inStatus("RUNNING");
+    const before = await waitForCount(reader, { count: 1, keys: job.keys, timeoutMillis: snapshotTimeoutMillis });
+    unwrap(await jobs.suspend(await memberTarget(), id, signal));
+    await waitForJobStatus("SUSPENDED");
+    unwrap(await jobs.resume(await memberTarget(), id, signal));
+    await waitForJobStatus("RUNNING");
     const count = before.count + 2 * job.keys;
-    ({ bad } = await waitForCount(reader, { count, keys: job.keys, timeoutMillis: patience }));
+    ({ bad } = await waitForCount(reader, { count, keys: job.keys, timeoutMillis: snapshotTimeoutMillis }));
   }
   console.log(`${bad} of ${job.keys} keys lost their state`);
   expect(bad).toBeGreaterThan(0);
@@ -144,7 +148,7 @@ test("allows a scale-up, after which the snapshots are complete on three members
   await cluster.apply(spec(3));
   const whole = await cluster.waitFor(
     "whole snapshots",
-    (seen) => large(seen)?.snapshot?.state === "Complete",
+    (seen) => findLargeJob(seen)?.snapshot?.state === "Complete",
     900_000,
   );
   expect(whole.status?.readyMembers).toBe(3);
@@ -154,7 +158,11 @@ test("allows a scale-up, after which the snapshots are complete on three members
 test("refuses a scale-down to one member, which would lose entries again", async () => {
   await cluster.apply(spec(1));
   // The operator may first have to check the snapshots for completeness again.
-  const refused = await cluster.waitFor("the refusal", (seen) => checks(seen).includes("SnapshotsTooLarge"), patience);
+  const refused = await cluster.waitFor(
+    "the refusal",
+    (seen) => checks(seen).includes("SnapshotsTooLarge"),
+    snapshotTimeoutMillis,
+  );
   expect((await cluster.pods()).length).toBe(3);
   // Two members would be enough for the snapshots, but the cluster size must be odd.
   expect(refused.status?.blockedBy?.[0]?.remedy).toMatch(/\b3\b/);
@@ -165,7 +173,7 @@ test("refuses a scale-down to one member, which would lose entries again", async
 test("completes a rolling restart of the three members", { timeout: 2_000_000 }, async () => {
   const before = (await cluster.pods()).map(({ metadata }) => metadata.uid);
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}=second`);
-  await cluster.waitFor("the roll", ({ status }) => status?.operation?.kind === "Roll", patience);
+  await cluster.waitFor("the roll", ({ status }) => status?.operation?.kind === "Roll", snapshotTimeoutMillis);
   // The operator checks the job's snapshots again before each member, because the job restarts whenever a member
   // leaves.
   const rolled = await cluster.waitFor(

@@ -1,15 +1,15 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { annotation, port } from "../../src/api/names.ts";
-import { createEngineJobs } from "../../src/engine/jobs.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, port } from "../../src/api/jetcluster/names.ts";
+import { createEngineJobs } from "../../src/engine/jobs/client.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../cluster/network-split.ts";
 import { until } from "../cluster/run.ts";
-import { requestsOf } from "./api-requests.ts";
+import { readAuditedRequests } from "./api-requests.ts";
 import { type EngineClient, startClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
-import { engineImages, testedEngines } from "./engines.ts";
-import { condition, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
+import { waitForProgressSince } from "./counting-job.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
+import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 
@@ -25,7 +25,7 @@ const keys = 10;
  * suspected of failure, and a partition migration that got no response from it blocked all others for its own timeout
  * of 300 s.
  */
-const quickToNotice = {
+const fastFailureDetection = {
   "hazelcast.heartbeat.interval.seconds": "1",
   "hazelcast.max.no.heartbeat.seconds": "20",
   "hazelcast.mastership.claim.timeout.seconds": "20",
@@ -35,7 +35,7 @@ const quickToNotice = {
 };
 
 const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
-  ...throwAway,
+  ...disposableSpec,
   replicas,
   version,
   // With five members, the smaller side of a split can have two. See docs/split-brain.md.
@@ -44,7 +44,7 @@ const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecI
   // The test lists jobs on both sides of a split from outside the pod network.
   network: { policy: "None" },
   splitBrain: { settleSeconds: 10, minority: "Hold" },
-  config: { properties: quickToNotice },
+  config: { properties: fastFailureDetection },
   ...more,
 });
 
@@ -59,7 +59,7 @@ const jobs = createEngineJobs();
 beforeAll(async () => {
   await up({}, console.log);
   await healNetwork();
-  await engineImages(version);
+  await importEngineImage(version);
   operator = await installOperator({ name: "split", watches: [namespace] });
   await cluster.remove();
 });
@@ -96,16 +96,16 @@ async function split(sizes: readonly [number, number]): Promise<readonly [Side, 
   return sides;
 }
 
-const holders = ({ status }: JetCluster) =>
+const viewHolders = ({ status }: JetCluster) =>
   (status?.views ?? []).map(({ heldBy }) => [...heldBy].sort().join(" ")).sort();
 
 /** Waits until the status lists exactly these sides, each with only its own members. */
-async function torn(sides: readonly Side[]): Promise<JetCluster> {
-  const wanted = sides.map(({ pods }) => pods.join(" ")).sort();
+async function waitForSplit(sides: readonly Side[]): Promise<JetCluster> {
+  const expected = sides.map(({ pods }) => pods.join(" ")).sort();
   const seen = await cluster.waitFor(
-    `views of ${wanted.join(" and of ")}`,
+    `views of ${expected.join(" and of ")}`,
     (now) =>
-      JSON.stringify(holders(now)) === JSON.stringify(wanted) &&
+      JSON.stringify(viewHolders(now)) === JSON.stringify(expected) &&
       now.status!.views!.every(({ members, heldBy }) => members.length === heldBy.length),
     180_000,
   );
@@ -115,30 +115,30 @@ async function torn(sides: readonly Side[]): Promise<JetCluster> {
 }
 
 /** Returns the status of each job as this side of the split reports it. */
-async function statuses({ addresses }: Side): Promise<Record<string, string>> {
-  const asked = { address: { host: addresses[0]!, port: port.member }, clusterName: "torn" };
-  const list = await jobs.list(asked, AbortSignal.timeout(20_000));
+async function readJobStatuses({ addresses }: Side): Promise<Record<string, string>> {
+  const memberTarget = { address: { host: addresses[0]!, port: port.member }, clusterName: "torn" };
+  const list = await jobs.list(memberTarget, AbortSignal.timeout(20_000));
   if (!list.known) throw new Error(list.reason);
   return Object.fromEntries(list.value.jobs.map(({ name, status }) => [name ?? "", status]));
 }
 
-async function untilJobs(side: Side, wanted: Readonly<Record<string, string>>): Promise<void> {
+async function waitForJobStatuses(side: Side, expected: Readonly<Record<string, string>>): Promise<void> {
   let last: unknown;
   const probe = async () => {
-    last = await statuses(side);
-    expect(last).toEqual(wanted);
+    last = await readJobStatuses(side);
+    expect(last).toEqual(expected);
     return true;
   };
   await until(`the jobs on ${side.pods.join(", ")}`, probe, { timeoutMillis: 120_000, everyMillis: 1_000 });
 }
 
-interface Set {
+interface StatefulSetMetadata {
   readonly metadata: { readonly uid: string; readonly generation: number };
 }
 
 /** Captures the state that an operator action would change: the StatefulSet's spec and the set of pods. */
-async function untouched(): Promise<unknown> {
-  const set = (await cluster.api.request("GET", cluster.at("apps/statefulsets", "torn"))) as Set;
+async function captureWorkloadState(): Promise<unknown> {
+  const set = (await cluster.api.request("GET", cluster.at("apps/statefulsets", "torn"))) as StatefulSetMetadata;
   const pods = await cluster.pods();
   return {
     set: [set.metadata.uid, set.metadata.generation],
@@ -151,7 +151,7 @@ async function untouched(): Promise<unknown> {
  * Applies several disruptive edits in turn, and leaves each in place for a few reconciles. Returns the operator's
  * writes that are not allowed during a split.
  */
-async function temptations(size: number): Promise<string[]> {
+async function applyDisruptiveEdits(size: number): Promise<string[]> {
   const since = Date.now();
   const edits: (() => Promise<unknown>)[] = [
     () => cluster.apply(spec(size + 2)),
@@ -167,9 +167,11 @@ async function temptations(size: number): Promise<string[]> {
     await new Promise((resolve) => setTimeout(resolve, 8_000));
   }
   await cluster.kubectl("annotate", "jetcluster", "torn", `${annotation.restartAt}-`);
-  const writes = requestsOf(operator!.user, since).filter(({ verb }) => !["get", "list", "watch"].includes(verb));
+  const writes = readAuditedRequests(operator!.user, since).filter(
+    ({ verb }) => !["get", "list", "watch"].includes(verb),
+  );
   return [...new Set(writes.map(({ verb, resource }) => `${verb} ${resource}`))].filter(
-    (write) => !harmless.includes(write),
+    (write) => !allowedWrites.includes(write),
   );
 }
 
@@ -177,7 +179,7 @@ async function temptations(size: number): Promise<string[]> {
  * The writes that the operator may make during a split: reporting what it observes, updating its annotations without
  * changing the StatefulSet's spec, and blocking evictions.
  */
-const harmless = [
+const allowedWrites = [
   "patch statefulsets",
   "create events",
   "patch events",
@@ -186,8 +188,8 @@ const harmless = [
   "update leases",
 ];
 
-async function jobGoesOn(): Promise<void> {
-  progress = await countedOn(reader!, progress);
+async function expectJobProgress(): Promise<void> {
+  progress = await waitForProgressSince(reader!, progress);
 }
 
 test("runs a protected and an unprotected job on three members", async () => {
@@ -207,65 +209,69 @@ test("runs a protected and an unprotected job on three members", async () => {
 });
 
 test("in a 2 | 1 split with the master alone, lists both views, runs the protected job on one side, and defers all edits", async () => {
-  const [few, many] = await split([1, 2]);
-  await torn([few, many]);
-  await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
+  const [minoritySide, majoritySide] = await split([1, 2]);
+  await waitForSplit([minoritySide, majoritySide]);
+  await waitForJobStatuses(majoritySide, { guarded: "RUNNING", loose: "RUNNING" });
   // This is the engine's behavior: an unprotected job runs on both sides.
-  await untilJobs(few, { guarded: "NOT_RUNNING", loose: "RUNNING" });
-  const before = await untouched();
+  await waitForJobStatuses(minoritySide, { guarded: "NOT_RUNNING", loose: "RUNNING" });
+  const before = await captureWorkloadState();
   // No probe may fail because of the split, or the kubelet would restart members.
   expect(before).toMatchObject({ ready: ["True", "True", "True"] });
-  expect(await temptations(3)).toEqual([]);
-  expect(await untouched()).toEqual(before);
-  await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
-  await untilJobs(few, { guarded: "NOT_RUNNING", loose: "RUNNING" });
+  expect(await applyDisruptiveEdits(3)).toEqual([]);
+  expect(await captureWorkloadState()).toEqual(before);
+  await waitForJobStatuses(majoritySide, { guarded: "RUNNING", loose: "RUNNING" });
+  await waitForJobStatuses(minoritySide, { guarded: "NOT_RUNNING", loose: "RUNNING" });
   await cluster.apply(spec(3, { splitBrain: { settleSeconds: 10, minority: "SuspendJobs" } }));
-  await untilJobs(few, { guarded: "NOT_RUNNING", loose: "SUSPENDED" });
-  await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
+  await waitForJobStatuses(minoritySide, { guarded: "NOT_RUNNING", loose: "SUSPENDED" });
+  await waitForJobStatuses(majoritySide, { guarded: "RUNNING", loose: "RUNNING" });
   // These edits also revert the SuspendJobs setting. Suspended jobs must stay suspended until the split heals.
-  expect(await temptations(3)).toEqual([]);
-  expect(await statuses(few)).toEqual({ guarded: "NOT_RUNNING", loose: "SUSPENDED" });
-  expect(await untouched()).toEqual(before);
+  expect(await applyDisruptiveEdits(3)).toEqual([]);
+  expect(await readJobStatuses(minoritySide)).toEqual({ guarded: "NOT_RUNNING", loose: "SUSPENDED" });
+  expect(await captureWorkloadState()).toEqual(before);
 });
 
 test("after the split heals, forms one cluster and applies the pending size change, and the job has lost nothing", async () => {
   await cluster.apply(spec(5, { splitBrain: { settleSeconds: 10, minority: "SuspendJobs" } }));
   await healNetwork();
   await cluster.ready(5);
-  await untilJobs(await everybody(), { guarded: "RUNNING", loose: "RUNNING" });
-  await jobGoesOn();
+  await waitForJobStatuses(await allMembers(), { guarded: "RUNNING", loose: "RUNNING" });
+  await expectJobProgress();
 });
 
 test("in a 3 | 2 split with the master in the majority, defers all edits and runs no job on both sides", async () => {
-  const [many, few] = await split([3, 2]);
-  await torn([few, many]);
-  await untilJobs(many, { guarded: "RUNNING", loose: "RUNNING" });
+  const [majoritySide, minoritySide] = await split([3, 2]);
+  await waitForSplit([minoritySide, majoritySide]);
+  await waitForJobStatuses(majoritySide, { guarded: "RUNNING", loose: "RUNNING" });
   // Two of five members may hold too little of a job's record or snapshot. The job is then missing or suspended on that
   // side.
-  const here = await until("no job to run on the smaller side", async () => idle(await statuses(few)), aWhile);
+  const here = await until(
+    "no job to run on the smaller side",
+    async () => ifNoneRunning(await readJobStatuses(minoritySide)),
+    waitOptions,
+  );
   expect(here).not.toHaveProperty("guarded", "RUNNING");
-  const before = await untouched();
-  expect(await temptations(5)).toEqual([]);
-  expect(await untouched()).toEqual(before);
-  expect(await statuses(few)).toMatchObject(suspendedOf(here));
+  const before = await captureWorkloadState();
+  expect(await applyDisruptiveEdits(5)).toEqual([]);
+  expect(await captureWorkloadState()).toEqual(before);
+  expect(await readJobStatuses(minoritySide)).toMatchObject(onlySuspended(here));
   await cluster.apply(spec(5));
   await healNetwork();
   await cluster.ready(5);
-  await untilJobs(await everybody(), { guarded: "RUNNING", loose: "RUNNING" });
-  await jobGoesOn();
+  await waitForJobStatuses(await allMembers(), { guarded: "RUNNING", loose: "RUNNING" });
+  await expectJobProgress();
 });
 
-const aWhile = { timeoutMillis: 120_000, everyMillis: 1_000 };
+const waitOptions = { timeoutMillis: 120_000, everyMillis: 1_000 };
 
 /** Returns the list if none of its jobs is running or about to run, and undefined otherwise. */
-function idle(list: Record<string, string>): Record<string, string> | undefined {
+function ifNoneRunning(list: Record<string, string>): Record<string, string> | undefined {
   return Object.values(list).every((status) => status === "NOT_RUNNING" || status === "SUSPENDED") ? list : undefined;
 }
 
-const suspendedOf = (list: Record<string, string>) =>
+const onlySuspended = (list: Record<string, string>) =>
   Object.fromEntries(Object.entries(list).filter(([, status]) => status === "SUSPENDED"));
 
-async function everybody(): Promise<Side> {
+async function allMembers(): Promise<Side> {
   const pods = await cluster.pods();
   return {
     pods: pods.map(({ metadata }) => metadata.name),

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
-import { archived, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
+import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
+import { waitForProgressSince } from "./counting-job.ts";
 import { testedEngines } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 import { operatorFor, printState } from "./operator-for.ts";
@@ -22,19 +22,19 @@ const labels = { "jet-e2e/client": "yes" };
 const keys = 10;
 const blockAt = 1_500;
 /** A member with a blocked stage exits only at the end of its pod's grace period, after eleven minutes. */
-const endMillis = 900_000;
+const terminationMillis = 900_000;
 const address = `shop.${namespace}.svc.cluster.local:5701`;
 const target = { namespace, version, clusterName: "shop", address, labels };
 const spec = (suspend: boolean): JetClusterSpecInput => ({
   ...{ replicas: 1, suspend, version },
-  ...archived(labels, { jobTimeoutSeconds: 20 }),
+  ...archiveModeSpec(labels, { jobTimeoutSeconds: 20 }),
   deletion: { timeoutSeconds: 240 },
 });
 
 let operator: Release;
 let cluster: TestedCluster;
 let reader: EngineClient | undefined;
-let works: JobProgress;
+let healthyProgress: JobProgress;
 let failed = true;
 
 beforeAll(async () => {
@@ -56,7 +56,7 @@ async function connect(): Promise<EngineClient> {
 const counted = (map: string, count: number) => waitForCount(reader!, { map, keys, count, timeoutMillis: 240_000 });
 
 /** Submits a job that runs for a while, and waits until it blocks. */
-async function block(name: string): Promise<JobProgress> {
+async function submitBlockingJob(name: string): Promise<JobProgress> {
   await submitSampleJob(clusterHost, target, { name, map: name, keys, snapshotMillis: 1_000, blockAt });
   let last = await counted(name, 1);
   return await until(
@@ -77,13 +77,13 @@ test("stops a cluster with a job that never completes its final snapshot, and re
   await cluster.ready(1);
   await connect();
   await submitSampleJob(clusterHost, target, { name: "works", map: "works", keys, snapshotMillis: 1_000 });
-  const stuck = await block("stuck");
-  works = await counted("works", 200);
+  const stuck = await submitBlockingJob("stuck");
+  healthyProgress = await counted("works", 200);
   await cluster.apply(spec(true));
   const { status } = await cluster.waitFor(
     "stopped",
     (now) => condition(now, "Suspended")?.status === "True" && now.status?.lastOperation?.kind === "Stop",
-    endMillis,
+    terminationMillis,
   );
   expect(status?.archive).toMatchObject({ jobs: 2 });
   expect(status?.lastOperation).toMatchObject({
@@ -93,18 +93,18 @@ test("stops a cluster with a job that never completes its final snapshot, and re
   await cluster.apply(spec(false));
   await cluster.ready(1);
   await connect();
-  works = await countedOn(reader!, works, { map: "works" });
-  await countedOn(reader!, stuck, { map: "stuck" });
+  healthyProgress = await waitForProgressSince(reader!, healthyProgress, { map: "works" });
+  await waitForProgressSince(reader!, stuck, { map: "stuck" });
 });
 
 test("resumes the jobs when a cluster with a stuck job is deleted and recreated", { timeout: 1_800_000 }, async () => {
-  const again = await block("again");
-  works = await counted("works", 200);
-  await cluster.remove(endMillis);
+  const again = await submitBlockingJob("again");
+  healthyProgress = await counted("works", 200);
+  await cluster.remove(terminationMillis);
   await cluster.apply(spec(false));
   await cluster.ready(1);
   await connect();
-  await countedOn(reader!, works, { map: "works" });
-  await countedOn(reader!, again, { map: "again" });
+  await waitForProgressSince(reader!, healthyProgress, { map: "works" });
+  await waitForProgressSince(reader!, again, { map: "again" });
   failed = false;
 });

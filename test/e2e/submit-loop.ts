@@ -1,7 +1,15 @@
 import { connect } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import type { ClientHost } from "./clients.ts";
-import { argumentsOf, type JobTarget, jarPath, jarPod, lineOf, removeJarPod, type SampleJob } from "./sample-job.ts";
+import {
+  engineFamily,
+  type JobTarget,
+  jarPath,
+  jarPod,
+  removeJarPod,
+  type SampleJob,
+  sampleJobArguments,
+} from "./sample-job.ts";
 
 /**
  * A Java client that loops forever, submitting a job if it is absent and writing the entries that are absent from a
@@ -33,10 +41,22 @@ export async function startSubmitLoop(
   job: SampleJob,
   { map, entries }: LoopMap,
 ): Promise<SubmitLoop> {
-  const about = [target.clusterName, target.address, jarPath, map, String(entries), ...argumentsOf(job)];
-  const classPath = `${engineHome[lineOf(target)]}/lib/*:${jarPath}`;
+  const programArguments = [
+    target.clusterName,
+    target.address,
+    jarPath,
+    map,
+    String(entries),
+    ...sampleJobArguments(job),
+  ];
+  const classPath = `${engineHome[engineFamily(target)]}/lib/*:${jarPath}`;
   const java = ["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath];
-  const pod = await jarPod(host, target, { name, command: [...java, "sample.SubmitLoop", ...about] }, console.log);
+  const pod = await jarPod(
+    host,
+    target,
+    { name, command: [...java, "sample.SubmitLoop", ...programArguments] },
+    console.log,
+  );
   const api = connect(host.kubeconfigPath);
   const pods = `/api/v1/namespaces/${target.namespace}/pods`;
   await api.request("POST", pods, pod);

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { type UserShell, userShell } from "../integration/cli/user-shell.ts";
 import { naming } from "../naming.ts";
 import { cleanCluster, nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
-import { countsOn } from "./counting-job.ts";
+import { waitForNewProgress } from "./counting-job.ts";
 import { newestEngine } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
-import { obstacleNaming, podUids, smallSpec, targetOf, warningsOf } from "./job-cluster.ts";
+import { connectionTarget, podUids, smallSpec, waitForBlockerContaining, waitForWarnings } from "./job-cluster.ts";
 import { signalMembers } from "./member-processes.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
@@ -42,8 +42,12 @@ beforeAll(async () => {
   for (const name of ["first", "second"]) await cluster.kubectl("create", "configmap", name, "--from-literal=a=b");
   await edit({});
   await cluster.ready(5);
-  await submitSampleJob(clusterHost, targetOf(cluster, newestEngine), { name: "count", keys: 10, protected: true });
-  client = await nextReader(undefined, targetOf(cluster, newestEngine));
+  await submitSampleJob(clusterHost, connectionTarget(cluster, newestEngine), {
+    name: "count",
+    keys: 10,
+    protected: true,
+  });
+  client = await nextReader(undefined, connectionTarget(cluster, newestEngine));
   progress = await waitForCount(client, { count: 100, keys: 10, timeoutMillis: 120_000 });
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
@@ -73,7 +77,7 @@ test("the loss of two members shows in STATUS and as a warning until it is ackno
   await cluster.waitFor("the loss", (now) => condition(now, "Ready")?.reason === "StatePartlyLost");
   expect(await client.differing("orders", content)).toBeGreaterThan(0);
   expect(await cluster.kubectl("get", "jetcluster", "orders")).toContain("StatePartlyLost");
-  expect(await warningsOf(cluster, "StatePartlyLost")).not.toEqual([]);
+  expect(await waitForWarnings(cluster, "StatePartlyLost")).not.toEqual([]);
   const command = `kubectl jet accept orders acknowledge-loss -n ${namespace}`;
   const explained = await why();
   expect(explained).toContain(command);
@@ -92,7 +96,7 @@ test("after a scale-down, the quorum is the one that the protected job needs", a
 
 test("a refused scale-down blocks neither evictions nor a rolling update", async () => {
   await edit({ replicas: 1 });
-  await obstacleNaming(cluster, "cannot restart");
+  await waitForBlockerContaining(cluster, "cannot restart");
   const allowed = () => cluster.kubectl("get", "pdb", "orders", "-o", "jsonpath={.spec.maxUnavailable}");
   await until("evictions to be allowed", async () => (await allowed()) === "1" || undefined, { timeoutMillis: 60_000 });
   const before = await podUids(cluster);
@@ -101,7 +105,7 @@ test("a refused scale-down blocks neither evictions nor a rolling update", async
   await edit({ config: { hazelcast: { "split-brain-protection": protection, map: { guarded } } } });
   await cluster.waitFor("the rollout", ({ status }) => status?.lastOperation?.kind === "Roll" && !status.operation);
   expect((await podUids(cluster)).filter((uid) => before.includes(uid))).toEqual([]);
-  expect((await obstacleNaming(cluster, "cannot restart")).check).toBe("JobsWouldStrand");
+  expect((await waitForBlockerContaining(cluster, "cannot restart")).check).toBe("JobsWouldStrand");
 });
 
 test("quorumRefresh: Automatic lowers the quorum of an idle cluster without restarting a member", async () => {
@@ -110,12 +114,12 @@ test("quorumRefresh: Automatic lowers the quorum of an idle cluster without rest
   await cluster.waitFor("the lower quorum", ({ status }) => status?.quorum?.needed === 2 && !status.operation);
   expect((await cluster.ready(3)).status?.jobs).toMatchObject([{ protected: true, quorum: 2 }]);
   expect(await podUids(cluster)).toEqual(before);
-  progress = await countsOn(client, progress);
+  progress = await waitForNewProgress(client, progress);
 });
 
 test("a scale-down below the minimum of a data structure's protection is refused", async () => {
   await edit({ replicas: 1 });
-  expect(await obstacleNaming(cluster, "guard")).toMatchObject({ check: "BelowProtectionMinimum" });
+  expect(await waitForBlockerContaining(cluster, "guard")).toMatchObject({ check: "BelowProtectionMinimum" });
   expect(await podUids(cluster)).toHaveLength(3);
 });
 

@@ -1,18 +1,18 @@
 import { afterAll, afterEach, beforeAll, expect, onTestFailed, test, vi } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { userKubeconfig } from "../cluster/certificates.ts";
 import { clusterHost, down, status, up } from "../cluster/cluster.ts";
-import { cutNode, reconnectNode } from "../cluster/network-split.ts";
+import { disconnectNode, reconnectNode } from "../cluster/network-split.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { until } from "../cluster/run.ts";
-import { requestsOf } from "./api-requests.ts";
+import { readAuditedRequests } from "./api-requests.ts";
 import { nextReader } from "./archived-clusters.ts";
 import { type EngineClient, startClient } from "./clients.ts";
-import { countedOn } from "./counting-job.ts";
-import { engineImages, testedEngines } from "./engines.ts";
+import { waitForProgressSince } from "./counting-job.ts";
+import { importEngineImage, testedEngines } from "./engines.ts";
 import { sampleHealth } from "./health-sampler.ts";
-import { condition, type TestedCluster, testedCluster, throwAway } from "./jet-clusters.ts";
-import { departures, wrongDepartures } from "./leaving.ts";
+import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
+import { findUnsafeDepartures, readDepartures } from "./leaving.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
 import { sample } from "./sampler.ts";
@@ -33,7 +33,7 @@ const address = `spread.${namespace}.svc.cluster.local:5701`;
  * Evict pods from a lost node quickly, so that the test can observe a pod that stays Terminating. The default is 5
  * minutes.
  */
-const leaveSoon = ["unreachable", "not-ready"].map((taint) => ({
+const shortTolerations = ["unreachable", "not-ready"].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
   operator: "Exists" as const,
   effect: "NoExecute" as const,
@@ -41,7 +41,7 @@ const leaveSoon = ["unreachable", "not-ready"].map((taint) => ({
 }));
 
 const spec: JetClusterSpecInput = {
-  ...throwAway,
+  ...disposableSpec,
   replicas: 3,
   version,
   backupCount: 1,
@@ -50,7 +50,7 @@ const spec: JetClusterSpecInput = {
   // own node.
   network: { policy: "None" },
   scheduling: {
-    tolerations: leaveSoon,
+    tolerations: shortTolerations,
     topologySpreadConstraints: [
       {
         maxSkew: 1,
@@ -86,7 +86,7 @@ beforeAll(async () => {
   await up({ nodes: 2 }, console.log);
   await reconnectNode(second);
   for (const { name } of [first, second]) await clusterHost.kubectl(["uncordon", name]);
-  await engineImages(version);
+  await importEngineImage(version);
   // Run the operator on the first node, with the API server, so that the lost node hosts only members.
   const values = [`--set=nodeSelector.kubernetes\\.io/hostname=${first.name}`];
   operator = await installOperator({ name: "nodes", watches: [namespace], values });
@@ -103,16 +103,16 @@ afterAll(async () => {
   else await down({ purge: true }, console.log);
 });
 
-interface Placed {
+interface ScheduledPod {
   readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
   readonly spec: { readonly nodeName?: string };
 }
 
-const placed = async () => (await cluster.pods()) as unknown as Placed[];
-const onNode = async (node: string) => (await placed()).filter(({ spec: { nodeName } }) => nodeName === node);
+const scheduledPods = async () => (await cluster.pods()) as unknown as ScheduledPod[];
+const onNode = async (node: string) => (await scheduledPods()).filter(({ spec: { nodeName } }) => nodeName === node);
 
-async function jobGoesOn(): Promise<void> {
-  progress = await countedOn(reader!, progress);
+async function expectJobProgress(): Promise<void> {
+  progress = await waitForProgressSince(reader!, progress);
 }
 
 test("runs three members and a job on the second node", async () => {
@@ -156,14 +156,14 @@ test("a drain evicts one member at a time, only while the cluster is complete, a
   await cluster.ready(3);
   const { status: samples } = await sampler.stop();
   expect(await onNode(second.name)).toEqual([]);
-  const uids = (await placed()).map(({ metadata }) => metadata.uid);
+  const uids = (await scheduledPods()).map(({ metadata }) => metadata.uid);
   for (const { metadata } of there) expect(uids).not.toContain(metadata.uid);
   const missing = samples.map(({ pods }) => 3 - pods.filter(({ ready }) => ready).length);
   expect(Math.max(...missing)).toBe(1);
-  const evicted = departures("drainer", cluster, since);
+  const evicted = readDepartures("drainer", cluster, since);
   expect(evicted).toHaveLength(3);
-  expect(wrongDepartures(evicted, await health.stop(), [3, 3, 3])).toEqual([]);
-  await jobGoesOn();
+  expect(findUnsafeDepartures(evicted, await health.stop(), [3, 3, 3])).toEqual([]);
+  await expectJobProgress();
   await clusterHost.kubectl(["uncordon", second.name]);
 });
 
@@ -177,21 +177,25 @@ test("reports a lost node, force-deletes nothing, and recovers when the node ret
   await cluster.ready(3);
   const [lost] = await onNode(second.name);
   const since = Date.now();
-  await cutNode(second);
-  const named = await cluster.waitFor("the lost node to be named", isNamed(lost!.metadata.name), 240_000);
+  await disconnectNode(second);
+  const named = await cluster.waitFor(
+    "the lost node to be named",
+    reportsUnreachableNode(lost!.metadata.name),
+    240_000,
+  );
   expect(condition(named, "Stalled")).toMatchObject({ status: "True", reason: "NodeUnreachable" });
   expect(condition(named, "Ready")?.status).not.toBe("True");
   const leaving = async () =>
-    (await placed()).find(({ metadata }) => metadata.name === lost!.metadata.name)?.metadata.deletionTimestamp;
+    (await scheduledPods()).find(({ metadata }) => metadata.name === lost!.metadata.name)?.metadata.deletionTimestamp;
   await until("Kubernetes to evict it", leaving, { timeoutMillis: 120_000, everyMillis: 1_000 });
-  await cluster.waitFor("it to be named still", isNamed(lost!.metadata.name), 120_000);
-  expect((await placed()).map(({ metadata }) => metadata.uid)).toContain(lost!.metadata.uid);
-  const deletions = requestsOf(operator!.user, since).filter(({ verb }) => verb.startsWith("delete"));
+  await cluster.waitFor("it to be named still", reportsUnreachableNode(lost!.metadata.name), 120_000);
+  expect((await scheduledPods()).map(({ metadata }) => metadata.uid)).toContain(lost!.metadata.uid);
+  const deletions = readAuditedRequests(operator!.user, since).filter(({ verb }) => verb.startsWith("delete"));
   expect(deletions).toEqual([]);
-  await jobGoesOn();
+  await expectJobProgress();
   await reconnectNode(second);
   await cluster.ready(3);
-  await jobGoesOn();
+  await expectJobProgress();
 });
 
 /** The lost node has no volume, so the jobs' state exists only in the members. */
@@ -210,7 +214,7 @@ test("saves a cluster that is deleted while a node is unreachable, and resumes i
   await clusterHost.kubectl(["cordon", first.name]);
   await kept.kubectl("delete", "pod", "kept-1", "--wait=false");
   const isMoved = async () => {
-    const pod = ((await kept.pods()) as unknown as Placed[]).find(({ metadata }) => metadata.name === "kept-1");
+    const pod = ((await kept.pods()) as unknown as ScheduledPod[]).find(({ metadata }) => metadata.name === "kept-1");
     return pod?.spec.nodeName === second.name ? true : undefined;
   };
   await until("kept-1 on the second node", isMoved, { timeoutMillis: 120_000 });
@@ -219,8 +223,8 @@ test("saves a cluster that is deleted while a node is unreachable, and resumes i
   reader = await nextReader(undefined, { namespace, engine });
   const before = await waitForCount(reader, { count: 200, keys, timeoutMillis: 120_000 });
 
-  await cutNode(second);
-  await kept.waitFor("the lost node to be named", isNamed("kept-1"), 240_000);
+  await disconnectNode(second);
+  await kept.waitFor("the lost node to be named", reportsUnreachableNode("kept-1"), 240_000);
   await kept.kubectl("delete", "jetcluster", "kept", "--wait=false");
   const saved = await kept.waitFor("the archive", ({ status }) => status?.archive !== undefined, 300_000);
   expect(saved.status?.archive).toMatchObject({ jobs: 1, version });
@@ -230,10 +234,10 @@ test("saves a cluster that is deleted while a node is unreachable, and resumes i
   await kept.apply(archived);
   await kept.ready(3);
   reader = await nextReader(reader, { namespace, engine });
-  await countedOn(reader, before);
+  await waitForProgressSince(reader, before);
 });
 
-const isNamed =
+const reportsUnreachableNode =
   (pod: string) =>
   ({ status }: Awaited<ReturnType<TestedCluster["read"]>>): boolean =>
     status?.blockedBy?.some(({ check, observed }) => check === "NodeUnreachable" && observed.includes(pod)) ?? false;

@@ -1,15 +1,15 @@
 /** The subset of the Hazelcast client protocol that the fake member implements. */
 
 import type { Socket } from "node:net";
-import { partitionOf } from "../../src/engine/protocol/data.ts";
 import { type Field, intField, longField, uuidField } from "../../src/engine/protocol/fields.ts";
 import type { Incoming } from "../../src/engine/protocol/message.ts";
+import { partitionForKey } from "../../src/engine/protocol/serialization.ts";
 import { answer, membersReplyOf, type Reply, serveProtocol, summary } from "../unit/engine/fake-member.ts";
-import { obey } from "./commands.ts";
+import { executeCommand } from "./commands.ts";
 import { clusterStates, type Job, jobStatuses } from "./facts.ts";
 import { configData, metricsData, recordData, suspensionData } from "./job-bytes.ts";
 import type { Member } from "./member.ts";
-import { type Command, endpointOf, Refusal } from "./peers.ts";
+import { type Command, parseMemberAddress, Refusal } from "./peers.ts";
 
 const partitions = 271;
 const serverVersion = "5.7.0";
@@ -19,24 +19,24 @@ const serverVersion = "5.7.0";
  * @param more canned replies by message type, which take precedence over the member's handlers
  */
 export function serveClient(member: Member, socket: Socket, more?: ReadonlyMap<number, Reply>): void {
-  serveProtocol(socket, (question) => {
-    const given = more?.get(question.type);
-    if (given) answer(socket, question, given);
-    else void replyTo(member, question).then((reply) => answer(socket, question, reply));
+  serveProtocol(socket, (request) => {
+    const given = more?.get(request.type);
+    if (given) answer(socket, request, given);
+    else void replyTo(member, request).then((reply) => answer(socket, request, reply));
   });
 }
 
-async function replyTo(member: Member, question: Incoming): Promise<Reply> {
+async function replyTo(member: Member, request: Incoming): Promise<Reply> {
   try {
-    const handler = handlers.get(question.type);
-    if (!handler) throw new Refusal("java.lang.UnsupportedOperationException", unrecognized(question.type));
+    const handler = handlers.get(request.type);
+    if (!handler) throw new Refusal("java.lang.UnsupportedOperationException", unrecognized(request.type));
     if (!member.isJoined || !member.facts) {
       throw new Refusal(
         "com.hazelcast.core.HazelcastInstanceNotActiveException",
         "Hazelcast instance is not ready yet!",
       );
     }
-    return await handler(member, question);
+    return await handler(member, request);
   } catch (error) {
     const className = error instanceof Refusal ? error.className : "java.lang.IllegalArgumentException";
     return { error: { className, message: error instanceof Error ? error.message : String(error) } };
@@ -47,38 +47,38 @@ function unrecognized(type: number): string {
   return `Unrecognized client message received with type: 0x${type.toString(16)}`;
 }
 
-type Handler = (member: Member, question: Incoming) => Reply | Promise<Reply>;
+type Handler = (member: Member, request: Incoming) => Reply | Promise<Reply>;
 
-const ofJob =
+const jobHandler =
   (reply: (job: Job, member: Member) => Reply): Handler =>
-  (member, question) =>
-    reply(jobOf(member, question), member);
+  (member, request) =>
+    reply(requireJob(member, request), member);
 
-/** Handlers by message type. See docs/decisions/0010 and src/engine/protocol/messages.ts for the message layouts. */
+/** Handlers by message type. See docs/decisions/0010 and src/engine/protocol/messages/cluster-and-jobs.ts for the message layouts. */
 const handlers: ReadonlyMap<number, Handler> = new Map<number, Handler>([
   [0x000100, authenticate],
   // Ping.
   [0x000b00, () => ({})],
   [0x000300, members],
   [0x200e00, metadata],
-  [0xfe0f00, (member) => ({ fields: [factsOf(member).jobs.map(summaryOf)] })],
-  [0xfe0300, ofJob((job) => ({ fixed: [intField(jobStatuses.indexOf(job.status))] }))],
-  [0xfe0700, ofJob((job) => ({ fixed: [longField(BigInt(job.submittedAt))] }))],
-  [0xfe0800, ofJob((job) => ({ fields: [configData(job)] }))],
-  [0xfe0d00, ofJob((job, member) => ({ fields: [metricsData(job, member.view)] }))],
-  [0xfe0e00, ofJob(suspensionCause)],
-  [0xfe0200, (member, question) => done(member, terminationOf(question))],
-  [0xfe0900, (member, question) => done(member, { kind: "resume", id: idOf(question) })],
+  [0xfe0f00, (member) => ({ fields: [requireFacts(member).jobs.map(jobSummary)] })],
+  [0xfe0300, jobHandler((job) => ({ fixed: [intField(jobStatuses.indexOf(job.status))] }))],
+  [0xfe0700, jobHandler((job) => ({ fixed: [longField(BigInt(job.submittedAt))] }))],
+  [0xfe0800, jobHandler((job) => ({ fields: [configData(job)] }))],
+  [0xfe0d00, jobHandler((job, member) => ({ fields: [metricsData(job, member.view)] }))],
+  [0xfe0e00, jobHandler(suspensionCause)],
+  [0xfe0200, (member, request) => executeAndAcknowledge(member, parseTermination(request))],
+  [0xfe0900, (member, request) => executeAndAcknowledge(member, { kind: "resume", id: readJobId(request) })],
   [0xfe1500, updateConfig],
   [0x010200, mapGet],
 ]);
 
-function members(member: Member, question: Incoming): Reply {
-  return membersReplyOf(member.view.map(({ uuid, address }) => ({ uuid, ...endpointOf(address) })))(question);
+function members(member: Member, request: Incoming): Reply {
+  return membersReplyOf(member.view.map(({ uuid, address }) => ({ uuid, ...parseMemberAddress(address) })))(request);
 }
 
 function metadata(member: Member): Reply {
-  const { state, clusterId } = factsOf(member);
+  const { state, clusterId } = requireFacts(member);
   const ordinal = Buffer.from([clusterStates.indexOf(state)]);
   return {
     fixed: [ordinal, longField(BigInt(Date.now())), uuidField(clusterId)],
@@ -87,7 +87,7 @@ function metadata(member: Member): Reply {
 }
 
 function authenticate(member: Member, { fields }: Incoming): Reply {
-  const facts = factsOf(member);
+  const facts = requireFacts(member);
   const name = bytes(fields[0]).toString("utf8");
   const status = name === member.configuration.clusterName ? 0 : 1;
   const failoverSupported = Buffer.from([1]);
@@ -100,7 +100,7 @@ function authenticate(member: Member, { fields }: Incoming): Reply {
   };
 }
 
-function factsOf(member: Member) {
+function requireFacts(member: Member) {
   const { facts } = member;
   if (!facts) throw new Refusal("com.hazelcast.core.HazelcastInstanceNotActiveException", "not joined");
   return facts;
@@ -112,21 +112,21 @@ function bytes(field: Field | undefined): Buffer {
 }
 
 /** The offset of a request's parameters, counted from the same origin as the offsets in responses. */
-const parametersAt = 16;
+const parametersOffset = 16;
 
-function idOf({ fixed }: Incoming): string {
-  return BigInt.asUintN(64, fixed.readBigInt64LE(parametersAt)).toString(16).padStart(16, "0");
+function readJobId({ fixed }: Incoming): string {
+  return BigInt.asUintN(64, fixed.readBigInt64LE(parametersOffset)).toString(16).padStart(16, "0");
 }
 
-function jobOf(member: Member, question: Incoming): Job {
-  const id = idOf(question);
-  const job = factsOf(member).jobs.find((each) => each.id === id);
+function requireJob(member: Member, request: Incoming): Job {
+  const id = readJobId(request);
+  const job = requireFacts(member).jobs.find((each) => each.id === id);
   const printed = id.replace(/(.{4})(?=.)/g, "$1-");
   if (!job) throw new Refusal("com.hazelcast.jet.core.JobNotFoundException", `Job with id ${printed} not found`);
   return job;
 }
 
-function summaryOf(job: Job): Field {
+function jobSummary(job: Job): Field {
   const cause = job.status === "SUSPENDED" ? job.suspension || "Requested by user" : null;
   return summary({
     id: BigInt.asIntN(64, BigInt(`0x${job.id}`)),
@@ -137,16 +137,16 @@ function summaryOf(job: Job): Field {
   });
 }
 
-async function done(member: Member, command: Command): Promise<Reply> {
-  await member.command(command, (each) => obey(member, each));
+async function executeAndAcknowledge(member: Member, command: Command): Promise<Reply> {
+  await member.command(command, (each) => executeCommand(member, each));
   return {};
 }
 
 const suspendGracefully = 2;
 
-function terminationOf(question: Incoming): Command {
-  const mode = question.fixed.readInt32LE(parametersAt + 8);
-  if (mode === suspendGracefully) return { kind: "suspend", id: idOf(question) };
+function parseTermination(request: Incoming): Command {
+  const mode = request.fixed.readInt32LE(parametersOffset + 8);
+  if (mode === suspendGracefully) return { kind: "suspend", id: readJobId(request) };
   throw new Refusal("java.lang.UnsupportedOperationException", `this fake knows no termination of mode ${mode}`);
 }
 
@@ -159,23 +159,23 @@ function suspensionCause(job: Job): Reply {
  * The offset of the split-brain protection flag in a configuration update, after the header, the interval and two
  * flags. No other field is read.
  */
-const protectionAt = 17 + 4 + 2;
+const protectionFlagOffset = 17 + 4 + 2;
 
-async function updateConfig(member: Member, question: Incoming): Promise<Reply> {
-  const delta = bytes(question.fields[0]);
-  const command = { kind: "protect", id: idOf(question), protection: delta[protectionAt] === 1 } as const;
-  return { fields: [configData(await member.command<Job>(command, (each) => obey(member, each)))] };
+async function updateConfig(member: Member, request: Incoming): Promise<Reply> {
+  const delta = bytes(request.fields[0]);
+  const command = { kind: "protect", id: readJobId(request), protection: delta[protectionFlagOffset] === 1 } as const;
+  return { fields: [configData(await member.command<Job>(command, (each) => executeCommand(member, each)))] };
 }
 
 /** Reads a raw entry from one of the engine's internal maps. Only the execution records are implemented. */
 function mapGet(member: Member, { fixed, fields }: Incoming): Reply {
   const [name, key] = [bytes(fields[0]).toString("utf8"), bytes(fields[1])];
   const partition = fixed.readInt32LE(12);
-  if (partition !== partitionOf(key, partitions)) {
+  if (partition !== partitionForKey(key, partitions)) {
     throw new Refusal("java.lang.IllegalArgumentException", `the key is not of partition ${partition}`);
   }
   if (name !== "__jet.executionRecords" || key.length !== 16) return { fields: [null] };
   const id = BigInt.asUintN(64, key.readBigInt64BE(8)).toString(16).padStart(16, "0");
-  const job = factsOf(member).jobs.find((each) => each.id === id);
+  const job = requireFacts(member).jobs.find((each) => each.id === id);
   return { fields: [job ? recordData(job) : null] };
 }

@@ -108,9 +108,9 @@ export function readConfiguration(env: Readonly<Record<string, string | undefine
     clusterName: hazelcast["cluster-name"],
     host: String(properties["hazelcast.local.localAddress"] ?? ownAddress()),
     port: hazelcast.network.port.port,
-    discovery: discoveryOf(hazelcast),
-    restGroups: groupsOf(hazelcast),
-    persistence: persistenceOf(hazelcast),
+    discovery: parseDiscovery(hazelcast),
+    restGroups: enabledRestGroups(hazelcast),
+    persistence: parsePersistence(hazelcast),
     gracefulSeconds: seconds("hazelcast.graceful.shutdown.max.wait", 600),
     heartbeatSeconds: seconds("hazelcast.max.no.heartbeat.seconds", 60),
     joinSeconds: seconds("hazelcast.wait.seconds.before.join", 5),
@@ -122,7 +122,7 @@ function requireLicense(key: unknown): void {
   throw new ConfigurationError("InvalidLicenseException: License Key not configured!");
 }
 
-function groupsOf({ network }: Hazelcast): ReadonlySet<string> {
+function enabledRestGroups({ network }: Hazelcast): ReadonlySet<string> {
   const rest = network["rest-api"];
   if (!rest.enabled) return new Set();
   const byDefault = ["HEALTH_CHECK", "CLUSTER_READ"];
@@ -131,7 +131,7 @@ function groupsOf({ network }: Hazelcast): ReadonlySet<string> {
   return new Set([...all].filter((name) => named[name]?.enabled ?? byDefault.includes(name)));
 }
 
-function persistenceOf({ persistence, jet }: Hazelcast): Persistence | undefined {
+function parsePersistence({ persistence, jet }: Hazelcast): Persistence | undefined {
   const lossless = jet.enabled && jet["lossless-restart-enabled"];
   if (!persistence?.enabled) {
     if (lossless) throw new ConfigurationError("lossless-restart-enabled needs persistence.enabled");
@@ -150,7 +150,7 @@ function persistenceOf({ persistence, jet }: Hazelcast): Persistence | undefined
   };
 }
 
-function discoveryOf({ network: { join } }: Hazelcast): Configuration["discovery"] {
+function parseDiscovery({ network: { join } }: Hazelcast): Configuration["discovery"] {
   const { kubernetes, "tcp-ip": tcpIp } = join;
   if (kubernetes?.enabled && kubernetes["service-dns"]) {
     return { kind: "dns", name: kubernetes["service-dns"] };

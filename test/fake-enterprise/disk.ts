@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { everybody, type Facts, factsSchema, type Job } from "./facts.ts";
+import { allMemberUuids, type Facts, factsSchema, type Job } from "./facts.ts";
 
 /**
  * A member's share of each job's snapshots, by job ID and snapshot ID. The last two are kept, because the engine has
@@ -10,7 +10,7 @@ import { everybody, type Facts, factsSchema, type Job } from "./facts.ts";
 const shares = z.record(z.string(), z.record(z.string(), z.int()));
 export type Shares = z.output<typeof shares>;
 
-export interface Saved {
+export interface PersistedState {
   readonly uuid: string;
   readonly facts: Facts;
   readonly shares: Shares;
@@ -31,7 +31,7 @@ export class Disk {
    * @returns undefined for an empty volume
    * @throws Error if the volume has content that the fake did not write
    */
-  read(): Saved | undefined {
+  read(): PersistedState | undefined {
     mkdirSync(this.#baseDir, { recursive: true });
     const [uuid] = readdirSync(this.#baseDir).filter((name) => /^[0-9a-f-]{36}$/.test(name));
     if (uuid === undefined) return undefined;
@@ -68,7 +68,7 @@ function nextShares(before: Shares, uuid: string, facts: Facts): Shares {
       if (!job.snapshot) return [];
       const { id } = job.snapshot;
       const older = Object.entries(before[job.id] ?? {}).filter(([old]) => Number(old) === id - 1);
-      return [[job.id, { ...Object.fromEntries(older), [id]: shareOf(job.snapshot.value, uuid, facts) }]];
+      return [[job.id, { ...Object.fromEntries(older), [id]: memberShare(job.snapshot.value, uuid, facts) }]];
     }),
   );
 }
@@ -77,8 +77,8 @@ function nextShares(before: Shares, uuid: string, facts: Facts): Shares {
  * Divides the count evenly among all members, and gives the remainder to the first. A missing member's shares stay
  * unchanged on its volume.
  */
-function shareOf(value: number, uuid: string, facts: Facts): number {
-  const all = everybody(facts);
+function memberShare(value: number, uuid: string, facts: Facts): number {
+  const all = allMemberUuids(facts);
   const each = Math.floor(value / all.length);
   return all[0] === uuid ? value - each * (all.length - 1) : each;
 }
@@ -87,7 +87,7 @@ function shareOf(value: number, uuid: string, facts: Facts): number {
  * Reassembles a job's state from the newest snapshot for which every member's share is present.
  * @throws Error if there is no such snapshot, which means that a member's volume is from a different point in time
  */
-export function assembled(job: Job, parts: readonly Shares[]): Job {
+export function assembleJobState(job: Job, parts: readonly Shares[]): Job {
   const { snapshot } = job;
   if (!snapshot) return job;
   for (const id of [snapshot.id, snapshot.id - 1]) {

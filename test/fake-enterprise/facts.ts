@@ -86,16 +86,16 @@ export const factsSchema = z.object({
 export type Facts = z.output<typeof factsSchema>;
 export type Job = z.output<typeof job>;
 export type Snapshot = z.output<typeof snapshot>;
-export type SeenMember = z.output<typeof member>;
+export type MemberEntry = z.output<typeof member>;
 
 /**
  * Returns the sorted UUIDs of all members that hold data, including missing ones. All of them must return for a full
  * cluster restart.
  */
-export function everybody({ members, missing }: Facts): string[] {
+export function allMemberUuids({ members, missing }: Facts): string[] {
   return [...members.map(({ uuid }) => uuid), ...missing].sort();
 }
 
-export function newFacts(clusterId: string, first: SeenMember): Facts {
+export function newFacts(clusterId: string, first: MemberEntry): Facts {
   return { version: 1, clusterId, state: "ACTIVE", members: [first], missing: [], listVersion: 1, jobs: [] };
 }

@@ -1,5 +1,5 @@
 import { deflateSync } from "node:zlib";
-import type { Job, SeenMember } from "./facts.ts";
+import type { Job, MemberEntry } from "./facts.ts";
 
 /**
  * This file serializes objects as 5.7.0 sends them (test/fixtures/engine/5.7.0/jobs.json). They are big-endian, unlike
@@ -110,7 +110,7 @@ export function suspensionData(job: Job): Buffer | undefined {
 }
 
 /** Returns the metrics of a single vertex that emits each member's share of the state to the snapshots. */
-export function metricsData(job: Job, members: readonly SeenMember[]): Buffer {
+export function metricsData(job: Job, members: readonly MemberEntry[]): Buffer {
   const running = job.status === "RUNNING" || job.status === "COMPLETING";
   const each = Math.floor(job.emitted / members.length);
   const blobs = members.map(({ uuid }, index) => {
@@ -131,13 +131,13 @@ function metricsBlob(job: Job, member: string, emitted: number): Buffer {
     exec: job.executions.length.toString(16).padStart(16, "0"),
   };
   const words = ["emittedCount", ...Object.entries(tags).flat()];
-  const numberOf = new Map([...new Set(words)].sort().map((word, index) => [word, index]));
-  const id = (word: string) => int(numberOf.get(word) ?? -1);
+  const wordIds = new Map([...new Set(words)].sort().map((word, index) => [word, index]));
+  const id = (word: string) => int(wordIds.get(word) ?? -1);
   // No prefix, no discriminator, unit COUNT, all targets.
   const head = [byte(0), int(-1), id("emittedCount"), int(-1), int(-1), byte(3), byte(0)];
   const tagged = Object.entries(tags).flatMap(([name, value]) => [id(name), id(value)]);
   const record = Buffer.concat([...head, byte(Object.keys(tags).length), ...tagged, byte(0), long(emitted)]);
-  const dictionary = deflateSync(dictionaryOf([...numberOf.keys()]));
+  const dictionary = deflateSync(encodeDictionary([...wordIds.keys()]));
   const version = Buffer.from([0, 1]);
   return Buffer.concat([version, int(dictionary.length), dictionary, int(1), deflateSync(record)]);
 }
@@ -146,7 +146,7 @@ function metricsBlob(job: Job, member: string, emitted: number): Buffer {
  * Encodes sorted words. Each is stored as the length of the prefix that it shares with the previous word, followed by
  * the remainder.
  */
-function dictionaryOf(words: readonly string[]): Buffer {
+function encodeDictionary(words: readonly string[]): Buffer {
   const entries = words.map((word, index) => {
     const before = words[index - 1] ?? "";
     let common = 0;

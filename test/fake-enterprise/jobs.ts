@@ -5,12 +5,12 @@ import type { Member } from "./member.ts";
 const keysPerSnapshot = 10;
 const tickMillis = 100;
 /** A job starts once nothing has blocked it for this long. */
-const quietMillis = 1_000;
+const startDelayMillis = 1_000;
 /** The default of the engine's `scale-up-delay-millis`, after which a job restarts to include new members. */
 const scaleUpMillis = 10_000;
 
 /** Returns the number of members that a job with split-brain protection needs in order to start. */
-export function quorumOf(members: number): number {
+export function quorumSizeFor(members: number): number {
   return Math.floor(members / 2) + 1;
 }
 
@@ -18,7 +18,7 @@ export function quorumOf(members: number): number {
  * Returns the job with a new snapshot of its count. A job without a processing guarantee takes no snapshots and is
  * returned unchanged.
  */
-function snapshotted(job: Job, value: number): Job {
+function withSnapshot(job: Job, value: number): Job {
   if (job.guarantee === "NONE") return job;
   const now = Date.now();
   const id = (job.snapshot?.id ?? -1) + 1;
@@ -30,9 +30,9 @@ function snapshotted(job: Job, value: number): Job {
  * Returns the job after a graceful end of its execution, with a terminal snapshot from which the next execution
  * resumes.
  */
-export function ended(job: Job, count: number | undefined, status: Job["status"]): Job {
-  if (count === undefined) return interrupted(job, status);
-  const { snapshot, ...saved } = snapshotted(job, count);
+export function withExecutionEnded(job: Job, count: number | undefined, status: Job["status"]): Job {
+  if (count === undefined) return withExecutionAborted(job, status);
+  const { snapshot, ...saved } = withSnapshot(job, count);
   const executions = job.executions.map((each, index) =>
     index === job.executions.length - 1 && each.to === undefined ? { ...each, to: count } : each,
   );
@@ -40,22 +40,22 @@ export function ended(job: Job, count: number | undefined, status: Job["status"]
 }
 
 /** Returns the job after its execution was aborted. Progress since the last snapshot is lost. */
-export function interrupted(job: Job, status: Job["status"]): Job {
+export function withExecutionAborted(job: Job, status: Job["status"]): Job {
   return { ...job, status };
 }
 
-function begun(job: Job, members: number): Job {
+function withExecutionStarted(job: Job, members: number): Job {
   const from = job.snapshot?.value ?? 0;
   const execution = { id: job.executions.length + 1, from, members, startedAt: Date.now() };
   return { ...job, status: "RUNNING", executed: true, emitted: 0, executions: [...job.executions, execution] };
 }
 
 /** As in the engine, a job that is neither finished nor suspended starts as soon as it can. */
-const waiting: readonly Job["status"][] = ["NOT_RUNNING", "STARTING"];
+const startableStatuses: readonly Job["status"][] = ["NOT_RUNNING", "STARTING"];
 
 /** Runs the cluster's jobs whenever this member is the master. Resolves when `stopped` returns true. */
-export async function coordinate(member: Member, stopped: () => boolean): Promise<void> {
-  let quietSince = Date.now();
+export async function coordinateJobs(member: Member, stopped: () => boolean): Promise<void> {
+  let unblockedSince = Date.now();
   let members = "";
   let membersSince = Date.now();
   while (!stopped()) {
@@ -66,11 +66,11 @@ export async function coordinate(member: Member, stopped: () => boolean): Promis
       continue;
     }
     const now = Date.now();
-    if (!mayStart(member, facts)) quietSince = now;
+    if (!mayStart(member, facts)) unblockedSince = now;
     const list = facts.members.map(({ uuid }) => uuid).join();
     if (list !== members) membersSince = now;
     members = list;
-    const timing = { start: now - quietSince >= quietMillis, scale: now - membersSince >= scaleUpMillis };
+    const timing = { start: now - unblockedSince >= startDelayMillis, scale: now - membersSince >= scaleUpMillis };
     for (const job of facts.jobs) await member.alone(() => tick(member, job.id, timing));
   }
 }
@@ -92,26 +92,26 @@ async function tick(member: Member, id: string, timing: Timing): Promise<void> {
   const size = member.facts.members.length;
   if (job.status === "RUNNING") return count(member, job, timing.scale && job.executions.at(-1)?.members !== size);
   member.counts.delete(job.id);
-  if (!timing.start || !waiting.includes(job.status) || size < job.quorum) return;
-  await replace(member, begun(job, size));
+  if (!timing.start || !startableStatuses.includes(job.status) || size < job.quorum) return;
+  await replaceJob(member, withExecutionStarted(job, size));
   member.counts.set(job.id, job.snapshot?.value ?? 0);
 }
 
 async function count(member: Member, job: Job, rescale: boolean): Promise<void> {
   const before = member.counts.get(job.id);
   // The execution started under another master, so its progress since the last snapshot is lost.
-  if (before === undefined) return replace(member, interrupted(job, "NOT_RUNNING"));
+  if (before === undefined) return replaceJob(member, withExecutionAborted(job, "NOT_RUNNING"));
   const now = before + 1;
   member.counts.set(job.id, now);
-  if (rescale) return replace(member, ended(job, now, "NOT_RUNNING"));
+  if (rescale) return replaceJob(member, withExecutionEnded(job, now, "NOT_RUNNING"));
   const last = job.snapshot?.endedAt ?? job.executions.at(-1)?.startedAt ?? 0;
   if (job.guarantee !== "NONE" && !member.controls.holdSnapshots && Date.now() - last >= job.intervalMillis) {
-    await replace(member, snapshotted(job, now), "others");
+    await replaceJob(member, withSnapshot(job, now), "others");
   }
 }
 
 /** Replaces the job that has the same ID in the cluster's shared state. */
-export function replace(member: Member, job: Job, first?: "others"): Promise<void> {
+export function replaceJob(member: Member, job: Job, first?: "others"): Promise<void> {
   const next = (facts: Facts) => ({ ...facts, jobs: facts.jobs.map((each) => (each.id === job.id ? job : each)) });
   return member.change(next, first);
 }

@@ -1,10 +1,10 @@
 import type { Server as HttpServer } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import { serveClient } from "./client-protocol.ts";
-import { obey, prepare } from "./commands.ts";
+import { executeCommand, prepare } from "./commands.ts";
 import type { Member } from "./member.ts";
-import { accept, admit, type Pong, release } from "./membership.ts";
-import { peerGreeting, type Question, serve } from "./peers.ts";
+import { acceptFacts, admit, handleLeaveRequest, type Pong } from "./membership.ts";
+import { type PeerRequest, peerProtocolHeader, servePeer } from "./peers.ts";
 
 /**
  * Serves all protocols on one port, as the engine does. The first three bytes of a connection identify its protocol.
@@ -12,13 +12,13 @@ import { peerGreeting, type Question, serve } from "./peers.ts";
 export async function listen(member: Member, rest: HttpServer, shutdown: () => void): Promise<Server> {
   const server = createServer((socket) => {
     socket.on("error", () => undefined);
-    greet(socket, (greeting) => {
-      if (greeting === peerGreeting) {
-        serve(socket, (question) => answerPeer(member, question, shutdown));
+    readProtocolHeader(socket, (header) => {
+      if (header === peerProtocolHeader) {
+        servePeer(socket, (request) => handlePeerRequest(member, request, shutdown));
         return;
       }
-      socket.unshift(Buffer.from(greeting));
-      if (greeting === "CP2") serveClient(member, socket);
+      socket.unshift(Buffer.from(header));
+      if (header === "CP2") serveClient(member, socket);
       else rest.emit("connection", socket);
     });
   });
@@ -31,38 +31,38 @@ export async function listen(member: Member, rest: HttpServer, shutdown: () => v
 }
 
 /** Reads exactly three bytes from the socket and passes them to the callback. */
-export function greet(socket: Socket, then: (greeting: string) => void): void {
-  const look = () => {
+export function readProtocolHeader(socket: Socket, then: (header: string) => void): void {
+  const onReadable = () => {
     const bytes: Buffer | null = socket.read(3);
     if (bytes === null) return;
-    socket.off("readable", look);
+    socket.off("readable", onReadable);
     if (bytes.length < 3) return void socket.destroy();
     then(bytes.toString("latin1"));
   };
-  socket.on("readable", look);
+  socket.on("readable", onReadable);
 }
 
-async function answerPeer(member: Member, question: Question, shutdown: () => void): Promise<unknown> {
-  switch (question.kind) {
+async function handlePeerRequest(member: Member, request: PeerRequest, shutdown: () => void): Promise<unknown> {
+  switch (request.kind) {
     case "hello":
       return member.hello();
     case "join":
-      return admit(member, question.joiner);
+      return admit(member, request.joiner);
     case "facts":
-      return accept(member, question.facts);
+      return acceptFacts(member, request.facts);
     case "ping":
       return { boot: member.boot, joined: member.isJoined } satisfies Pong;
     case "leave":
-      return release(member, question.uuid);
+      return handleLeaveRequest(member, request.uuid);
     case "prepare":
-      return prepare(member, question.to);
+      return prepare(member, request.to);
     case "shares":
       return member.shares;
     case "command":
-      return obey(member, question.command);
+      return executeCommand(member, request.command);
     case "shutdown":
       return shutdown();
     default:
-      return question satisfies never;
+      return request satisfies never;
   }
 }

@@ -1,43 +1,45 @@
 import { ConfigurationError, readConfiguration } from "./configuration.ts";
-import { coordinate } from "./jobs.ts";
+import { coordinateJobs } from "./jobs.ts";
 import { listen } from "./listener.ts";
 import { Member } from "./member.ts";
-import { leave, watch } from "./membership.ts";
-import { ask } from "./peers.ts";
+import { leave, monitorPeers } from "./membership.ts";
+import { sendToPeer } from "./peers.ts";
 import { createRest } from "./rest.ts";
-import { start, ValidationFailed } from "./starting.ts";
+import { joinOrFormCluster, ValidationFailed } from "./starting.ts";
 
 /** The exit code after SIGTERM, the same as the engine's. */
-const terminated = 143;
-const answerMillis = 3_000;
+const sigtermExitCode = 143;
+const responseTimeoutMillis = 3_000;
 
 const log = (line: string) => console.log(`${new Date().toISOString()} INFO: ${line}`);
 
 async function run(): Promise<void> {
   const member = new Member(readConfiguration(process.env), log);
   const stopped = () => member.phase === "Ended";
-  const end = async (code: number) => {
+  const shutDown = async (code: number) => {
     if (member.phase === "Leaving" || member.phase === "Ended") return;
     log("shutting down");
     await leave(member);
     log("left");
     process.exit(code);
   };
-  process.on("SIGTERM", () => void end(terminated));
-  process.on("SIGINT", () => void end(terminated));
+  process.on("SIGTERM", () => void shutDown(sigtermExitCode));
+  process.on("SIGINT", () => void shutDown(sigtermExitCode));
   const rest = createRest(member, {
-    shutdown: () => void end(0),
+    shutdown: () => void shutDown(0),
     // The shutdown does not persist a new cluster state, so the next start recovers the previous one.
     shutdownAll: async () => {
       const others = member.view.filter(({ uuid }) => uuid !== member.uuid);
-      await Promise.allSettled(others.map(({ address }) => ask(address, { kind: "shutdown" }, answerMillis)));
-      await end(0);
+      await Promise.allSettled(
+        others.map(({ address }) => sendToPeer(address, { kind: "shutdown" }, responseTimeoutMillis)),
+      );
+      await shutDown(0);
     },
   });
-  await listen(member, rest, () => void end(0));
+  await listen(member, rest, () => void shutDown(0));
   log(`Hazelcast Enterprise 5.7.0 (a fake for tests), ${member.phase}, listening at ${member.address}`);
-  await start(member);
-  await Promise.all([coordinate(member, stopped), watch(member, stopped)]);
+  await joinOrFormCluster(member);
+  await Promise.all([coordinateJobs(member, stopped), monitorPeers(member, stopped)]);
   log("dropped by the others");
   process.exit(1);
 }

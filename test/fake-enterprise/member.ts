@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import type { Configuration } from "./configuration.ts";
 import { Disk, type Shares } from "./disk.ts";
-import type { Facts, SeenMember } from "./facts.ts";
-import { ask, type Command, Refusal } from "./peers.ts";
+import type { Facts, MemberEntry } from "./facts.ts";
+import { type Command, Refusal, sendToPeer } from "./peers.ts";
 import type { Hello } from "./recovery.ts";
 
 export type Phase = "New" | "Recovering" | "Joined" | "Leaving" | "Ended";
@@ -15,7 +15,7 @@ export interface Controls {
   holdSnapshots: boolean;
 }
 
-const answerMillis = 3_000;
+const responseTimeoutMillis = 3_000;
 
 /** The state of this member, which all parts of the program share. */
 export class Member {
@@ -61,7 +61,7 @@ export class Member {
     return `[${this.configuration.host}]:${this.configuration.port}`;
   }
 
-  get self(): SeenMember {
+  get self(): MemberEntry {
     return { uuid: this.uuid, address: this.address, boot: this.boot };
   }
 
@@ -71,7 +71,7 @@ export class Member {
   }
 
   /** The member list as this member sees it. Before joining, it contains only this member. */
-  get view(): readonly SeenMember[] {
+  get view(): readonly MemberEntry[] {
     return this.isJoined && this.facts ? this.facts.members : [this.self];
   }
 
@@ -135,15 +135,15 @@ export class Member {
 
   async tell(facts: Facts): Promise<void> {
     const others = facts.members.filter(({ uuid }) => uuid !== this.uuid);
-    const question = { kind: "facts", from: this.uuid, facts } as const;
-    await Promise.allSettled(others.map(({ address }) => ask(address, question, answerMillis)));
+    const request = { kind: "facts", from: this.uuid, facts } as const;
+    await Promise.allSettled(others.map(({ address }) => sendToPeer(address, request, responseTimeoutMillis)));
   }
 
   /**
    * Executes a command on the master, forwarding it if necessary. There is no timeout, because a command may wait for
    * snapshots.
    */
-  async command<T>(command: Command, here: (command: Command) => Promise<unknown>): Promise<T> {
+  async command<T>(command: Command, executeLocally: (command: Command) => Promise<unknown>): Promise<T> {
     const master = this.view[0];
     if (!this.isJoined || !master) {
       throw new Refusal(
@@ -151,6 +151,8 @@ export class Member {
         "Hazelcast instance is not ready yet!",
       );
     }
-    return (await (this.isMaster ? here(command) : ask(master.address, { kind: "command", command }, undefined))) as T;
+    return (await (this.isMaster
+      ? executeLocally(command)
+      : sendToPeer(master.address, { kind: "command", command }, undefined))) as T;
   }
 }

@@ -1,19 +1,19 @@
-import type { Facts, SeenMember } from "./facts.ts";
-import { ended, interrupted, quorumOf } from "./jobs.ts";
+import type { Facts, MemberEntry } from "./facts.ts";
+import { quorumSizeFor, withExecutionAborted, withExecutionEnded } from "./jobs.ts";
 import type { Member } from "./member.ts";
-import { ask, Refusal, Silence } from "./peers.ts";
-import { type Admission, admission, type Hello } from "./recovery.ts";
+import { PeerUnreachable, Refusal, sendToPeer } from "./peers.ts";
+import { type Admission, decideAdmission, type Hello } from "./recovery.ts";
 
 const pingMillis = 1_000;
-const answerMillis = 3_000;
+const responseTimeoutMillis = 3_000;
 /**
  * Like the engine's `hazelcast.connection.monitor.max.faults`: a member is considered gone after this many consecutive
  * failed connections.
  */
-const faults = 3;
+const maxConnectionFaults = 3;
 
 /** Adds a member. The quorum of jobs with split-brain protection rises to a majority of the larger cluster. */
-function withMember(facts: Facts, joiner: SeenMember): Facts {
+function withMember(facts: Facts, joiner: MemberEntry): Facts {
   const returning = facts.missing.includes(joiner.uuid);
   const members = [...facts.members, joiner];
   return {
@@ -22,19 +22,19 @@ function withMember(facts: Facts, joiner: SeenMember): Facts {
     missing: facts.missing.filter((uuid) => uuid !== joiner.uuid),
     listVersion: facts.listVersion + (returning ? 0 : 1),
     jobs: facts.jobs.map((job) =>
-      job.protection ? { ...job, quorum: Math.max(job.quorum, quorumOf(members.length)) } : job,
+      job.protection ? { ...job, quorum: Math.max(job.quorum, quorumSizeFor(members.length)) } : job,
     ),
   };
 }
 
 /** Removes members. In FROZEN and PASSIVE they are recorded as missing, and in other states they are forgotten. */
 function withoutMembers(facts: Facts, gone: readonly string[]): Facts {
-  const remembers = facts.state === "FROZEN" || facts.state === "PASSIVE";
+  const tracksMissing = facts.state === "FROZEN" || facts.state === "PASSIVE";
   return {
     ...facts,
     members: facts.members.filter(({ uuid }) => !gone.includes(uuid)),
-    missing: remembers ? [...facts.missing, ...gone] : facts.missing,
-    listVersion: facts.listVersion + (remembers ? 0 : 1),
+    missing: tracksMissing ? [...facts.missing, ...gone] : facts.missing,
+    listVersion: facts.listVersion + (tracksMissing ? 0 : 1),
   };
 }
 
@@ -45,12 +45,12 @@ export function admit(member: Member, joiner: Hello): Promise<Admission> {
     if (!facts || !member.isMaster) return { kind: "refuse", why: "not the master" };
     if (member.phase === "Leaving" || member.enteringPassive !== undefined)
       return { kind: "refuse", why: "busy: ask again" };
-    const said = admission(facts, joiner);
-    if (said.kind !== "admit") return said;
+    const decision = decideAdmission(facts, joiner);
+    if (decision.kind !== "admit") return decision;
     const { uuid, address, boot } = joiner;
     member.log(`${address} joins as ${uuid}`);
     await member.change((now) => withMember(now, { uuid, address, boot }));
-    return said;
+    return decision;
   });
 }
 
@@ -58,7 +58,7 @@ export function admit(member: Member, joiner: Hello): Promise<Admission> {
  * Adopts the cluster state that the master sent.
  * @throws Refusal if it is older than this member's state or belongs to another cluster
  */
-export function accept(member: Member, facts: Facts): void {
+export function acceptFacts(member: Member, facts: Facts): void {
   const self = facts.members.find(({ uuid, boot }) => uuid === member.uuid && boot === member.boot);
   const refuse = (why: string) => new Refusal("java.lang.IllegalStateException", why);
   if (!member.isJoined) {
@@ -82,7 +82,7 @@ export interface Pong {
 }
 
 /** Pings all other members until `stopped` returns true. The oldest remaining member removes those that are gone. */
-export async function watch(member: Member, stopped: () => boolean): Promise<void> {
+export async function monitorPeers(member: Member, stopped: () => boolean): Promise<void> {
   const misses = new Map<string, number>();
   while (!stopped()) {
     await new Promise((resolve) => setTimeout(resolve, pingMillis));
@@ -94,44 +94,44 @@ export async function watch(member: Member, stopped: () => boolean): Promise<voi
     );
     const gone = found.filter(([, isOut]) => isOut).map(([uuid]) => uuid);
     const oldest = facts.members.find(({ uuid }) => !gone.includes(uuid));
-    if (gone.length > 0 && oldest?.uuid === member.uuid) await member.alone(() => drop(member, gone));
+    if (gone.length > 0 && oldest?.uuid === member.uuid) await member.alone(() => removeDeadMembers(member, gone));
   }
 }
 
-async function isGone(member: Member, other: SeenMember, misses: Map<string, number>): Promise<boolean> {
+async function isGone(member: Member, other: MemberEntry, misses: Map<string, number>): Promise<boolean> {
   try {
-    const pong = (await ask(other.address, { kind: "ping", from: member.uuid }, answerMillis)) as Pong;
+    const pong = (await sendToPeer(other.address, { kind: "ping", from: member.uuid }, responseTimeoutMillis)) as Pong;
     if (pong.boot !== other.boot) return true;
     if (!pong.joined && member.isMaster && member.facts) await member.tell(member.facts);
     misses.delete(other.uuid);
     member.heard.set(other.uuid, Date.now());
     return false;
   } catch (error) {
-    const count = error instanceof Silence && error.gone ? (misses.get(other.uuid) ?? 0) + 1 : 0;
+    const count = error instanceof PeerUnreachable && error.gone ? (misses.get(other.uuid) ?? 0) + 1 : 0;
     misses.set(other.uuid, count);
     const since = member.heard.get(other.uuid) ?? Date.now();
     member.heard.set(other.uuid, since);
-    return count >= faults || Date.now() - since > member.configuration.heartbeatSeconds * 1_000;
+    return count >= maxConnectionFaults || Date.now() - since > member.configuration.heartbeatSeconds * 1_000;
   }
 }
 
 /** Removes members that died without a graceful shutdown. Jobs restart from their last periodic snapshot. */
-async function drop(member: Member, gone: readonly string[]): Promise<void> {
+async function removeDeadMembers(member: Member, gone: readonly string[]): Promise<void> {
   const there = member.facts?.members.filter(({ uuid }) => gone.includes(uuid)) ?? [];
   if (there.length === 0) return;
   member.log(`${there.map(({ address }) => address).join(", ")} left without a word`);
   await member.change((facts) => {
-    const jobs = facts.jobs.map((job) => (isAtWork(job.status) ? interrupted(job, "NOT_RUNNING") : job));
+    const jobs = facts.jobs.map((job) => (isExecuting(job.status) ? withExecutionAborted(job, "NOT_RUNNING") : job));
     return withoutMembers({ ...facts, jobs }, gone);
   });
 }
 
-function isAtWork(status: string): boolean {
+function isExecuting(status: string): boolean {
   return status === "RUNNING" || status === "COMPLETING";
 }
 
 /** Handles a leave request on the master. Jobs take a terminal snapshot first. */
-export function release(member: Member, uuid: string): Promise<void> {
+export function handleLeaveRequest(member: Member, uuid: string): Promise<void> {
   return member.alone(async () => {
     if (!member.isMaster) throw new Refusal("java.lang.IllegalStateException", "not the master");
     if (!member.facts?.members.some((each) => each.uuid === uuid)) return;
@@ -142,7 +142,7 @@ export function release(member: Member, uuid: string): Promise<void> {
 
 function quiesced(member: Member, facts: Facts): Facts {
   const jobs = facts.jobs.map((job) =>
-    job.status === "RUNNING" ? ended(job, member.counts.get(job.id), "NOT_RUNNING") : job,
+    job.status === "RUNNING" ? withExecutionEnded(job, member.counts.get(job.id), "NOT_RUNNING") : job,
   );
   return { ...facts, jobs };
 }
@@ -160,7 +160,7 @@ export async function leave(member: Member): Promise<void> {
     const master = member.view[0];
     if (!master || !member.facts?.members.some(({ uuid }) => uuid === member.uuid)) return;
     try {
-      await ask(master.address, { kind: "leave", uuid: member.uuid }, answerMillis);
+      await sendToPeer(master.address, { kind: "leave", uuid: member.uuid }, responseTimeoutMillis);
       return;
     } catch {
       await new Promise((resolve) => setTimeout(resolve, 300));

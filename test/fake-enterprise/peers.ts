@@ -7,7 +7,7 @@ import type { Hello } from "./recovery.ts";
  * A request between fake members. The fake has its own member protocol, because the engine's is internal. Each request
  * uses a new connection: the header `FEM`, one line of JSON for the request, and one for the response.
  */
-export type Question =
+export type PeerRequest =
   | { readonly kind: "hello" }
   | { readonly kind: "join"; readonly joiner: Hello }
   /** The master's updated cluster state. */
@@ -47,7 +47,7 @@ export class Refusal extends Error {
 }
 
 /** Thrown when another member does not respond. `gone` means that nothing is listening at its address. */
-export class Silence extends Error {
+export class PeerUnreachable extends Error {
   readonly gone: boolean;
 
   constructor(message: string, gone: boolean) {
@@ -56,7 +56,7 @@ export class Silence extends Error {
   }
 }
 
-export const peerGreeting = "FEM";
+export const peerProtocolHeader = "FEM";
 
 type Reply =
   | { readonly answer: unknown }
@@ -64,10 +64,10 @@ type Reply =
 
 /**
  * Sends a request to one member. It waits indefinitely if `timeoutMillis` is undefined.
- * @throws Refusal if the member rejects the request; `Silence` if it does not respond
+ * @throws Refusal if the member rejects the request; `PeerUnreachable` if it does not respond
  */
-export function ask(address: string, question: Question, timeoutMillis: number | undefined): Promise<unknown> {
-  const { host, port } = endpointOf(address);
+export function sendToPeer(address: string, request: PeerRequest, timeoutMillis: number | undefined): Promise<unknown> {
+  const { host, port } = parseMemberAddress(address);
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port });
     const timer =
@@ -75,10 +75,10 @@ export function ask(address: string, question: Question, timeoutMillis: number |
     const end = (why: string, gone: boolean) => {
       clearTimeout(timer);
       socket.destroy();
-      reject(new Silence(`${address}: ${why}`, gone));
+      reject(new PeerUnreachable(`${address}: ${why}`, gone));
     };
     socket.once("error", (error: NodeJS.ErrnoException) => end(error.message, isGone(error.code)));
-    socket.once("connect", () => socket.write(`${peerGreeting}${JSON.stringify(question)}\n`));
+    socket.once("connect", () => socket.write(`${peerProtocolHeader}${JSON.stringify(request)}\n`));
     const lines = createInterface({ input: socket });
     // The readline interface re-emits the socket's errors, which are handled above.
     lines.on("error", () => undefined);
@@ -98,18 +98,18 @@ function isGone(code: string | undefined): boolean {
 }
 
 /** Responds to the request on a connection whose protocol header has already been read. */
-export function serve(socket: Socket, answer: (question: Question) => Promise<unknown>): void {
+export function servePeer(socket: Socket, handle: (request: PeerRequest) => Promise<unknown>): void {
   const lines = createInterface({ input: socket });
   lines.on("error", () => undefined);
   lines.once("line", async (line) => {
-    const reply = await replyTo(line, answer);
+    const reply = await replyTo(line, handle);
     if (!socket.destroyed) socket.end(`${JSON.stringify(reply)}\n`);
   });
 }
 
-async function replyTo(line: string, answer: (question: Question) => Promise<unknown>): Promise<Reply> {
+async function replyTo(line: string, handle: (request: PeerRequest) => Promise<unknown>): Promise<Reply> {
   try {
-    return { answer: (await answer(JSON.parse(line) as Question)) ?? null };
+    return { answer: (await handle(JSON.parse(line) as PeerRequest)) ?? null };
   } catch (error) {
     const className = error instanceof Refusal ? error.className : "java.lang.Exception";
     return { refused: { className, message: error instanceof Error ? error.message : String(error) } };
@@ -117,7 +117,7 @@ async function replyTo(line: string, answer: (question: Question) => Promise<unk
 }
 
 /** Splits an address such as `[10.244.0.5]:5701` into host and port. */
-export function endpointOf(address: string): { host: string; port: number } {
+export function parseMemberAddress(address: string): { host: string; port: number } {
   const [, host = "", port = "0"] = /^\[(.*)\]:(\d+)$/.exec(address) ?? [];
   return { host, port: Number(port) };
 }

@@ -1,4 +1,4 @@
-import { everybody, type Facts } from "./facts.ts";
+import { allMemberUuids, type Facts } from "./facts.ts";
 
 /** A member's description of itself, which it sends to members that are searching for a cluster. */
 export interface Hello {
@@ -24,7 +24,7 @@ export type Decision =
  * Decides what a starting member does, given the members that it discovered. `settled` means that no new member has
  * appeared for a while.
  */
-export function decide(self: Hello, others: readonly Hello[], settled: boolean): Decision {
+export function decideStartup(self: Hello, others: readonly Hello[], settled: boolean): Decision {
   const found = others.filter(({ clusterName, uuid }) => clusterName === self.clusterName && uuid !== self.uuid);
   const joined = found.find(({ phase }) => phase === "Joined");
   if (joined) return { kind: "join", master: joined.facts?.members[0]?.address ?? joined.address };
@@ -48,7 +48,7 @@ function decideRecovery(self: Hello, found: readonly Hello[]): Decision {
   const newest = Math.max(...candidates.map(listVersion));
   if (listVersion(self) < newest) return { kind: "wait", why: "what is on this volume is older than what others have" };
   const current = candidates.filter((candidate) => listVersion(candidate) === newest);
-  const list = self.facts ? everybody(self.facts) : [];
+  const list = self.facts ? allMemberUuids(self.facts) : [];
   const missing = list.filter((uuid) => !current.some((candidate) => candidate.uuid === uuid));
   if (missing.length > 0) {
     const stale = candidates.filter(({ uuid }) => missing.includes(uuid)).map(({ uuid }) => uuid);
@@ -83,7 +83,7 @@ export type Admission =
  * Decides on a join request. A FROZEN or PASSIVE cluster admits only its missing members, with their data intact. An
  * ACTIVE cluster admits any member but not its old data, because its partitions have been reassigned.
  */
-export function admission(facts: Facts, joiner: Hello): Admission {
+export function decideAdmission(facts: Facts, joiner: Hello): Admission {
   if (facts.members.some(({ uuid }) => uuid === joiner.uuid)) {
     return { kind: "refuse", why: "the member of this uuid has not been dropped yet" };
   }

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { z } from "zod";
-import { obey, type StateChange } from "./commands.ts";
+import { executeCommand, type StateChange } from "./commands.ts";
 import { clusterStates } from "./facts.ts";
 import type { Member } from "./member.ts";
 import { Refusal } from "./peers.ts";
@@ -9,11 +9,11 @@ import { Refusal } from "./peers.ts";
  * A response as 5.7.0 sends it (test/fixtures/engine/5.7.0). Undefined means that the connection is closed without a
  * response.
  */
-type Answer =
+type RestResponse =
   | { readonly status: number; readonly json?: unknown; readonly headers?: Record<string, string> }
   | undefined;
 
-interface Question {
+interface RestRequest {
   readonly method: string;
   readonly path: string;
   readonly body: string;
@@ -37,40 +37,40 @@ export function createRest(member: Member, actions: RestActions, keepsConnection
   const server = createServer(async (request, response) => {
     let body = "";
     for await (const chunk of request.setEncoding("utf8")) body += String(chunk);
-    const question = { method: request.method ?? "", path: request.url ?? "", body };
+    const restRequest = { method: request.method ?? "", path: request.url ?? "", body };
     response.shouldKeepAlive = keepsConnections;
-    send(request, response, await answerTo(member, actions, question));
+    send(request, response, await route(member, actions, restRequest));
   });
   server.keepAliveTimeout = 0;
   return server;
 }
 
-function send(request: IncomingMessage, response: ServerResponse, answer: Answer): void {
-  if (!answer) return void request.socket.destroy();
+function send(request: IncomingMessage, response: ServerResponse, restResponse: RestResponse): void {
+  if (!restResponse) return void request.socket.destroy();
   response.sendDate = false;
-  const text = answer.json === undefined ? "" : JSON.stringify(answer.json);
-  response.writeHead(answer.status, {
+  const text = restResponse.json === undefined ? "" : JSON.stringify(restResponse.json);
+  response.writeHead(restResponse.status, {
     ...(text !== "" && { "Content-Type": "application/json" }),
     "Content-Length": Buffer.byteLength(text),
-    ...answer.headers,
+    ...restResponse.headers,
   });
   response.end(text);
 }
 
-async function answerTo(member: Member, actions: RestActions, question: Question): Promise<Answer> {
-  const { method, path } = question;
+async function route(member: Member, actions: RestActions, restRequest: RestRequest): Promise<RestResponse> {
+  const { method, path } = restRequest;
   const on = (group: string) => member.configuration.restGroups.has(group);
-  if (path.startsWith("/fake/")) return fake(member, question);
-  if (path.startsWith("/hazelcast/health")) return on("HEALTH_CHECK") ? health(member, question) : undefined;
-  if (method === "GET") return on("CLUSTER_READ") ? read(member, path) : undefined;
+  if (path.startsWith("/fake/")) return handleFakeEndpoint(member, restRequest);
+  if (path.startsWith("/hazelcast/health")) return on("HEALTH_CHECK") ? health(member, restRequest) : undefined;
+  if (method === "GET") return on("CLUSTER_READ") ? handleRead(member, path) : undefined;
   const command = path.startsWith(management) ? path.slice(management.length) : "";
-  const group = groupOf[command];
+  const group = endpointGroups[command];
   if (method !== "POST" || group === undefined || !on(group)) return undefined;
-  return manage(member, actions, command, question.body);
+  return handleManagement(member, actions, command, restRequest.body);
 }
 
 const management = "/hazelcast/rest/management/cluster/";
-const groupOf: Readonly<Record<string, string>> = {
+const endpointGroups: Readonly<Record<string, string>> = {
   state: "CLUSTER_READ",
   nodes: "CLUSTER_READ",
   changeState: "CLUSTER_WRITE",
@@ -78,11 +78,11 @@ const groupOf: Readonly<Record<string, string>> = {
   clusterShutdown: "CLUSTER_WRITE",
 };
 
-const json = (value: unknown): Answer => ({ status: 200, json: value });
-const yesOrNo = (yes: boolean): Answer => ({ status: yes ? 200 : 503 });
+const json = (value: unknown): RestResponse => ({ status: 200, json: value });
+const okOrUnavailable = (yes: boolean): RestResponse => ({ status: yes ? 200 : 503 });
 
-function healthOf(member: Member) {
-  const clusterState = clusterStateOf(member);
+function memberHealth(member: Member) {
+  const clusterState = reportedClusterState(member);
   const passive = member.phase === "Leaving" || member.phase === "Recovering" || clusterState === "PASSIVE";
   return {
     nodeState: passive ? "PASSIVE" : "ACTIVE",
@@ -94,28 +94,28 @@ function healthOf(member: Member) {
 }
 
 /** As observed on real engines, a member that has not joined yet reports a safe, ACTIVE cluster of one. */
-function clusterStateOf(member: Member): string {
+function reportedClusterState(member: Member): string {
   return member.isJoined ? (member.facts?.state ?? "ACTIVE") : "ACTIVE";
 }
 
-function health(member: Member, { method, path }: Question): Answer {
-  const now = healthOf(member);
+function health(member: Member, { method, path }: RestRequest): RestResponse {
+  const now = memberHealth(member);
   const part = path.slice("/hazelcast/health".length).replace(/^\//, "");
-  if (method === "HEAD") return part === "" ? { status: 200, headers: headersOf(now) } : { status: 404 };
+  if (method === "HEAD") return part === "" ? { status: 200, headers: healthHeaders(now) } : { status: 404 };
   if (method !== "GET") return undefined;
-  const answers: Readonly<Record<string, () => Answer>> = {
+  const responses: Readonly<Record<string, () => RestResponse>> = {
     "": () => json(now),
     "node-state": () => json(now.nodeState),
     "cluster-state": () => json(now.clusterState),
-    "cluster-safe": () => yesOrNo(now.clusterSafe),
+    "cluster-safe": () => okOrUnavailable(now.clusterSafe),
     "migration-queue-size": () => json(now.migrationQueueSize),
     "cluster-size": () => json(now.clusterSize),
-    ready: () => yesOrNo(member.isJoined),
+    ready: () => okOrUnavailable(member.isJoined),
   };
-  return Object.hasOwn(answers, part) ? answers[part]?.() : { status: 400 };
+  return Object.hasOwn(responses, part) ? responses[part]?.() : { status: 400 };
 }
 
-function headersOf(now: ReturnType<typeof healthOf>): Record<string, string> {
+function healthHeaders(now: ReturnType<typeof memberHealth>): Record<string, string> {
   return {
     "Hazelcast-NodeState": now.nodeState,
     "Hazelcast-ClusterState": now.clusterState,
@@ -124,18 +124,18 @@ function headersOf(now: ReturnType<typeof healthOf>): Record<string, string> {
   };
 }
 
-function read(member: Member, path: string): Answer {
-  const answers: Readonly<Record<string, () => Answer>> = {
-    "/hazelcast/rest/cluster": () => json({ members: membersOf(member), connectionCount: 1, allConnectionCount: 1 }),
+function handleRead(member: Member, path: string): RestResponse {
+  const responses: Readonly<Record<string, () => RestResponse>> = {
+    "/hazelcast/rest/cluster": () => json({ members: memberList(member), connectionCount: 1, allConnectionCount: 1 }),
     "/hazelcast/rest/instance": () => json({ name: "fake_enterprise" }),
     "/hazelcast/rest/log-level": () => json({ logLevel: null }),
     [`${management}version`]: () => json({ status: "success", version: "5.7" }),
     [`${management}state`]: () => ({ status: 404 }),
   };
-  return Object.hasOwn(answers, path) ? answers[path]?.() : undefined;
+  return Object.hasOwn(responses, path) ? responses[path]?.() : undefined;
 }
 
-function membersOf(member: Member) {
+function memberList(member: Member) {
   return member.view.map(({ uuid, address }) => ({
     address,
     liteMember: false,
@@ -145,13 +145,18 @@ function membersOf(member: Member) {
   }));
 }
 
-const failed = (status: number, message: string): Answer => ({ status, json: { status: "fail", message } });
+const failed = (status: number, message: string): RestResponse => ({ status, json: { status: "fail", message } });
 
 /**
  * Handles a management command. The body is a list of parameters joined by `&`, starting with the cluster name and a
  * password that is ignored.
  */
-async function manage(member: Member, actions: RestActions, command: string, body: string): Promise<Answer> {
+async function handleManagement(
+  member: Member,
+  actions: RestActions,
+  command: string,
+  body: string,
+): Promise<RestResponse> {
   const needed = command === "changeState" ? 3 : 2;
   const [name, , state = "", ...rest] = body.split("&").map(decodeURIComponent);
   if (body.split("&").length < needed || rest.length > 0) {
@@ -160,9 +165,9 @@ async function manage(member: Member, actions: RestActions, command: string, bod
   if (name !== member.configuration.clusterName) return failed(403, "unauthenticated");
   switch (command) {
     case "state":
-      return json({ status: "success", state: clusterStateOf(member).toLowerCase() });
+      return json({ status: "success", state: reportedClusterState(member).toLowerCase() });
     case "nodes":
-      return json({ status: "success", response: nodesOf(member) });
+      return json({ status: "success", response: nodesText(member) });
     case "changeState":
       return changeState(member, state);
     case "memberShutdown":
@@ -174,20 +179,20 @@ async function manage(member: Member, actions: RestActions, command: string, bod
   }
 }
 
-async function changeState(member: Member, wanted: string): Promise<Answer> {
+async function changeState(member: Member, wanted: string): Promise<RestResponse> {
   const name = wanted.toUpperCase();
   const to = clusterStates.find((state) => state === name);
   if (!to) return failed(500, `No enum constant com.hazelcast.cluster.ClusterState.${name}`);
   try {
     const command = { kind: "changeState", to } as const;
-    const { changed, state } = await member.command<StateChange>(command, (each) => obey(member, each));
+    const { changed, state } = await member.command<StateChange>(command, (each) => executeCommand(member, each));
     return json({ status: changed ? "success" : "fail", state: state.toLowerCase() });
   } catch (error) {
     return failed(500, error instanceof Error ? error.message : String(error));
   }
 }
 
-function nodesOf(member: Member): string {
+function nodesText(member: Member): string {
   const list = member.view.map(
     ({ uuid, address }) => `Member ${address} - ${uuid}${uuid === member.uuid ? " this" : ""}`,
   );
@@ -203,11 +208,11 @@ const submission = z.strictObject({
 const controls = z.strictObject({ refusePassive: z.boolean().optional(), holdSnapshots: z.boolean().optional() });
 
 /** Handles the endpoints that only the fake has. README.md describes their use. */
-async function fake(member: Member, { method, path, body }: Question): Promise<Answer> {
+async function handleFakeEndpoint(member: Member, { method, path, body }: RestRequest): Promise<RestResponse> {
   try {
     if (path === "/fake/jobs" && method === "POST") {
       const command = { kind: "submit", job: submission.parse(JSON.parse(body)) } as const;
-      return json({ id: await member.command<string>(command, (each) => obey(member, each)) });
+      return json({ id: await member.command<string>(command, (each) => executeCommand(member, each)) });
     }
     if (path === "/fake/jobs") return json(member.facts?.jobs ?? []);
     if (path === "/fake/member") return json({ ...member.hello(), phase: member.phase, controls: member.controls });

@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { lookup } from "node:dns/promises";
-import { assembled, type Shares } from "./disk.ts";
+import { assembleJobState, type Shares } from "./disk.ts";
 import { type Facts, newFacts } from "./facts.ts";
 import type { Member } from "./member.ts";
-import { ask, Silence } from "./peers.ts";
-import { type Admission, decide, type Hello } from "./recovery.ts";
+import { PeerUnreachable, sendToPeer } from "./peers.ts";
+import { type Admission, decideStartup, type Hello } from "./recovery.ts";
 
-const lookMillis = 250;
-const answerMillis = 2_000;
+const pollIntervalMillis = 250;
+const responseTimeoutMillis = 2_000;
 /**
  * A member that does not respond counts as busy rather than gone for this long after its last response, or after the
  * search began.
@@ -26,14 +26,18 @@ export class ValidationFailed extends Error {
  * Searches for other members until this member has joined or formed a cluster.
  * @throws ValidationFailed
  */
-export async function start(member: Member): Promise<void> {
+export async function joinOrFormCluster(member: Member): Promise<void> {
   const began = Date.now();
   const limit = member.configuration.persistence?.validationSeconds;
   const settleMillis = member.configuration.joinSeconds * 1_000;
   const search = { began, known: new Set<string>(), heardAt: new Map<string, number>(), changedAt: began };
   let said = "";
   while (!member.isJoined) {
-    const why = await tryOnce(member, await others(member, search), Date.now() - search.changedAt > settleMillis);
+    const why = await tryOnce(
+      member,
+      await discoverMembers(member, search),
+      Date.now() - search.changedAt > settleMillis,
+    );
     if (why !== undefined && why !== said) member.log(`starting: ${why}`);
     said = why ?? said;
     if (member.phase === "Recovering" && limit !== undefined && Date.now() - began > limit * 1_000) {
@@ -41,7 +45,7 @@ export async function start(member: Member): Promise<void> {
         `Hot Restart procedure failed: not all expected members have joined within ${limit} seconds; ${said}`,
       );
     }
-    if (!member.isJoined) await new Promise((resolve) => setTimeout(resolve, lookMillis));
+    if (!member.isJoined) await new Promise((resolve) => setTimeout(resolve, pollIntervalMillis));
   }
   member.log(`joined as ${member.uuid}: {${member.view.map(({ address }) => address).join(", ")}}`);
 }
@@ -50,7 +54,7 @@ export async function start(member: Member): Promise<void> {
 async function tryOnce(member: Member, found: readonly Hello[], settled: boolean): Promise<string | undefined> {
   // The master's state update can complete the join at any moment.
   if (member.isJoined) return undefined;
-  const decision = decide(member.hello(), found, settled);
+  const decision = decideStartup(member.hello(), found, settled);
   switch (decision.kind) {
     case "wait":
       return decision.why;
@@ -69,7 +73,11 @@ async function tryOnce(member: Member, found: readonly Hello[], settled: boolean
 
 async function join(member: Member, master: string): Promise<string | undefined> {
   try {
-    const said = (await ask(master, { kind: "join", joiner: member.hello() }, answerMillis)) as Admission;
+    const said = (await sendToPeer(
+      master,
+      { kind: "join", joiner: member.hello() },
+      responseTimeoutMillis,
+    )) as Admission;
     if (said.kind === "refuse") return said.why;
     if (said.kind === "admit") return undefined;
     if (!member.configuration.persistence?.autoRemoveStaleData) {
@@ -79,7 +87,7 @@ async function join(member: Member, master: string): Promise<string | undefined>
     member.beginAnew();
     return "beginning anew";
   } catch (error) {
-    if (error instanceof Silence) return error.message;
+    if (error instanceof PeerUnreachable) return error.message;
     throw error;
   }
 }
@@ -96,8 +104,10 @@ async function recover(member: Member, members: readonly Hello[]): Promise<strin
   if (!facts) return "nothing to recover";
   try {
     const rest = members.filter(({ uuid }) => uuid !== member.uuid);
-    const parts = await Promise.all(rest.map(({ address }) => ask(address, { kind: "shares" }, answerMillis)));
-    const jobs = facts.jobs.map((job) => stopped(assembled(job, [member.shares, ...(parts as Shares[])])));
+    const parts = await Promise.all(
+      rest.map(({ address }) => sendToPeer(address, { kind: "shares" }, responseTimeoutMillis)),
+    );
+    const jobs = facts.jobs.map((job) => asStopped(assembleJobState(job, [member.shares, ...(parts as Shares[])])));
     const view = members.map(({ uuid, address, boot }) => ({ uuid, address, boot }));
     const whole = { ...facts, version: facts.version + 1, members: view, missing: [], jobs };
     member.take(whole);
@@ -111,9 +121,9 @@ async function recover(member: Member, members: readonly Hello[]): Promise<strin
 }
 
 /** Marks a job that was running when the cluster stopped as NOT_RUNNING. */
-function stopped(job: Facts["jobs"][number]): Facts["jobs"][number] {
-  const over = ["SUSPENDED", "FAILED", "COMPLETED"].includes(job.status);
-  return over ? job : { ...job, status: "NOT_RUNNING", emitted: 0 };
+function asStopped(job: Facts["jobs"][number]): Facts["jobs"][number] {
+  const isInactive = ["SUSPENDED", "FAILED", "COMPLETED"].includes(job.status);
+  return isInactive ? job : { ...job, status: "NOT_RUNNING", emitted: 0 };
 }
 
 interface Search {
@@ -124,11 +134,11 @@ interface Search {
   changedAt: number;
 }
 
-async function others(member: Member, search: Search): Promise<Hello[]> {
+async function discoverMembers(member: Member, search: Search): Promise<Hello[]> {
   const { host: own, port } = member.configuration;
-  const hosts = (await hostsOf(member)).filter((host) => host !== own);
-  const asked = await Promise.all(hosts.map((host) => helloOf(host, port, search)));
-  const found = asked.flatMap((hello) => hello ?? []);
+  const hosts = (await resolveHosts(member)).filter((host) => host !== own);
+  const responses = await Promise.all(hosts.map((host) => fetchHello(host, port, search)));
+  const found = responses.flatMap((hello) => hello ?? []);
   for (const { uuid } of found) {
     if (!search.known.has(uuid)) search.changedAt = Date.now();
     search.known.add(uuid);
@@ -140,21 +150,21 @@ async function others(member: Member, search: Search): Promise<Hello[]> {
  * Queries one host. A slow response on a busy machine extends the search, because forming a cluster without that member
  * would result in two clusters.
  */
-async function helloOf(host: string, port: number, search: Search): Promise<Hello | undefined> {
+async function fetchHello(host: string, port: number, search: Search): Promise<Hello | undefined> {
   try {
-    const hello = (await ask(`[${host}]:${port}`, { kind: "hello" }, answerMillis)) as Hello;
+    const hello = (await sendToPeer(`[${host}]:${port}`, { kind: "hello" }, responseTimeoutMillis)) as Hello;
     search.heardAt.set(host, Date.now());
     return hello;
   } catch (error) {
     const heardAt = search.heardAt.get(host) ?? search.began;
-    const isBusy = error instanceof Silence && !error.gone && Date.now() - heardAt < busyMillis;
+    const isBusy = error instanceof PeerUnreachable && !error.gone && Date.now() - heardAt < busyMillis;
     if (isBusy) search.changedAt = Date.now();
     return undefined;
   }
 }
 
 /** Uses the system resolver, because the name has no cluster domain and relies on the pod's DNS search list. */
-async function hostsOf({ configuration: { discovery } }: Member): Promise<readonly string[]> {
+async function resolveHosts({ configuration: { discovery } }: Member): Promise<readonly string[]> {
   if (discovery.kind === "list") return discovery.hosts;
   // A name that does not resolve yet means no members. The caller retries.
   const found = await lookup(discovery.name, { all: true, family: 4 }).catch(() => []);

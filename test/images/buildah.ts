@@ -28,7 +28,7 @@ export interface BuiltImage extends Image {
 export async function buildDockerfile(tar: string, progress: Progress): Promise<BuiltImage> {
   await ensureBuildah(progress);
   progress("building the Dockerfile (a few minutes the first time)");
-  await buildah("build", ...offline, "-t", reference, repository);
+  await buildah("build", ...buildOptions, "-t", reference, repository);
   await buildah("push", reference, `docker-archive:${tar}:${reference}`);
   const inspected = JSON.parse(await buildah("inspect", "--type", "image", reference)) as {
     OCIv1: { config: ImageConfig };
@@ -37,7 +37,7 @@ export async function buildDockerfile(tar: string, progress: Progress): Promise<
 }
 
 /** With chroot isolation, build steps use this machine's network and need no container runtime. */
-const offline = ["--pull-never", "--layers", "--isolation", "chroot"];
+const buildOptions = ["--pull-never", "--layers", "--isolation", "chroot"];
 
 async function ensureBuildah(progress: Progress): Promise<void> {
   await ensurePackages(progress, { buildah: "/usr/bin/buildah" });
@@ -48,9 +48,9 @@ async function ensureBuildah(progress: Progress): Promise<void> {
 /** Writes a `buildah` wrapper script into `folder`, so that any caller builds with the options used here. */
 export async function writeBuildah(folder: string, progress: Progress): Promise<void> {
   await ensureBuildah(progress);
-  const [program, ...options] = own().map((word) => `'${word}'`);
+  const [program, ...options] = buildahCommand().map((word) => `'${word}'`);
   const script = `#!/bin/sh
-if [ "$1" = build ]; then shift; set -- build ${offline.join(" ")} "$@"; fi
+if [ "$1" = build ]; then shift; set -- build ${buildOptions.join(" ")} "$@"; fi
 exec /usr/bin/${program} ${options.join(" ")} "$@"
 `;
   writeFileSync(join(folder, "buildah"), script, { mode: 0o755 });
@@ -67,12 +67,12 @@ async function extract(path: string, target: string): Promise<void> {
 }
 
 /** Returns a buildah command that stores its images in the cache directory, separate from this machine's own images. */
-function own(): string[] {
+function buildahCommand(): string[] {
   const places = ["--root", join(state, "storage"), "--runroot", join(state, "run")];
   return ["buildah", ...places, "--storage-driver", "overlay"];
 }
 
 async function buildah(...args: string[]): Promise<string> {
   mkdirSync(state, { recursive: true });
-  return run([...own(), ...args], { timeoutMillis: 1_200_000 });
+  return run([...buildahCommand(), ...args], { timeoutMillis: 1_200_000 });
 }

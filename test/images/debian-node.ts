@@ -5,7 +5,7 @@ import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, copyInto } from "./image-writer.ts";
 
-const trusted = "/etc/ssl/certs/ca-certificates.crt";
+const caBundle = "/etc/ssl/certs/ca-certificates.crt";
 
 /**
  * A substitute for the public image `node:24-slim`, which is unavailable without a registry. It contains a minimal
@@ -16,7 +16,7 @@ export async function debianNodeRecipe(): Promise<Recipe> {
   const { version } = JSON.parse(readFileSync(join(npm, "package.json"), "utf8")) as { version: string };
   return {
     reference: "localhost/node:24-slim",
-    key: contentKey([process.version, version], [import.meta.filename, trusted]),
+    key: contentKey([process.version, version], [import.meta.filename, caBundle]),
     async build(root, work, progress) {
       await ensurePackages(progress, { debootstrap: "/usr/sbin/debootstrap" });
       progress("unpacking a small Debian (about two minutes, once)");
@@ -33,12 +33,12 @@ export async function debianNodeRecipe(): Promise<Recipe> {
         rmSync(join(system, unused), { recursive: true, force: true });
       }
       for (const name of readdirSync(system)) await run(["mv", join(system, name), root]);
-      copyInto(trusted, root, trusted);
+      copyInto(caBundle, root, caBundle);
       copyInto(process.execPath, root, "usr/local/bin/node");
       addNpm(npm, root);
       const env = [
         "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-        `NODE_EXTRA_CA_CERTS=${trusted}`,
+        `NODE_EXTRA_CA_CERTS=${caBundle}`,
       ];
       return { config: { Cmd: ["node"], Env: env } };
     },

@@ -4,7 +4,7 @@ import type { Progress } from "../cluster/binaries.ts";
 import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, type ImageConfig } from "./image-writer.ts";
-import { javaHome, javaRoot, javaRootKey } from "./java-root.ts";
+import { javaBaseLayer, javaBaseLayerKey, javaHome } from "./java-root.ts";
 import { mavenArtifact } from "./maven.ts";
 
 const version = "4.5.4";
@@ -31,10 +31,10 @@ export async function jetRecipe(): Promise<Recipe> {
     .sort();
   return {
     reference: `docker.io/hazelcast/hazelcast-jet:${version}`,
-    key: contentKey([await javaRootKey()], [import.meta.filename, ...files]),
+    key: contentKey([await javaBaseLayerKey()], [import.meta.filename, ...files]),
     async build(root, work, progress) {
       await layOut(join(root, home), work, progress);
-      return { base: await javaRoot(progress), config: imageConfig };
+      return { base: await javaBaseLayer(progress), config: imageConfig };
     },
   };
 }

@@ -15,7 +15,7 @@ import { ensurePackages } from "../cluster/prerequisites.ts";
 import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, copyProgram, type ImageConfig } from "./image-writer.ts";
-import { javaHome, javaRoot, javaRootKey } from "./java-root.ts";
+import { javaBaseLayer, javaBaseLayerKey, javaHome } from "./java-root.ts";
 import { mavenArtifact } from "./maven.ts";
 
 /** The only 5.x distribution on Maven Central. Later versions are available only as jars. */
@@ -26,7 +26,7 @@ const home = "/opt/hazelcast";
 export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe> {
   return {
     reference: `docker.io/hazelcast/hazelcast:${version}`,
-    key: contentKey([version, await javaRootKey()], [import.meta.filename]),
+    key: contentKey([version, await javaBaseLayerKey()], [import.meta.filename]),
     async build(root, work, progress) {
       const addEngine = async () => {
         await unpackDistribution(join(root, home), work, progress);
@@ -34,7 +34,7 @@ export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe
         await addCurl(root, progress);
         addUser(root);
       };
-      const [base] = await Promise.all([javaRoot(progress), addEngine()]);
+      const [base] = await Promise.all([javaBaseLayer(progress), addEngine()]);
       return { base, config: imageConfig };
     },
   };

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, copyProgram, type ImageConfig } from "./image-writer.ts";
-import { nodeRoot, nodeRootKey } from "./node-root.ts";
+import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const sources = join(repository, "test/fake-enterprise");
@@ -23,14 +23,14 @@ export function fakeEnterpriseRecipe(): Recipe {
   const others = ["test/unit/engine/fake-member.ts", "package-lock.json"].map((file) => join(repository, file));
   return {
     reference: "docker.io/hazelcast/hazelcast-enterprise:5.7.0",
-    key: contentKey([nodeRootKey()], [import.meta.filename, ...files, ...others]),
+    key: contentKey([nodeBaseLayerKey()], [import.meta.filename, ...files, ...others]),
     async build(root) {
       await bundleFakeMember(join(root, home, "bin/hz"));
       // The public image's start script needs bash, and so does the operator's command that runs before it.
       await copyProgram("/bin/bash", root, "usr/bin/bash");
       await copyProgram("/bin/sleep", root, "usr/bin/sleep");
       for (const directory of ["logs", "config"]) mkdirSync(join(root, home, directory));
-      return { base: await nodeRoot(), config: imageConfig };
+      return { base: await nodeBaseLayer(), config: imageConfig };
     },
   };
 }

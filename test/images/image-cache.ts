@@ -37,7 +37,7 @@ export const imageDirectory = join(cacheDirectory, "images");
 /** Returns the image from the cache, building it first if necessary. Several processes can call this concurrently. */
 export async function cachedImage(recipe: Recipe, progress: Progress): Promise<Image> {
   const name = recipe.reference.replaceAll(/[^a-zA-Z0-9.-]+/g, "_");
-  const tar = await cachedPath(name, contentKey([recipe.key], [writer]), ".tar", async (target, work) => {
+  const tar = await cachedPath(name, contentKey([recipe.key], [writerSource]), ".tar", async (target, work) => {
     const began = Date.now();
     progress(`making image ${recipe.reference}`);
     const root = join(work, "root");
@@ -52,7 +52,7 @@ export async function cachedImage(recipe: Recipe, progress: Progress): Promise<I
 
 /** Returns a layer from the cache, building it first if necessary from the directory that `make` fills. */
 export async function cachedLayer(name: string, key: string, make: (root: string) => Promise<void>): Promise<Layer> {
-  const directory = await cachedPath(name, contentKey([key], [writer]), "", async (target, work) => {
+  const directory = await cachedPath(name, contentKey([key], [writerSource]), "", async (target, work) => {
     const root = join(work, "root");
     mkdirSync(root);
     await make(root);
@@ -65,7 +65,7 @@ export async function cachedLayer(name: string, key: string, make: (root: string
 }
 
 /** The image writer's source is part of every cache key, because it determines the output. */
-const writer = join(import.meta.dirname, "image-writer.ts");
+const writerSource = join(import.meta.dirname, "image-writer.ts");
 
 /**
  * Returns the cached file or directory `<name>-<key><suffix>`. If it is missing, `make` writes it to a temporary path,

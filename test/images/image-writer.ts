@@ -69,21 +69,21 @@ export async function writeImage(image: ImageContent): Promise<void> {
     writeFileSync(join(layout, "oci-layout"), JSON.stringify({ imageLayoutVersion: "1.0.0" }));
     writeFileSync(join(layout, "index.json"), JSON.stringify(index));
     const finished = join(layout, basename(image.tar));
-    await run([...archive, "-cf", finished, "-C", layout, "oci-layout", "index.json", "blobs"], long);
+    await run([...reproducibleTar, "-cf", finished, "-C", layout, "oci-layout", "index.json", "blobs"], longTimeout);
     renameSync(finished, image.tar);
   } finally {
     rmSync(layout, { recursive: true, force: true });
   }
 }
 
-const archive = ["tar", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];
-const long = { timeoutMillis: 300_000 };
+const reproducibleTar = ["tar", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];
+const longTimeout = { timeoutMillis: 300_000 };
 const manifestType = "application/vnd.oci.image.manifest.v1+json";
 
 /** Packs a directory into `file` reproducibly. */
 export async function packLayer(directory: string, file: string): Promise<Layer> {
-  await run([...archive, "-cf", file, "-C", directory, "."], long);
-  const [digest = ""] = (await run(["sha256sum", file], long)).split(" ");
+  await run([...reproducibleTar, "-cf", file, "-C", directory, "."], longTimeout);
+  const [digest = ""] = (await run(["sha256sum", file], longTimeout)).split(" ");
   return { file, digest: `sha256:${digest}`, size: statSync(file).size };
 }
 

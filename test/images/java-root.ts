@@ -14,9 +14,9 @@ export const javaHome = "/opt/java";
  * the engines' start scripts, busybox for the other commands that they call, and the C library.
  * @throws if there is no JDK
  */
-export async function javaRoot(progress: Progress): Promise<Layer> {
+export async function javaBaseLayer(progress: Progress): Promise<Layer> {
   await ensurePackages(progress, { busybox: "/bin/busybox" });
-  return cachedLayer("java-root", await javaRootKey(), async (root) => {
+  return cachedLayer("java-root", await javaBaseLayerKey(), async (root) => {
     progress("making a Java runtime (about 30 s, once)");
     makeDirectories(root);
     await addShell(root);
@@ -25,7 +25,7 @@ export async function javaRoot(progress: Progress): Promise<Layer> {
 }
 
 /** Returns the layer's cache key, which changes with the JDK and with this file. */
-export async function javaRootKey(): Promise<string> {
+export async function javaBaseLayerKey(): Promise<string> {
   return contentKey(
     [await run(["jlink", "--version"]), await run(["java", "-version", "-Xinternalversion"])],
     [import.meta.filename],
@@ -48,7 +48,7 @@ const modules = [
 ];
 
 /** The native libraries of java.desktop. They are unused, and their dependencies would pull in X11. */
-const drawing =
+const desktopLibraries =
   /lib(awt|awt_headless|awt_xawt|fontmanager|freetype|harfbuzz|javajpeg|jawt|jsound|lcms|mlib_image|splashscreen)\.so$/;
 
 function makeDirectories(root: string): void {
@@ -101,7 +101,7 @@ async function addJava(root: string): Promise<void> {
 
 async function addLibraries(root: string, home: string): Promise<void> {
   const files = readdirSync(home, { recursive: true, encoding: "utf8" })
-    .filter((file) => (file.endsWith(".so") && !drawing.test(file)) || file === "bin/java")
+    .filter((file) => (file.endsWith(".so") && !desktopLibraries.test(file)) || file === "bin/java")
     .map((file) => join(home, file));
   const own = `${dirname(realpathSync(home))}/`;
   const wanted = new Set<string>();

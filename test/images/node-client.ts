@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey } from "./image-writer.ts";
-import { nodeRoot, nodeRootKey } from "./node-root.ts";
+import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const program = join(repository, "test/e2e/client-program.ts");
@@ -10,7 +10,10 @@ const sources = [program, join(repository, "test/e2e/client-structures.ts")];
 
 /** The official Node client behind a small HTTP server, as one bundle. */
 export function nodeClientRecipe(): Recipe {
-  const key = contentKey([nodeRootKey()], [import.meta.filename, ...sources, join(repository, "package-lock.json")]);
+  const key = contentKey(
+    [nodeBaseLayerKey()],
+    [import.meta.filename, ...sources, join(repository, "package-lock.json")],
+  );
   return {
     reference: `jet.local/node-client:${key}`,
     key,
@@ -26,7 +29,7 @@ export function nodeClientRecipe(): Recipe {
         logLevel: "error",
       });
       const config = { Entrypoint: ["/usr/local/bin/node", "/app/client.mjs"], User: "65532:65532" };
-      return { base: await nodeRoot(), config };
+      return { base: await nodeBaseLayer(), config };
     },
   };
 }

@@ -4,8 +4,8 @@ import { cachedLayer } from "./image-cache.ts";
 import { contentKey, copyProgram, type Layer } from "./image-writer.ts";
 
 /** Returns the base layer of the project's own images, which contains this machine's Node and the C library. */
-export async function nodeRoot(): Promise<Layer> {
-  return cachedLayer("node-root", nodeRootKey(), async (root) => {
+export async function nodeBaseLayer(): Promise<Layer> {
+  return cachedLayer("node-root", nodeBaseLayerKey(), async (root) => {
     mkdirSync(join(root, "etc"), { recursive: true });
     mkdirSync(join(root, "tmp"));
     chmodSync(join(root, "tmp"), 0o1777);
@@ -17,6 +17,6 @@ export async function nodeRoot(): Promise<Layer> {
 }
 
 /** Returns the layer's cache key, which changes with the Node version and with this file. */
-export function nodeRootKey(): string {
+export function nodeBaseLayerKey(): string {
   return contentKey([process.version], [import.meta.filename]);
 }

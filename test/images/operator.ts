@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { bundleOperator, operatorBundle } from "../../scripts/bundle.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, type ImageConfig } from "./image-writer.ts";
-import { nodeRoot, nodeRootKey } from "./node-root.ts";
+import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
 
 const repository = join(import.meta.dirname, "../..");
 /** The shipped Dockerfile puts the bundle in the same directory. */
@@ -14,13 +14,13 @@ const home = "/app";
  * name. The shipped Dockerfile builds the same content on the public Node image, and a test compares the two.
  */
 export function operatorRecipe(): Recipe {
-  const key = contentKey([nodeRootKey()], [import.meta.filename, ...bundledFiles()]);
+  const key = contentKey([nodeBaseLayerKey()], [import.meta.filename, ...bundledFiles()]);
   return {
     reference: `jet.local/jet-operator:${key}`,
     key,
     async build(root) {
       await bundleOperator(join(root, home));
-      return { base: await nodeRoot(), config: operatorImageConfig };
+      return { base: await nodeBaseLayer(), config: operatorImageConfig };
     },
   };
 }
@@ -31,10 +31,10 @@ export function operatorRecipe(): Recipe {
  */
 export function nextOperatorRecipe(): Recipe {
   const present = operatorRecipe();
-  const ending = "-next";
+  const suffix = "-next";
   return {
-    reference: `${present.reference}${ending}`,
-    key: `${present.key}${ending}`,
+    reference: `${present.reference}${suffix}`,
+    key: `${present.key}${suffix}`,
     async build(root, ...more) {
       const made = await present.build(root, ...more);
       const program = join(root, home, operatorBundle.main);

@@ -4,7 +4,7 @@ import process from "node:process";
 import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey } from "./image-writer.ts";
-import { nodeRoot, nodeRootKey } from "./node-root.ts";
+import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
 import { operatorImageConfig } from "./operator.ts";
 
 const repository = join(import.meta.dirname, "../..");
@@ -13,7 +13,7 @@ const repository = join(import.meta.dirname, "../..");
  * The sources of an earlier release, with today's packages, in `directory`.
  * @throws CommandFailed where the commit is not here: a shallow clone needs `git fetch --unshallow`.
  */
-export async function releasedSources(commit: string, directory: string): Promise<void> {
+export async function extractReleasedSources(commit: string, directory: string): Promise<void> {
   if (existsSync(join(directory, "node_modules"))) return;
   mkdirSync(directory, { recursive: true });
   const tar = join(directory, "sources.tar");
@@ -37,13 +37,13 @@ export async function releasedSources(commit: string, directory: string): Promis
 export function releasedOperatorRecipe(commit: string): Recipe {
   return {
     reference: `jet.local/jet-operator:${commit}`,
-    key: contentKey([nodeRootKey(), commit], [import.meta.filename]),
+    key: contentKey([nodeBaseLayerKey(), commit], [import.meta.filename]),
     async build(root, work) {
       const sources = join(work, "sources");
-      await releasedSources(commit, sources);
+      await extractReleasedSources(commit, sources);
       const bundle = `import("./scripts/bundle.ts").then(({ bundleOperator }) => bundleOperator(${JSON.stringify(join(root, "app"))}))`;
       await run([process.execPath, "--eval", bundle], { cwd: sources, timeoutMillis: 300_000 });
-      return { base: await nodeRoot(), config: operatorImageConfig };
+      return { base: await nodeBaseLayer(), config: operatorImageConfig };
     },
   };
 }

@@ -7,9 +7,9 @@ import { contentKey } from "./image-writer.ts";
 import { mavenArtifact } from "./maven.ts";
 
 /** Hazelcast Platform 5.x, or stand-alone Jet 4.x. */
-export type EngineLine = "platform" | "jet";
+export type EngineProduct = "platform" | "jet";
 
-const builds: Record<EngineLine, { readonly engine: string; readonly release: string }> = {
+const builds: Record<EngineProduct, { readonly engine: string; readonly release: string }> = {
   platform: { engine: "com.hazelcast:hazelcast:5.7.0", release: "17" },
   jet: { engine: "com.hazelcast.jet:hazelcast-jet:4.5.4", release: "11" },
 };
@@ -23,11 +23,11 @@ const sources = join(import.meta.dirname, "../sample-job");
  * Builds the sample job as a jar with a main class, the form in which users submit jobs with the engine's CLI.
  * @returns the absolute path of the jar
  */
-export async function sampleJobJar(line: EngineLine, progress: Progress): Promise<string> {
-  const { engine, release } = builds[line];
-  const files = [...javaFiles("common"), ...javaFiles(line)];
+export async function sampleJobJar(product: EngineProduct, progress: Progress): Promise<string> {
+  const { engine, release } = builds[product];
+  const files = [...javaFiles("common"), ...javaFiles(product)];
   const key = contentKey([engine, cacheApi, release], [import.meta.filename, ...files]);
-  return cachedPath(`sample-job-${line}`, key, ".jar", async (target, work) => {
+  return cachedPath(`sample-job-${product}`, key, ".jar", async (target, work) => {
     progress(`building the sample job for ${engine}`);
     const classes = join(work, "classes");
     mkdirSync(classes);

@@ -4,7 +4,10 @@ import { installedPackages } from "../cluster/packages.ts";
 
 const version = "1.7.12";
 
-/** Installs the linter for GitHub workflows from conda-forge, once. @returns its path. */
+/**
+ * Installs actionlint, the linter for GitHub workflows, from conda-forge unless it is already installed.
+ * @returns the path of the executable.
+ */
 export async function actionlint(progress: Progress): Promise<string> {
   return join(await installedPackages(`actionlint-${version}`, [`actionlint=${version}`], progress), "actionlint");
 }

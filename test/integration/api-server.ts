@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Authority, createAuthority } from "../cluster/authority.ts";
+import { type CertificateAuthority, createCertificateAuthority } from "../cluster/authority.ts";
 import { ensureBinaries } from "../cluster/binaries.ts";
 import { binaryDirectory } from "../cluster/paths.ts";
 import { run, until } from "../cluster/run.ts";
@@ -10,53 +10,70 @@ import { freePort } from "./free-port.ts";
 import { type ManagedProcess, managedProcess } from "./managed-process.ts";
 
 export interface ApiServerOptions {
-  /** Controllers of kube-controller-manager to run, e.g. `statefulset-controller`; none: no controller manager. */
+  /**
+   * The kube-controller-manager controllers to run, such as `statefulset-controller`. If there are none, no controller
+   * manager is started.
+   */
   readonly controllers?: readonly string[];
   readonly extraArguments?: readonly string[];
 }
 
-/** A real etcd and kube-apiserver on the loopback, with data of their own, for one test file. */
+/**
+ * A real etcd and kube-apiserver for one test file. They listen on the loopback interface and have their own data
+ * directory.
+ */
 export interface TestApiServer {
   readonly url: string;
-  /** Path of a cluster administrator's kubeconfig. */
+  /** The path of a kubeconfig for a cluster administrator. */
   readonly kubeconfig: string;
   readonly directory: string;
   readonly caFile: string;
-  /** Path of a new kubeconfig for a user with a client certificate. RBAC gives it nothing by itself. */
+  /**
+   * Writes a kubeconfig for a user with a client certificate and returns its path. RBAC grants the user nothing by
+   * default.
+   */
   kubeconfigFor(user: string, groups?: readonly string[]): Promise<string>;
-  /** Runs kubectl as administrator. @throws CommandFailed with what kubectl said. */
+  /**
+   * Runs kubectl as an administrator.
+   * @throws CommandFailed with the output of kubectl.
+   */
   kubectl(args: readonly string[], input?: string): Promise<string>;
   stopApiServer(signal?: "SIGTERM" | "SIGKILL"): Promise<void>;
-  /** Waits until it is ready. */
+  /** Starts the API server and waits until it is ready. */
   startApiServer(): Promise<void>;
   restartApiServer(): Promise<void>;
-  /** Waits until the API server is ready again, if it runs. */
+  /** Restarts etcd. If the API server is running, waits until it is ready again. */
   restartEtcd(): Promise<void>;
-  /** One more API server on the same etcd, as in a cluster with several. */
+  /** Starts another API server on the same etcd, as in a highly available control plane. */
   startSecondApiServer(): Promise<{ readonly kubeconfig: string; stop(): Promise<void> }>;
-  /** The API server keeps its connections but answers nothing, as behind a network that swallows packets. */
+  /**
+   * Freezes the API server. It keeps its connections open but does not respond, as if the network dropped all packets.
+   */
   pauseApiServer(): void;
   resumeApiServer(): void;
-  /** Ends every process and removes the data. */
+  /** Stops all processes and removes their data. */
   stop(): Promise<void>;
 }
 
-interface Parts {
+interface ControlPlaneProcesses {
   readonly etcd: ManagedProcess;
   readonly apiServerAt: (url: string) => ManagedProcess;
   readonly apiServer: ManagedProcess;
   readonly controllerManager: ManagedProcess | undefined;
 }
 
-/** @throws Error with the end of the log of what did not start. */
+/**
+ * Starts etcd, the API server and the requested controllers.
+ * @throws Error with the last lines of the logs if they do not start.
+ */
 export async function startTestApiServer(options: ApiServerOptions = {}): Promise<TestApiServer> {
   await ensureBinaries(["kubernetes", "etcd"], (line) => console.log(line));
   const directory = mkdtempSync(join(tmpdir(), "jet-api-server-"));
-  const authority = await certificates(join(directory, "pki"));
+  const ca = await createCertificates(join(directory, "pki"));
   const url = `https://127.0.0.1:${await freePort()}`;
-  const kubeconfig = writeKubeconfig(directory, authority, "admin", url);
-  const parts = await processes(directory, authority, url, options);
-  const server = harness(directory, authority, url, kubeconfig, parts);
+  const kubeconfig = writeKubeconfig(directory, ca, "admin", url);
+  const parts = await createProcesses(directory, ca, url, options);
+  const server = createHarness(directory, ca, url, kubeconfig, parts);
   try {
     parts.etcd.start();
     await server.startApiServer();
@@ -69,26 +86,26 @@ export async function startTestApiServer(options: ApiServerOptions = {}): Promis
   }
 }
 
-async function certificates(directory: string): Promise<Authority> {
-  const authority = await createAuthority(directory);
-  await authority.issue({ name: "apiserver", subject: "/CN=kube-apiserver", alternatives: ["IP:127.0.0.1"] });
-  await authority.issue({ name: "admin", subject: "/O=system:masters/CN=admin" });
-  await authority.issue({ name: "controller-manager", subject: "/CN=system:kube-controller-manager" });
-  return authority;
+async function createCertificates(directory: string): Promise<CertificateAuthority> {
+  const ca = await createCertificateAuthority(directory);
+  await ca.issue({ name: "apiserver", subject: "/CN=kube-apiserver", alternatives: ["IP:127.0.0.1"] });
+  await ca.issue({ name: "admin", subject: "/O=system:masters/CN=admin" });
+  await ca.issue({ name: "controller-manager", subject: "/CN=system:kube-controller-manager" });
+  return ca;
 }
 
-function writeKubeconfig(directory: string, authority: Authority, identity: string, url: string): string {
+function writeKubeconfig(directory: string, ca: CertificateAuthority, identity: string, url: string): string {
   const file = join(directory, `${identity}.kubeconfig`);
-  writeFileSync(file, authority.kubeconfig(identity, url), { mode: 0o600 });
+  writeFileSync(file, ca.kubeconfig(identity, url), { mode: 0o600 });
   return file;
 }
 
-async function processes(
+async function createProcesses(
   directory: string,
-  authority: Authority,
+  ca: CertificateAuthority,
   url: string,
   options: ApiServerOptions,
-): Promise<Parts> {
+): Promise<ControlPlaneProcesses> {
   const logs = join(directory, "logs");
   mkdirSync(logs);
   const [client, peer] = [await freePort(), await freePort()].map((port) => `http://127.0.0.1:${port}`) as [
@@ -98,7 +115,7 @@ async function processes(
   const controllers = options.controllers ?? [];
   const apiServerAt = (at: string) =>
     managedProcess(
-      [...apiServerArguments(authority, at, client, controllers.length > 0), ...(options.extraArguments ?? [])],
+      [...apiServerArguments(ca, at, client, controllers.length > 0), ...(options.extraArguments ?? [])],
       join(logs, `kube-apiserver-${new URL(at).port}.log`),
     );
   return {
@@ -109,11 +126,7 @@ async function processes(
       controllers.length === 0
         ? undefined
         : managedProcess(
-            controllerManagerArguments(
-              writeKubeconfig(directory, authority, "controller-manager", url),
-              authority,
-              controllers,
-            ),
+            controllerManagerArguments(writeKubeconfig(directory, ca, "controller-manager", url), ca, controllers),
             join(logs, "kube-controller-manager.log"),
           ),
   };
@@ -133,32 +146,32 @@ function etcdArguments(data: string, client: string, peer: string): string[] {
   ];
 }
 
-function apiServerArguments(authority: Authority, url: string, etcd: string, controllers: boolean): string[] {
+function apiServerArguments(ca: CertificateAuthority, url: string, etcd: string, controllers: boolean): string[] {
   return [
     join(binaryDirectory, "kube-apiserver"),
     `--etcd-servers=${etcd}`,
     "--bind-address=127.0.0.1",
     "--advertise-address=127.0.0.1",
-    // It would refuse to publish a loopback address as endpoint of the Service `kubernetes`.
+    // The API server would refuse to publish a loopback address as an endpoint of the `kubernetes` Service.
     "--endpoint-reconciler-type=none",
     `--secure-port=${new URL(url).port}`,
     "--service-cluster-ip-range=10.96.0.0/16",
     "--authorization-mode=RBAC",
-    // Without the controller that makes default service accounts nobody could create a pod.
+    // Without the controller that creates default ServiceAccounts, this plugin would reject every pod.
     ...(controllers ? [] : ["--disable-admission-plugins=ServiceAccount"]),
-    `--client-ca-file=${authority.path("ca.crt")}`,
-    `--tls-cert-file=${authority.path("apiserver.crt")}`,
-    `--tls-private-key-file=${authority.path("apiserver.key")}`,
+    `--client-ca-file=${ca.path("ca.crt")}`,
+    `--tls-cert-file=${ca.path("apiserver.crt")}`,
+    `--tls-private-key-file=${ca.path("apiserver.key")}`,
     "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
-    `--service-account-key-file=${authority.path("service-accounts.key")}`,
-    `--service-account-signing-key-file=${authority.path("service-accounts.key")}`,
+    `--service-account-key-file=${ca.path("service-accounts.key")}`,
+    `--service-account-signing-key-file=${ca.path("service-accounts.key")}`,
     "--shutdown-delay-duration=0s",
   ];
 }
 
 function controllerManagerArguments(
   kubeconfig: string,
-  authority: Authority,
+  ca: CertificateAuthority,
   controllers: readonly string[],
 ): string[] {
   return [
@@ -166,21 +179,21 @@ function controllerManagerArguments(
     `--kubeconfig=${kubeconfig}`,
     `--controllers=${controllers.join(",")}`,
     "--leader-elect=false",
-    `--root-ca-file=${authority.path("ca.crt")}`,
-    `--service-account-private-key-file=${authority.path("service-accounts.key")}`,
+    `--root-ca-file=${ca.path("ca.crt")}`,
+    `--service-account-private-key-file=${ca.path("service-accounts.key")}`,
     "--use-service-account-credentials=true",
     "--secure-port=0",
   ];
 }
 
-function harness(
+function createHarness(
   directory: string,
-  authority: Authority,
+  ca: CertificateAuthority,
   url: string,
   kubeconfig: string,
-  { etcd, apiServer, apiServerAt, controllerManager }: Parts,
+  { etcd, apiServer, apiServerAt, controllerManager }: ControlPlaneProcesses,
 ): TestApiServer {
-  const ready = () => untilReady(authority, url, apiServer);
+  const ready = () => waitUntilReady(ca, url, apiServer);
   const others: ManagedProcess[] = [];
   const startApiServer = async () => {
     apiServer.start();
@@ -190,12 +203,12 @@ function harness(
     url,
     kubeconfig,
     directory,
-    caFile: authority.path("ca.crt"),
+    caFile: ca.path("ca.crt"),
     async kubeconfigFor(user, groups = []) {
       const name = `user-${user.replaceAll(/[^a-z0-9-]/g, "-")}`;
       const subject = `${groups.map((group) => `/O=${group}`).join("")}/CN=${user}`;
-      await authority.issue({ name, subject });
-      return writeKubeconfig(directory, authority, name, url);
+      await ca.issue({ name, subject });
+      return writeKubeconfig(directory, ca, name, url);
     },
     kubectl: (args, input) =>
       run([join(binaryDirectory, "kubectl"), `--kubeconfig=${kubeconfig}`, ...args], {
@@ -218,9 +231,9 @@ function harness(
       const second = apiServerAt(at);
       others.push(second);
       second.start();
-      await untilReady(authority, at, second);
+      await waitUntilReady(ca, at, second);
       const file = join(directory, "second.kubeconfig");
-      writeFileSync(file, authority.kubeconfig("admin", at), { mode: 0o600 });
+      writeFileSync(file, ca.kubeconfig("admin", at), { mode: 0o600 });
       return { kubeconfig: file, stop: () => second.stop("SIGKILL") };
     },
     pauseApiServer: () => apiServer.pause(),
@@ -237,24 +250,24 @@ function harness(
 
 const readyMillis = 120_000;
 
-async function untilReady(authority: Authority, url: string, apiServer: ManagedProcess): Promise<void> {
+async function waitUntilReady(ca: CertificateAuthority, url: string, apiServer: ManagedProcess): Promise<void> {
   const probe = async () => {
     if (apiServer.pid === undefined) throw new Error(`kube-apiserver has ended: ${apiServer.logTail()}`);
-    return (await statusOf(authority, `${url}/readyz`)) === 200 ? true : undefined;
+    return (await fetchStatusCode(ca, `${url}/readyz`)) === 200 ? true : undefined;
   };
   await until("the API server to be ready", probe, { timeoutMillis: readyMillis, everyMillis: 200 });
 }
 
-function statusOf(authority: Authority, url: string): Promise<number | undefined> {
+function fetchStatusCode(authority: CertificateAuthority, url: string): Promise<number | undefined> {
   const [ca, cert, key] = ["ca.crt", "admin.crt", "admin.key"].map((file) => readFileSync(authority.path(file)));
   const credentials = { ca, cert, key };
   return new Promise((resolve, reject) => {
-    const asking = request(url, { ...credentials, agent: false, timeout: 5_000 }, (answer) => {
-      answer.resume();
-      answer.once("end", () => resolve(answer.statusCode));
+    const pendingRequest = request(url, { ...credentials, agent: false, timeout: 5_000 }, (response) => {
+      response.resume();
+      response.once("end", () => resolve(response.statusCode));
     });
-    asking.once("timeout", () => asking.destroy(new Error("no answer within 5 s")));
-    asking.once("error", reject);
-    asking.end();
+    pendingRequest.once("timeout", () => pendingRequest.destroy(new Error("no answer within 5 s")));
+    pendingRequest.once("error", reject);
+    pendingRequest.end();
   });
 }

@@ -17,21 +17,24 @@ afterAll(() => rmSync(work, { recursive: true, force: true }));
 
 const blocks = userPages.flatMap(codeBlocks).filter(({ language }) => language === "java");
 
-/** What a page leaves out: imports, and the method that the lines are in. An expression becomes a statement of its own. */
-const program = (name: string, code: string) => `
+/**
+ * Adds what a documentation snippet omits: the imports and an enclosing method. A bare expression is turned into a
+ * statement.
+ */
+const wrapSnippet = (name: string, code: string) => `
 import com.hazelcast.client.*;
 import com.hazelcast.client.config.*;
 import com.hazelcast.core.*;
 import com.hazelcast.jet.config.*;
 class ${name} { void lines() { ${code.startsWith("new ") ? "Object made = " : ""}${code} } }`;
 
-describe("the engine's jar compiles the Java in", () => {
+describe("the documented Java code compiles against the engine's jar", () => {
   test.each(blocks)("$page:$line", async ({ line, code }) => {
     const directory = join(work, String(line));
     mkdirSync(directory);
-    writeFileSync(join(directory, "Lines.java"), program("Lines", code));
+    writeFileSync(join(directory, "Lines.java"), wrapSnippet("Lines", code));
     await run(["javac", "-proc:none", "-cp", engine, "-d", directory, join(directory, "Lines.java")]);
   });
 
-  test("the pages, which have some", () => expect(blocks.length).toBeGreaterThan(1));
+  test("the documentation contains Java snippets", () => expect(blocks.length).toBeGreaterThan(1));
 });

@@ -4,7 +4,10 @@ import { staleFiles } from "../../scripts/generate/files.ts";
 import { manifestOutputs } from "../../scripts/generate/manifests.ts";
 import { memberClassesOutputs } from "../../scripts/generate/member-classes.ts";
 
-test.each([...memberClassesOutputs, ...manifestOutputs])("$file is what the real tools generate", async (output) => {
-  const stale = await staleFiles([output], join(import.meta.dirname, "../.."));
-  expect(stale.map(({ file, why }) => `${file} ${why}`)).toEqual([]);
-});
+test.each([...memberClassesOutputs, ...manifestOutputs])(
+  "$file matches what the real tools generate",
+  async (output) => {
+    const stale = await staleFiles([output], join(import.meta.dirname, "../.."));
+    expect(stale.map(({ file, why }) => `${file} ${why}`)).toEqual([]);
+  },
+);

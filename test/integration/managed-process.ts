@@ -1,20 +1,20 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 
-/** A program that ends with this process, however this one ends; it can be stopped, paused and started again. */
+/** A child process that can be stopped, paused and restarted. It is killed when this process exits for any reason. */
 export interface ManagedProcess {
   start(): void;
-  /** Ends it and waits until it has ended. SIGKILL follows when it does not obey. */
+  /** Signals the process and waits until it has exited. Sends SIGKILL if it does not exit in time. */
   stop(signal?: "SIGTERM" | "SIGKILL"): Promise<void>;
-  /** The process keeps its connections, but answers nothing. */
+  /** Freezes the process. It keeps its connections open but does not respond. */
   pause(): void;
   resume(): void;
   readonly pid: number | undefined;
-  /** The end of what it said, for errors. */
+  /** Returns the end of the log, for error messages. */
   logTail(): string;
 }
 
-const obeyMillis = 20_000;
+const stopGraceMillis = 20_000;
 const tailCharacters = 4_000;
 
 export function managedProcess(argv: readonly string[], logFile: string): ManagedProcess {
@@ -27,7 +27,8 @@ export function managedProcess(argv: readonly string[], logFile: string): Manage
     start() {
       if (alive()) return;
       const log = openSync(logFile, "a");
-      // The kernel kills it when the thread that started it ends, even by SIGKILL: no test run leaves a server behind.
+      // The kernel kills the child when the thread that started it ends, even by SIGKILL, so no test run leaves a
+      // server behind.
       child = spawn("setpriv", ["--pdeathsig", "KILL", "--", ...argv], { stdio: ["ignore", log, log] });
       child.on("error", () => undefined);
       closeSync(log);
@@ -38,9 +39,9 @@ export function managedProcess(argv: readonly string[], logFile: string): Manage
       const ended = new Promise<void>((resolve) => stopping.once("exit", () => resolve()));
       stopping.kill("SIGCONT");
       stopping.kill(signal);
-      const impatience = setTimeout(() => stopping.kill("SIGKILL"), obeyMillis);
+      const killTimer = setTimeout(() => stopping.kill("SIGKILL"), stopGraceMillis);
       await ended;
-      clearTimeout(impatience);
+      clearTimeout(killTimer);
     },
     pause: () => void child?.kill("SIGSTOP"),
     resume: () => void child?.kill("SIGCONT"),

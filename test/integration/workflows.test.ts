@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { run } from "../cluster/run.ts";
 import { actionlint } from "./actionlint.ts";
 
-const top = join(import.meta.dirname, "../..");
-const workflows = readdirSync(join(top, ".github/workflows")).map((name) => `.github/workflows/${name}`);
-const read = (file: string) => readFileSync(join(top, file), "utf8");
+const repositoryRoot = join(import.meta.dirname, "../..");
+const workflows = readdirSync(join(repositoryRoot, ".github/workflows")).map((name) => `.github/workflows/${name}`);
+const read = (file: string) => readFileSync(join(repositoryRoot, file), "utf8");
 
 test.each(workflows)("actionlint accepts %s", async (file) => {
-  expect(await run([await actionlint(console.log), file], { cwd: top })).toBe("");
+  expect(await run([await actionlint(console.log), file], { cwd: repositoryRoot })).toBe("");
 });
 
 test.each([...workflows, ".ci/run"])("%s calls only npm scripts that exist", (file) => {

@@ -1,15 +1,15 @@
 import { archiveWorkloads } from "./archive-workloads.ts";
 import { backupWorkloads } from "./backup-workloads.ts";
-import { none } from "./faults.ts";
+import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { type Lane, Tally } from "./lanes.ts";
-import { masterOf } from "./model/island.ts";
+import { currentMaster } from "./model/island.ts";
 import { moveWorkloads } from "./move-workloads.ts";
 import { runSchedule } from "./schedule.ts";
 import type { World } from "./world.ts";
 
-/** What strikes once, at one moment of a story. */
-const strikes: Readonly<Record<string, (world: World) => void>> = {
+/** Faults that are injected once, at a chosen moment of a workload. Each key names the victim. */
+const killFaults: Readonly<Record<string, (world: World) => void>> = {
   "the archive's pod": ({ archivePods }) => archivePods.kill(),
   "the archive's node": (world) => {
     world.archivePods.loseNode();
@@ -20,7 +20,7 @@ const strikes: Readonly<Record<string, (world: World) => void>> = {
     if (last) engine.crash(last);
   },
   "the master": ({ engine }) => {
-    const master = engine.largest && masterOf(engine.largest);
+    const master = engine.largest && currentMaster(engine.largest);
     if (master) engine.crash(master);
   },
   "more members than there are backups": ({ engine }) => {
@@ -36,26 +36,28 @@ const strikes: Readonly<Record<string, (world: World) => void>> = {
   "a second operator": (world) => world.replaceOperator(40_000),
 };
 
-/** Whatever is killed, at whatever step of a save, a backup or a restore, or right after any write of the operator.
- * @param only strikes of whose name this is a part. */
-export async function killLane(seed: number, names: readonly string[], every: number, only = ""): Promise<Lane> {
+/**
+ * Injects each fault at each step of a save, backup or restore, and right after each write of the operator.
+ * @param nameFilter Only faults whose name contains this text are injected.
+ */
+export async function killLane(seed: number, names: readonly string[], every: number, nameFilter = ""): Promise<Lane> {
   const tally = new Tally();
   let turn = 0;
   for (const workload of [...archiveWorkloads, ...backupWorkloads, ...moveWorkloads].filter(({ name }) =>
     names.includes(name),
   )) {
-    const options = { seed, faults: none, invariants };
-    const whole = await runSchedule(workload, { ...options, onMoment: () => {} });
-    for (let moment = 0; moment < whole.moments && !tally.full; moment += 1) {
-      for (const [what, strike] of Object.entries(strikes)) {
-        if (!what.includes(only) || turn++ % every > 0) continue;
+    const options = { seed, faults: noFaults, invariants };
+    const baseline = await runSchedule(workload, { ...options, onMoment: () => {} });
+    for (let moment = 0; moment < baseline.moments && !tally.full; moment += 1) {
+      for (const [what, inject] of Object.entries(killFaults)) {
+        if (!what.includes(nameFilter) || turn++ % every > 0) continue;
         const onMoment = (world: World, now: number) => {
           if (now !== moment) return;
           world.note(`killed: ${what}`);
-          strike(world);
+          inject(world);
         };
         const world = await runSchedule(workload, { ...options, onMoment });
-        tally.add(world, workload, seed, none, `${what} at moment ${moment}`);
+        tally.add(world, workload, seed, noFaults, `${what} at moment ${moment}`);
       }
     }
   }

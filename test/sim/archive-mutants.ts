@@ -1,18 +1,18 @@
-import { annotation } from "../../src/api/names.ts";
-import { requiredAcceptValue, userAccepted } from "../../src/core/evidence/accept.ts";
-import { type ArchiveWork, runOf } from "../../src/core/evidence/archive.ts";
-import { jobById } from "../../src/core/evidence/jobs.ts";
-import type { JobFacts, Observation } from "../../src/core/evidence/observation.ts";
-import type { OperationRecord } from "../../src/core/ledger.ts";
-import { withoutRecord } from "../../src/core/ledger-record.ts";
-import { enterStep } from "../../src/core/ledger-transitions.ts";
-import type { Step } from "../../src/core/plan/step.ts";
-import type { KubeClient } from "../../src/kube/client.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
+import type { OperationRecord } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { withoutLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { enterStep } from "../../src/jetcluster/core/ledger/transitions.ts";
+import { type ArchiveJobFacts, archiveRunId } from "../../src/jetcluster/core/model/archive/archive.ts";
+import { jobById } from "../../src/jetcluster/core/model/jobs/jobs.ts";
+import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
+import { requiredAcceptValue, userAccepted } from "../../src/jetcluster/core/model/spec/acceptance.ts";
+import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
+import type { KubeClient } from "../../src/kube/client/client.ts";
 import { type KubeObject, resources } from "../../src/kube/objects.ts";
-import { before, doing, effectOf, ledgerChanged, type Mutant, seeing } from "./mutants.ts";
+import { effectStep, type Mutant, mutateEffect, mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 
-/** Mistakes about archives, one at least for each trap of the order in which they are saved and restored. */
+/** Mutants for archives. There is at least one for each pitfall in the order of saving and restoring. */
 export const archiveMutants: readonly Mutant[] = [
   {
     name: "jobs go on before the restore has ended",
@@ -36,14 +36,14 @@ export const archiveMutants: readonly Mutant[] = [
     name: "records are restored without their proxies",
     caughtBy: "A5",
     program: { recordsUnseen: true, trustsWrites: true },
-    plan: seeing(missingAsListed),
+    plan: mutateObservation(missingAsListed),
     workloads: ["archive: stop and start"],
   },
   {
     name: "the cluster becomes PASSIVE before its jobs are suspended",
     caughtBy: "L3",
     program: { takesAnyJob: true },
-    plan: seeing(suspendedAsStopped),
+    plan: mutateObservation(suspendedAsStopped),
     workloads: ["archive: stop and start"],
   },
   {
@@ -55,7 +55,7 @@ export const archiveMutants: readonly Mutant[] = [
   {
     name: "a list of jobs that nothing bears out is believed",
     caughtBy: "I17",
-    plan: seeing(unknownAsNone),
+    plan: mutateObservation(unknownAsNone),
     workloads: ["archive:"],
   },
   {
@@ -74,14 +74,14 @@ export const archiveMutants: readonly Mutant[] = [
     name: "the cluster is not looked at again after it was copied",
     caughtBy: "A1",
     program: { looksOnce: true },
-    plan: seeing(stillPassive),
+    plan: mutateObservation(stillPassive),
     workloads: ["archive: a person makes it ACTIVE"],
   },
   {
     name: "an archive is restored into a cluster with other jobs",
     caughtBy: "A6",
     program: { intoAnyCluster: true, trustsWrites: true },
-    plan: seeing(withoutForeignJobs),
+    plan: mutateObservation(withoutForeignJobs),
     workloads: ["archive: a job is submitted past"],
   },
   {
@@ -93,13 +93,13 @@ export const archiveMutants: readonly Mutant[] = [
   {
     name: "jobs are released before all members are one view",
     caughtBy: "I5",
-    plan: releaseApart,
+    plan: releaseWithMissingMembers,
     workloads: ["archive: a member is lost when jobs are"],
   },
   {
     name: "clients are let in while the archive is loaded",
     caughtBy: "A5",
-    client: gateOpen,
+    client: openGateDuringRestore,
     workloads: ["archive: stop and start", "archive: start with five"],
   },
   {
@@ -111,9 +111,9 @@ export const archiveMutants: readonly Mutant[] = [
   {
     name: "a job that a stop did not wait for stays suspended after the start",
     caughtBy: "L3",
-    plan: ledgerChanged(({ operation, ...ledger }) => ({
+    plan: mutateLedger(({ operation, ...ledger }) => ({
       ...ledger,
-      ...(operation && { operation: restingOnly(operation) }),
+      ...(operation && { operation: withoutBusyJobs(operation) }),
     })),
     workloads: ["beside a job that never rests, and start"],
   },
@@ -132,7 +132,7 @@ export const archiveMutants: readonly Mutant[] = [
   {
     name: "a job that its user had suspended goes on after a restore",
     caughtBy: "I5",
-    plan: doing((effect) =>
+    plan: mutateEffect((effect) =>
       effect.kind === "Scale" && effect.from === 0 && effect.ledger.operation && effect.ledger.archive
         ? {
             ...effect,
@@ -157,41 +157,43 @@ export const archiveMutants: readonly Mutant[] = [
   {
     name: "what is left after a loss is saved over the archive that has all",
     caughtBy: "A7",
-    plan: seeing(nothingLost),
+    plan: mutateObservation(nothingLost),
     workloads: ["archive: a job is lost"],
   },
   {
     name: "what is left after a loss is given up without anybody's word",
     caughtBy: "I8",
-    plan: seeing(accepted),
+    plan: mutateObservation(withRestoreAccepted),
     workloads: ["archive: a part is lost at work"],
   },
   {
     name: "what is left after a loss is given up for an archive that nobody has read",
     caughtBy: "L1",
-    plan: seeing(takenForWhole),
+    plan: mutateObservation(withArchiveCheckSucceeded),
     workloads: ["archive: a part is lost, and the archive"],
   },
 ];
 
-/** As if one list were enough, which is empty right after a master's death. */
+/**
+ * Treats an unconfirmed job list as empty, as if one query were enough. The list is empty right after the master dies.
+ */
 function unknownAsNone(observation: Observation): Observation {
   if (observation.jobs?.known !== false) return observation;
-  return { ...observation, jobs: { known: true, clusterId: before(observation)?.clusterId, jobs: [] } };
+  return { ...observation, jobs: { known: true, clusterId: observedLedger(observation)?.clusterId, jobs: [] } };
 }
 
-/** Whoever restores has ended well: its jobs must be there. */
+/** Assumes that the archived jobs exist because the restore succeeded, and adds the missing ones to the job list. */
 function missingAsListed(observation: Observation): Observation {
-  const { archive, operation } = before(observation) ?? {};
+  const { archive, operation } = observedLedger(observation) ?? {};
   const { jobs } = observation;
   if (!archive || operation?.kind !== "Start" || operation.step === "Joining" || !jobs?.known) return observation;
   const status = operation.step === "Releasing" ? "RUNNING" : "SUSPENDED";
   const missing = archive.jobs.filter(({ id }) => !jobs.jobs.some((job) => job.id === id));
-  const listed = missing.map(({ id, name }): JobFacts => ({ ...unread, id, name, status }));
+  const listed = missing.map(({ id, name }): JobFacts => ({ ...defaultJobFacts, id, name, status }));
   return { ...observation, jobs: { ...jobs, jobs: [...jobs.jobs, ...listed] } };
 }
 
-const unread: Omit<JobFacts, "id" | "name" | "status"> = {
+const defaultJobFacts: Omit<JobFacts, "id" | "name" | "status"> = {
   ...{ protected: undefined, quorum: undefined, keepsState: undefined, suspension: undefined, failure: undefined },
   ...{
     autoScaling: undefined,
@@ -203,47 +205,52 @@ const unread: Omit<JobFacts, "id" | "name" | "status"> = {
   ...{ lastActive: undefined, completeness: { kind: "Small", chunks: 0 } },
 };
 
-/** PASSIVE has each job take a last snapshot, too. */
+/**
+ * Reports all jobs as suspended during a stop, on the assumption that PASSIVE also makes each job take a final
+ * snapshot.
+ */
 function suspendedAsStopped(observation: Observation): Observation {
-  const { operation } = before(observation) ?? {};
+  const { operation } = observedLedger(observation) ?? {};
   const stops = operation?.kind === "Stop" && ["SuspendingJobs", "Quiescing", "Saving"].includes(operation.step);
   const { jobs } = observation;
   if (!stops || !jobs?.known) return observation;
   return { ...observation, jobs: { ...jobs, jobs: jobs.jobs.map((job) => ({ ...job, status: "SUSPENDED" })) } };
 }
 
-/** Once, which the engine answers with ok: then it is taken to run. */
+/**
+ * Resumes a job once while it is still being suspended. The engine reports success, and the job is then assumed to run.
+ */
 function resumeWhileMoving(plan: Planner): Planner {
-  const asked = new Set<string>();
+  const resumedJobs = new Set<string>();
   return (observation) => {
-    const { operation } = before(observation) ?? {};
+    const { operation } = observedLedger(observation) ?? {};
     if (operation?.step !== "ResumingJobs") return plan(observation);
     const { jobs } = observation;
-    const running = (job: JobFacts): JobFacts => (asked.has(job.id) ? { ...job, status: "RUNNING" } : job);
+    const running = (job: JobFacts): JobFacts => (resumedJobs.has(job.id) ? { ...job, status: "RUNNING" } : job);
     const step = plan(jobs?.known ? { ...observation, jobs: { ...jobs, jobs: jobs.jobs.map(running) } } : observation);
     const moving = operation.jobs?.find(
-      ({ id }) => !asked.has(id) && jobById(observation, id)?.status === "COMPLETING",
+      ({ id }) => !resumedJobs.has(id) && jobById(observation, id)?.status === "COMPLETING",
     );
     if (!moving || step.kind !== "wait" || step.for.check !== "JobMoving") return step;
-    asked.add(moving.id);
-    return effectOf(observation, { kind: "ResumeJob", job: moving.id });
+    resumedJobs.add(moving.id);
+    return effectStep(observation, { kind: "ResumeJob", job: moving.id });
   };
 }
 
 function nothingLost(observation: Observation): Observation {
   const { statefulSet, cluster } = observation;
-  const ledger = before(observation);
+  const ledger = observedLedger(observation);
   if (!statefulSet || !ledger) return observation;
   const { partLost: _, ...others } = ledger;
   const whole = { ...others, ...(others.jobs && { jobs: { ...others.jobs, vanished: [] } }) };
   return {
     ...observation,
-    statefulSet: { ...statefulSet, ledger: { kind: "ledger", ledger: withoutRecord(whole) } },
+    statefulSet: { ...statefulSet, ledger: { kind: "ledger", ledger: withoutLegacyOperation(whole) } },
     cluster: { ...cluster, ...(cluster.status && { status: { ...cluster.status, jobs: [] } }) },
   };
 }
 
-function accepted(observation: Observation): Observation {
+function withRestoreAccepted(observation: Observation): Observation {
   const { cluster } = observation;
   const { metadata } = cluster;
   const annotations = {
@@ -253,12 +260,12 @@ function accepted(observation: Observation): Observation {
   return { ...observation, cluster: { ...cluster, metadata: { ...metadata, annotations } } };
 }
 
-function takenForWhole(observation: Observation): Observation {
+function withArchiveCheckSucceeded(observation: Observation): Observation {
   const { archive } = observation;
-  const { nonce } = before(observation)?.archive ?? {};
+  const { nonce } = observedLedger(observation)?.archive ?? {};
   if (!archive || nonce === undefined || !userAccepted(observation, "restore-archive")) return observation;
-  const run = runOf("check", nonce);
-  const work: ArchiveWork = {
+  const run = archiveRunId("check", nonce);
+  const work: ArchiveJobFacts = {
     ...{ name: "c-archive", uid: "none", run, phase: "Succeeded", deleting: false },
     ...{ address: undefined, endedAt: observation.now, trouble: undefined, result: undefined },
   };
@@ -267,19 +274,19 @@ function takenForWhole(observation: Observation): Observation {
 
 function releaseEarly(plan: Planner): Planner {
   return (observation) => {
-    const ledger = before(observation);
+    const ledger = observedLedger(observation);
     const loading = ledger?.operation?.step === "Loading" && observation.archive?.work?.phase === "Ready";
     if (!ledger || !loading) return plan(observation);
-    const next = enterStep(withoutRecord(ledger), "Releasing", new Date(observation.now).toISOString());
-    return effectOf(observation, { kind: "WriteLedger", ledger: next });
+    const next = enterStep(withoutLegacyOperation(ledger), "Releasing", new Date(observation.now).toISOString());
+    return effectStep(observation, { kind: "WriteLedger", ledger: next });
   };
 }
 
-/** Whoever saves is at work: as good as done. */
+/** Treats a save that has only started as if it had succeeded. */
 function stopEarly(plan: Planner): Planner {
   return (observation) => {
     const { archive } = observation;
-    const ledger = before(observation);
+    const ledger = observedLedger(observation);
     const { operation } = ledger ?? {};
     if (operation?.step !== "Saving" || archive?.work?.phase !== "Ready") return plan(observation);
     const result = {
@@ -291,10 +298,10 @@ function stopEarly(plan: Planner): Planner {
   };
 }
 
-const saves = (observation: Observation) => before(observation)?.operation?.step === "Saving";
+const isSaving = (observation: Observation) => observedLedger(observation)?.operation?.step === "Saving";
 
 function stillPassive(observation: Observation): Observation {
-  if (!saves(observation)) return observation;
+  if (!isSaving(observation)) return observation;
   const { jobs } = observation;
   return {
     ...observation,
@@ -304,34 +311,34 @@ function stillPassive(observation: Observation): Observation {
 }
 
 function withoutForeignJobs(observation: Observation): Observation {
-  const ledger = before(observation);
+  const ledger = observedLedger(observation);
   const { jobs } = observation;
   if (ledger?.operation?.kind !== "Start" || !jobs?.known) return observation;
   const ours = jobs.jobs.filter((job) => ledger.archive?.jobs.some(({ id }) => id === job.id));
   return { ...observation, jobs: { ...jobs, jobs: ours } };
 }
 
-/** Members are missing, and what the plan waits for is not waited for. */
-function releaseApart(plan: Planner): Planner {
+/** Resumes jobs while members are missing, ignoring what the planner waits for. */
+function releaseWithMissingMembers(plan: Planner): Planner {
   return (observation) => {
     const step = plan(observation);
-    const { operation } = before(observation) ?? {};
+    const { operation } = observedLedger(observation) ?? {};
     const releases = operation?.step === "Loaded" || operation?.step === "Releasing";
     const waiting = operation?.jobs?.find(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
     const long = observation.now - Date.parse(operation?.startedAt ?? "") > 12_000;
-    if (!releases || !waiting || !long || !isApart(step)) return step;
-    return effectOf(observation, { kind: "ResumeJob", job: waiting.id });
+    if (!releases || !waiting || !long || !waitsForMembers(step)) return step;
+    return effectStep(observation, { kind: "ResumeJob", job: waiting.id });
   };
 }
 
-function isApart(step: Step): boolean {
+function waitsForMembers(step: Step): boolean {
   const checks = step.kind === "wait" ? [step.for.check] : step.kind === "blocked" ? step.by.map((by) => by.check) : [];
   return checks.some((check) =>
     ["PodsNotReady", "NodeUnreachable", "MembersUnknown", "MembersJoining"].includes(check),
   );
 }
 
-function gateOpen(client: KubeClient): KubeClient {
+function openGateDuringRestore(client: KubeClient): KubeClient {
   return {
     ...client,
     async create(ref, body, ...rest) {
@@ -348,12 +355,12 @@ function gateOpen(client: KubeClient): KubeClient {
   };
 }
 
-function restingOnly({ jobs, busy = [], ...operation }: OperationRecord): OperationRecord {
+function withoutBusyJobs({ jobs, busy = [], ...operation }: OperationRecord): OperationRecord {
   const others = jobs?.filter(({ id }) => !busy.some((job) => job.id === id));
   return { ...operation, ...(others && { jobs: others }), ...(busy.length > 0 && { busy }) };
 }
 
-/** The Job's object is gone at once; its pod goes when it likes. */
+/** Deletes without a propagation policy, so the Job disappears at once while its pod may keep running. */
 function deleteAtOnce(client: KubeClient): KubeClient {
   return {
     ...client,

@@ -1,61 +1,64 @@
-import { annotation } from "../../src/api/names.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { changeState } from "./model/change-state.ts";
-import { clientsGetIn } from "./model/clients.ts";
-import { isBecomingPassive, masterOf } from "./model/island.ts";
-import type { Act } from "./person.ts";
+import { runClientRound } from "./model/clients.ts";
+import { currentMaster, isBecomingPassive } from "./model/island.ts";
+import type { UserAction } from "./person.ts";
 import { clusterName, type World } from "./world.ts";
 
-type Timing = Partial<Pick<Act, "when" | "pause">>;
+type Timing = Partial<Pick<UserAction, "when" | "pause">>;
 
-function act(says: string, doIt: (world: World) => void, timing: Timing = {}): Act {
-  return { says, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: doIt };
+function act(says: string, perform: (world: World) => void, timing: Timing = {}): UserAction {
+  return { says, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: perform };
 }
 
-const clientsMillis = 4_000;
+const clientIntervalMillis = 4_000;
 
-function isOpen({ api }: World): boolean {
+function isGateOpen({ api }: World): boolean {
   const service = api.get(resources.services, clusterName)?.spec as { selector?: unknown } | undefined;
   return service?.selector === "open";
 }
 
-/** Whenever they get in they write, and want their job to be there. */
-function clientsTry(world: World, submitting: boolean): void {
-  if (isOpen(world)) clientsGetIn(world.engine, world.archiveTruth.confirmed, submitting);
-  world.timeline.after(clientsMillis, () => clientsTry(world, submitting));
+/**
+ * Simulates clients that write to their map whenever the gate is open, and optionally submit their job if it is
+ * missing.
+ */
+function runClients(world: World, submitting: boolean): void {
+  if (isGateOpen(world)) runClientRound(world.engine, world.archiveTruth.confirmed, submitting);
+  world.timeline.after(clientIntervalMillis, () => runClients(world, submitting));
 }
 
-/** Status says that all of the state is lost, or that a part of it is, or may be. */
-type Loss = "MembersReplaced" | "StatePartlyLost";
+/** Reasons of the StateLost condition: all state is lost, or part of it is or may be lost. */
+type LossReason = "MembersReplaced" | "StatePartlyLost";
 
-const lossIn = ({ cluster }: World, loss: Loss) =>
+const findLossCondition = ({ cluster }: World, loss: LossReason) =>
   cluster?.status?.conditions?.find(({ type, reason }) => type === "StateLost" && reason === loss);
 
-/** Runs the first command of the remedy. */
-export function acceptArchive(world: World, loss: Loss = "StatePartlyLost"): void {
-  const lost = lossIn(world, loss);
-  const word = /jet-operator.io\/accept=(\S+\/restore-archive[/0-9]*)/.exec(lost?.message ?? "")?.[1];
-  if (word === undefined) return;
+/** Runs the first command of the remedy in the StateLost condition, which accepts a restore from the archive. */
+export function acceptArchive(world: World, loss: LossReason = "StatePartlyLost"): void {
+  const lost = findLossCondition(world, loss);
+  const acceptValue = /jet-operator.io\/accept=(\S+\/restore-archive[/0-9]*)/.exec(lost?.message ?? "")?.[1];
+  if (acceptValue === undefined) return;
   world.counters.add("person: goes back to the archive");
   world.api.change("person", resources.jetClusters, clusterName, ({ metadata, ...object }) => ({
     ...object,
-    metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: word } },
+    metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: acceptValue } },
   }));
 }
 
 const isSaving = (world: World) => world.ledger?.operation?.step === "Saving";
 
-function strikeMaster(world: World): void {
+function crashMasterDuringPassiveChange(world: World): void {
   const { engine, ledger, timeline } = world;
   const island = engine.islands.find(isBecomingPassive);
-  const master = island && masterOf(island);
+  const master = island && currentMaster(island);
   if (master) engine.crash(master);
-  else timeline.after(ledger?.operation?.step === "Quiescing" ? 20 : 500, () => strikeMaster(world));
+  else timeline.after(ledger?.operation?.step === "Quiescing" ? 20 : 500, () => crashMasterDuringPassiveChange(world));
 }
 
-/** With the engine's own tools: the state back, and the jobs that the stop had suspended. */
-function goOn(world: World): void {
+/** Uses the engine's own tools to make the cluster ACTIVE and to resume the jobs that the stop suspended. */
+function activateAndResumeJobs(world: World): void {
   for (const island of world.engine.islands) {
     changeState(world.engine, island, "ACTIVE", () => 500);
     for (const job of island.jobs.all()) {
@@ -66,8 +69,8 @@ function goOn(world: World): void {
   }
 }
 
-/** And takes both back: whoever looks only then finds all as it was. */
-function standStillAgain({ engine, told }: World): void {
+/** Suspends the jobs and makes the cluster PASSIVE again, so that a later poll finds the cluster as it was before. */
+function suspendJobsAndMakePassive({ engine, told }: World): void {
   for (const island of engine.islands) {
     for (const job of island.jobs.all().filter((each) => each.status === "RUNNING")) {
       island.jobs.takeLastSnapshot(job);
@@ -78,9 +81,9 @@ function standStillAgain({ engine, told }: World): void {
   }
 }
 
-/** What people and clients do around archives. */
-export const volumeActs = {
-  /** This job is suspended, all others run, and nothing is under way. */
+/** User actions, client activity and faults for the archive workloads. */
+export const archiveActions = {
+  /** True when the given job is suspended, all other jobs run, and no operation is in progress. */
   waiting: (id: string) => (world: World) => {
     const jobs = world.engine.largest?.jobs.all() ?? [];
     const settled = world.ledger?.formedSize !== undefined && world.ledger.operation === undefined;
@@ -88,8 +91,8 @@ export const volumeActs = {
       settled && world.truth.settled() && jobs.every((job) => job.status === (job.id === id ? "SUSPENDED" : "RUNNING"))
     );
   },
-  clients: (timing?: Timing) => act("lets clients work", (world) => clientsTry(world, true), timing),
-  writers: (timing?: Timing) => act("lets clients write", (world) => clientsTry(world, false), timing),
+  clients: (timing?: Timing) => act("lets clients work", (world) => runClients(world, true), timing),
+  writers: (timing?: Timing) => act("lets clients write", (world) => runClients(world, false), timing),
   full: (full: boolean, timing?: Timing) =>
     act(
       full ? "fills the volume" : "makes room on the volume",
@@ -124,7 +127,10 @@ export const volumeActs = {
       },
       timing,
     ),
-  /** While the members hold what it holds: a stopped cluster whose only archive is gone is nobody's to bring back. */
+  /**
+   * Corrupts the archives, but only while the members still hold the state. A stopped cluster whose only archive is
+   * lost cannot be recovered.
+   */
   decay: (timing?: Timing) =>
     act(
       "has a disk that has lost a part of the archive",
@@ -134,7 +140,7 @@ export const volumeActs = {
       },
       timing,
     ),
-  /** An earlier state under a higher number, as somebody may lay it there who means well. */
+  /** Puts an older state on the volume under a higher generation number, as a well-meaning user might. */
   layOlder: (timing?: Timing) =>
     act(
       "lays an older archive on the volume",
@@ -142,7 +148,7 @@ export const volumeActs = {
         const [newest] = volume?.good ?? [];
         if (!volume || !newest) return;
         const older = volume.create("0123456789abcdef");
-        for (const [map, entries] of newest.files) older.files.set(map, aged(entries));
+        for (const [map, entries] of newest.files) older.files.set(map, withOlderSnapshots(entries));
         volume.complete(older, { clusterId: "cluster-of-old", version: "5.7.0", jobs: 0 });
         older.verified = true;
       },
@@ -154,7 +160,7 @@ export const volumeActs = {
       (world) => world.engine.submit({ id, protected: false, autoScaling: true, chunks: 1 }),
       { when: (world) => world.ledger?.operation?.kind === "Start" && world.engine.islands.length > 0, ...timing },
     ),
-  /** More members than there are backups, while one lives on. */
+  /** Crashes more members than the backup count covers, while one member survives. */
   crashTwo: (timing?: Timing) =>
     act(
       "kills the processes of two members at once",
@@ -163,10 +169,13 @@ export const volumeActs = {
       },
       timing,
     ),
-  partLost: (world: World) => lossIn(world, "StatePartlyLost") !== undefined,
+  partLost: (world: World) => findLossCondition(world, "StatePartlyLost") !== undefined,
   goBack: (timing?: Timing) =>
     act("goes back to the archive, as status offers", (world) => acceptArchive(world), timing),
-  /** All members at once, and with them the pod that has just verified the next archive: nobody is left to tell an operator of it. */
+  /**
+   * Crashes all members and removes the pod that has just verified the new archive, so that nothing is left to report
+   * that archive to the operator.
+   */
   crashAllOnceSaved: (timing?: Timing) =>
     act(
       "waits for an archive to kill all processes",
@@ -178,7 +187,7 @@ export const volumeActs = {
           waiting = false;
           world.timeline.after(1, () => {
             for (const member of world.engine.joined) world.engine.crash(member);
-            // A storm may have been quicker.
+            // A random fault may have removed the pod already.
             const { name } = object.metadata;
             if (world.api.get(resources.pods, name)) world.api.remove("person", resources.pods, name);
           });
@@ -186,12 +195,15 @@ export const volumeActs = {
       },
       timing,
     ),
-  /** Where all jobs are suspended that question lasts some milliseconds. */
+  /**
+   * Crashes the master during the change to PASSIVE. When all jobs are suspended, that change takes only a few
+   * milliseconds.
+   */
   crashMasterAsked: (timing?: Timing) =>
-    act("waits for PASSIVE to be asked for to kill the master", strikeMaster, timing),
+    act("waits for PASSIVE to be asked for to kill the master", crashMasterDuringPassiveChange, timing),
   goBackFromNothing: (timing?: Timing) =>
     act("goes back to the archive, with nothing left", (world) => acceptArchive(world, "MembersReplaced"), {
-      when: (world) => lossIn(world, "MembersReplaced") !== undefined,
+      when: (world) => findLossCondition(world, "MembersReplaced") !== undefined,
       ...timing,
     }),
   cancel: (id: string, timing?: Timing) =>
@@ -206,14 +218,14 @@ export const volumeActs = {
     act(
       "makes the cluster ACTIVE, resumes its jobs, and takes it back",
       (world) => {
-        goOn(world);
-        world.timeline.after(6_000, () => standStillAgain(world));
+        activateAndResumeJobs(world);
+        world.timeline.after(6_000, () => suspendJobsAndMakePassive(world));
       },
       { when: isSaving, pause: [0, 1_000], ...timing },
     ),
 };
 
-function aged<T>(entries: T): T {
+function withOlderSnapshots<T>(entries: T): T {
   const text = JSON.stringify(entries, (key, value: unknown) =>
     (key === "snapshot" || key === "id") && typeof value === "number" ? Math.max(0, value - 1) : value,
   );

@@ -1,13 +1,13 @@
-import type { ArchiveFacts } from "../../src/core/evidence/archive.ts";
-import type { Observation } from "../../src/core/evidence/observation.ts";
-import { before, ledgerChanged, type Mutant, seeing } from "./mutants.ts";
+import type { ArchiveFacts } from "../../src/jetcluster/core/model/archive/archive.ts";
+import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
+import { type Mutant, mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
 
-/** Mistakes about backups of running clusters. */
+/** Mutants for backups of running clusters. */
 export const backupMutants: readonly Mutant[] = [
   {
     name: "a backup of the empty cluster that came after a loss is noted",
     caughtBy: "B2",
-    plan: seeing(ofLostCluster),
+    plan: mutateObservation(attributeBackupsToLostCluster),
     workloads: ["backup: what came after a loss"],
   },
   {
@@ -19,13 +19,15 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: "a backup is not ended for a stop",
     caughtBy: "A3",
-    plan: seeing((observation) => withBackups(observation, (all) => all.filter(({ phase }) => phase === "Succeeded"))),
+    plan: mutateObservation((observation) =>
+      withBackups(observation, (all) => all.filter(({ phase }) => phase === "Succeeded")),
+    ),
     workloads: ["backup: stop during one"],
   },
   {
     name: "all jobs of a backup go on, also those that their users had suspended",
     caughtBy: "L3",
-    plan: ledgerChanged(({ operation, ...ledger }) => {
+    plan: mutateLedger(({ operation, ...ledger }) => {
       const isLoaded = operation?.kind === "Start" && operation.step === "Loaded";
       const jobs = ledger.archive?.jobs.map(({ id }) => ({ id, refresh: false })) ?? [];
       return { ...ledger, ...(operation && { operation: isLoaded ? { ...operation, jobs } : operation }) };
@@ -42,9 +44,9 @@ function withBackups(
   return archive ? { ...observation, archive: { ...archive, backups: change(archive.backups ?? []) } } : observation;
 }
 
-/** As if each were one of the cluster that somebody wants back. */
-function ofLostCluster(observation: Observation): Observation {
-  const clusterId = before(observation)?.stateLost?.clusterId;
+/** Attributes every backup to the lost cluster that the user wants to restore. */
+function attributeBackupsToLostCluster(observation: Observation): Observation {
+  const clusterId = observedLedger(observation)?.stateLost?.clusterId;
   if (clusterId === undefined) return observation;
   return withBackups(observation, (all) =>
     all.map((backup) => ({ ...backup, result: backup.result && { ...backup.result, clusterId } })),

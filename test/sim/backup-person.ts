@@ -1,26 +1,26 @@
-import { annotation, label } from "../../src/api/names.ts";
+import { annotation, label } from "../../src/api/jetcluster/names.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { startJob } from "./model/cron-job-controller.ts";
-import type { Act } from "./person.ts";
+import type { UserAction } from "./person.ts";
 import { clusterName, type World } from "./world.ts";
 
-type Timing = Partial<Pick<Act, "when" | "pause">>;
+type Timing = Partial<Pick<UserAction, "when" | "pause">>;
 
-function act(says: string, doIt: (world: World) => void, timing: Timing = {}): Act {
-  return { says, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: doIt };
+function act(says: string, perform: (world: World) => void, timing: Timing = {}): UserAction {
+  return { says, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: perform };
 }
 
-function crashThemAll({ engine }: World): void {
+function crashAllMembers({ engine }: World): void {
   for (const member of engine.joined) engine.crash(member);
 }
 
-/** What people do, and what befalls them, around backups. */
-export const backupActs = {
-  /** There is one to go back to. */
+/** User actions and faults for the backup workloads. */
+export const backupActions = {
+  /** True when the ledger names a backup that can be restored and no operation is in progress. */
   backedUp: ({ ledger }: World) => ledger?.archive?.live !== undefined && ledger.operation === undefined,
   copying: ({ archivePods }: World) => archivePods.programs.some(({ task }) => task.does === "backup"),
-  crashAll: (timing?: Timing) => act("kills all processes", crashThemAll, timing),
-  /** Nobody is left to tell an operator of it but the pod. */
+  crashAll: (timing?: Timing) => act("kills all processes", crashAllMembers, timing),
+  /** Crashes all members right after a backup succeeds, so that only the backup's pod can report it to the operator. */
   crashAllOnceBackedUp: (timing?: Timing) =>
     act(
       "waits for a backup to kill all processes",
@@ -30,12 +30,12 @@ export const backupActs = {
           const isOfArchive = object.metadata.labels?.[label.archiveOf] !== undefined;
           if (!waiting || resource !== resources.pods || !isOfArchive || object.status?.phase !== "Succeeded") return;
           waiting = false;
-          world.timeline.after(1, () => crashThemAll(world));
+          world.timeline.after(1, () => crashAllMembers(world));
         });
       },
       timing,
     ),
-  /** As `kubectl create job --from` does. */
+  /** Starts a backup as `kubectl create job --from` does. */
   startBackup: (timing?: Timing) =>
     act(
       "asks for a backup",

@@ -2,28 +2,37 @@ import { describe, expect, test } from "vitest";
 import { killLane } from "./archive-lane.ts";
 import { backupWorkloads } from "./backup-workloads.ts";
 import { Counters } from "./counters.ts";
-import { calmLane, crashLane } from "./lanes.ts";
-import { passes } from "./report.ts";
-import { firstSeed, full, limit } from "./settings.ts";
+import { crashLane, faultFreeLane } from "./lanes.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
-const story = "backup: all is lost at any time, and the person goes back";
+const workloadName = "backup: all is lost at any time, and the person goes back";
 
-/** A file of its own, so that it runs beside the others; and stories of its own, so that no storm of theirs becomes another. */
-describe("backups of a cluster that works, in a simulated world", () => {
-  test("every story ends as its spec wants it when nothing fails", { timeout: limit }, async () => {
+/**
+ * These tests have their own file so that they run in parallel with the others. They also have their own list of
+ * workloads, because adding to the main list would change the workload that each seed picks for a storm.
+ */
+describe("backups of a running cluster in the simulation", () => {
+  test("every workload converges to its spec when there are no faults", { timeout: testTimeoutMillis }, async () => {
     const counters = new Counters();
-    await passes(counters, "calm backups", () => calmLane(firstSeed, backupWorkloads));
+    await expectLaneToPass(counters, "calm backups", () => faultFreeLane(firstSeed, backupWorkloads));
     expect(counters.of("person: goes back to the archive")).toBeGreaterThan(0);
   });
 
-  test("the operator may end at any write around a backup and a loss", { timeout: limit }, async () => {
-    const stories = backupWorkloads.filter(({ name }) => name === story);
-    await passes(new Counters(), "crashes around backups", () =>
-      crashLane(firstSeed, stories, full ? 3 : 1, full ? 1 : 7),
+  test("tolerates an operator crash at any write around a backup and a loss", {
+    timeout: testTimeoutMillis,
+  }, async () => {
+    const selectedWorkloads = backupWorkloads.filter(({ name }) => name === workloadName);
+    await expectLaneToPass(new Counters(), "crashes around backups", () =>
+      crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 7),
     );
   });
 
-  test("whoever is killed at any step of a backup, the newest good one comes back", { timeout: limit }, async () => {
-    await passes(new Counters(), "kills around backups", () => killLane(firstSeed, [story], full ? 1 : 29));
+  test("restores the newest good backup after any component is killed at any step of a backup", {
+    timeout: testTimeoutMillis,
+  }, async () => {
+    await expectLaneToPass(new Counters(), "kills around backups", () =>
+      killLane(firstSeed, [workloadName], isFullRun ? 1 : 29),
+    );
   });
 });

@@ -1,29 +1,36 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { randomNodes, randomSituations, randomSpec } from "./conditions/situations.ts";
-import { type Claim, claims } from "./conditions/truths.ts";
-import { none } from "./faults.ts";
+import { type ConditionCheck, conditionChecks } from "./conditions/truths.ts";
+import { noFaults } from "./faults.ts";
 import { createRandom } from "./model/random.ts";
-import { rests, submit } from "./person.ts";
-import { firstSeed, full, limit } from "./settings.ts";
+import { isSteady, submit } from "./person.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { World, type WorldOptions } from "./world.ts";
 
 /**
- * The longest that a condition may say that all is well after it has become untrue, in virtual seconds: members at rest are asked for
- * their whole view once a minute, and a lost member is noticed by the others first.
+ * How long a condition may keep reporting a healthy value after it has become wrong, in virtual seconds. In steady
+ * state the operator polls the members' full view once a minute, and the other members must first notice that one is
+ * lost.
  */
-const patienceSeconds = 90;
+const maxStaleSeconds = 90;
 const watchedSeconds = 360;
 
-/** Each seed is another cluster in another trouble. */
-test("no condition goes on saying that all is well in a hundred situations", { timeout: limit }, async () => {
-  const untrue: string[] = [];
-  for (let seed = 1; seed <= (full ? 1_000 : 100); seed += 1) untrue.push(...(await told(seed)));
-  expect(untrue).toEqual([]);
+/** Each seed produces a different cluster with different faults. */
+test("no condition keeps reporting a healthy value that is wrong, in a hundred random situations", {
+  timeout: testTimeoutMillis,
+}, async () => {
+  const wrongConditions: string[] = [];
+  for (let seed = 1; seed <= (isFullRun ? 1_000 : 100); seed += 1)
+    wrongConditions.push(...(await runRandomSituations(seed)));
+  expect(wrongConditions).toEqual([]);
 });
 
-/** Two groups for five members, and a third one without any: there is one backup, whatever the spec says. */
-describe("members of two groups", () => {
+/**
+ * Five members are in two groups, and a third group is empty. Each partition therefore has one backup, whatever the
+ * spec requests.
+ */
+describe("members in two partition groups", () => {
   const isFirst = (address: string) => /^10\.1\.0\.1[0-3]$/.test(address);
   const config = {
     hazelcast: {
@@ -40,65 +47,69 @@ describe("members of two groups", () => {
     ["one of each", 1, "Unknown"],
     ["one group as a whole", Number.POSITIVE_INFINITY, "False"],
   ])(
-    "crash at once, %s, and StateLost says whether copies can be lost",
-    { timeout: limit },
+    "StateLost reports whether data can be lost when members crash at once: %s",
+    { timeout: testTimeoutMillis },
     async (_, most, status) => {
       for (let seed = firstSeed; seed < firstSeed + 5; seed += 1) {
-        const world = await atWork({ seed, spec, groupOf: isFirst, faults: none, invariants: [] });
+        const world = await createRunningCluster({ seed, spec, groupOf: isFirst, faults: noFaults, invariants: [] });
         const first = world.engine.joined.filter(({ address }) => isFirst(address)).slice(0, most);
         const second = world.engine.joined.filter(({ address }) => !isFirst(address)).slice(0, 1);
-        const struck = most === 1 ? [...first, ...second] : first;
-        expect(struck.length).toBeGreaterThan(1);
-        for (const member of struck) world.engine.crash(member);
-        expect(await watch(world)).toEqual([]);
+        const victims = most === 1 ? [...first, ...second] : first;
+        expect(victims.length).toBeGreaterThan(1);
+        for (const member of victims) world.engine.crash(member);
+        expect(await findWrongConditions(world)).toEqual([]);
         expect(world.cluster?.status?.conditions?.find(({ type }) => type === "StateLost")).toMatchObject({ status });
       }
     },
   );
 });
 
-/** A cluster that has formed, with a job. */
-async function atWork(options: WorldOptions, nodeOf?: World["kubelet"]["nodeOf"]): Promise<World> {
+/** Creates a cluster that has formed and runs one job. */
+async function createRunningCluster(options: WorldOptions, nodeOf?: World["kubelet"]["nodeOf"]): Promise<World> {
   const world = new World(options);
   if (nodeOf) world.kubelet.nodeOf = nodeOf;
   world.startOperator();
-  for (let waited = 0; !rests(world) && waited < 600; waited += 1) await world.timeline.advance(1_000);
+  for (let waited = 0; !isSteady(world) && waited < 600; waited += 1) await world.timeline.advance(1_000);
   submit("first", { protected: true }).act(world);
   await world.timeline.advance(60_000);
   return world;
 }
 
-async function told(seed: number): Promise<string[]> {
+async function runRandomSituations(seed: number): Promise<string[]> {
   const random = createRandom(seed);
   const spec = randomSpec(random);
-  const world = await atWork({ seed, spec, faults: none, invariants: [] }, randomNodes(random));
+  const world = await createRunningCluster({ seed, spec, faults: noFaults, invariants: [] }, randomNodes(random));
   const chosen = randomSituations(random);
   for (const situation of chosen) {
     situation.strike(world);
     await world.timeline.advance(random.between(0, 20_000) + (situation.lasts ?? 0));
   }
-  const untrue = await watch(world);
-  return untrue.map(
-    (says) => `seed ${seed}, ${JSON.stringify(spec)}, ${chosen.map(({ name }) => name).join(", ")}: ${says}`,
+  const wrongConditions = await findWrongConditions(world);
+  return wrongConditions.map(
+    (description) =>
+      `seed ${seed}, ${JSON.stringify(spec)}, ${chosen.map(({ name }) => name).join(", ")}: ${description}`,
   );
 }
 
-/** @returns each condition that was untrue for longer than its operator may be behind */
-async function watch(world: World): Promise<string[]> {
-  const since = new Map<Claim, number>();
-  const untrue = new Map<Claim, string>();
+/**
+ * Watches the conditions for a fixed time.
+ * @returns a description of each condition that stayed wrong for longer than the operator may lag behind
+ */
+async function findWrongConditions(world: World): Promise<string[]> {
+  const since = new Map<ConditionCheck, number>();
+  const wrongConditions = new Map<ConditionCheck, string>();
   for (let second = 0; second < watchedSeconds; second += 1) {
     await world.timeline.advance(1_000);
-    for (const claim of claims) {
-      const said = world.cluster?.status?.conditions?.find(({ type }) => type === claim.type);
-      const wrong = said?.status === claim.good ? claim.contradiction(world) : undefined;
-      if (wrong === undefined) since.delete(claim);
-      else since.set(claim, since.get(claim) ?? second);
-      const began = since.get(claim);
-      if (wrong !== undefined && began !== undefined && second - began > patienceSeconds) {
-        untrue.set(claim, `${claim.type}=${said?.status} (${said?.reason}) although ${wrong}`);
+    for (const check of conditionChecks) {
+      const reported = world.cluster?.status?.conditions?.find(({ type }) => type === check.type);
+      const wrong = reported?.status === check.good ? check.contradiction(world) : undefined;
+      if (wrong === undefined) since.delete(check);
+      else since.set(check, since.get(check) ?? second);
+      const began = since.get(check);
+      if (wrong !== undefined && began !== undefined && second - began > maxStaleSeconds) {
+        wrongConditions.set(check, `${check.type}=${reported?.status} (${reported?.reason}) although ${wrong}`);
       }
     }
   }
-  return [...untrue.values()];
+  return [...wrongConditions.values()];
 }

@@ -1,4 +1,4 @@
-/** How often something was reached, by name: what a run never reached it has not tested. */
+/** Counts by name how often the simulation reached a case. A case that a run never reached is untested. */
 export class Counters {
   readonly #counts = new Map<string, number>();
 

@@ -1,21 +1,21 @@
 import { describe, expect, test } from "vitest";
 import { Counters } from "./counters.ts";
 import { crashLane } from "./lanes.ts";
-import { passes } from "./report.ts";
-import { firstSeed, full, limit } from "./settings.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { workloads } from "./workloads.ts";
 
-/** A file of its own, so that it runs beside the others. */
-describe("the operator in a simulated world", () => {
-  test("it may end at any write, and the next one goes on", { timeout: limit }, async () => {
-    const stories = workloads.filter((workload) => crashStories.includes(workload.name));
-    expect(stories).toHaveLength(crashStories.length);
-    await passes(new Counters(), "crashes", () => crashLane(firstSeed, stories, full ? 3 : 1));
+/** These tests have their own file so that they run in parallel with the others. */
+describe("the operator in the simulation", () => {
+  test("continues in a new process after a crash at any write", { timeout: testTimeoutMillis }, async () => {
+    const selectedWorkloads = workloads.filter((workload) => crashWorkloadNames.includes(workload.name));
+    expect(selectedWorkloads).toHaveLength(crashWorkloadNames.length);
+    await expectLaneToPass(new Counters(), "crashes", () => crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1));
   });
 });
 
-/** One story at least for each operation. */
-const crashStories: readonly string[] = [
+/** At least one workload for each operation. */
+const crashWorkloadNames: readonly string[] = [
   "another size while forming",
   "grow and take it back",
   "shrink with jobs suspended",

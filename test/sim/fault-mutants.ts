@@ -1,57 +1,60 @@
-import type { Observation } from "../../src/core/evidence/observation.ts";
-import { waitFor } from "../../src/core/plan/step.ts";
-import type { JsonPatchOperation, KubeClient } from "../../src/kube/client.ts";
+import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
+import { waitFor } from "../../src/jetcluster/core/plan/step/step.ts";
+import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";
 import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
 import type { KubeObject } from "../../src/kube/objects.ts";
-import { before, doing, type Mutant, seeing, withoutLastCheck } from "./mutants.ts";
+import { type Mutant, mutateEffect, mutateObservation, observedLedger, withoutLastCheck } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 
-/** Mistakes about what comes in between: another's command, a split, a hand edit, a refusal. */
+/**
+ * Mutants that mishandle interference: a command from another client, a network split, a manual edit or a rejected
+ * write.
+ */
 export const faultMutants: readonly Mutant[] = [
   {
     name: "a stop does not look again before its end",
     caughtBy: "I8",
-    plan: doing(withoutLastCheck),
+    plan: mutateEffect(withoutLastCheck),
     workloads: ["ACTIVE right before"],
   },
   {
     name: "a start ends while a PASSIVE may still come",
     caughtBy: "I6c",
-    plan: seeing(nothingCompletes),
+    plan: mutateObservation(nothingCompletes),
     workloads: ["ledger taken away while it stops"],
   },
   {
     name: "a refused PASSIVE is taken for one that left nothing behind",
     caughtBy: "L3",
-    plan: seeing(asIfChanged),
+    plan: mutateObservation(asIfChanged),
     workloads: ["on the way to PASSIVE", "as PASSIVE is asked for"],
   },
   {
     name: "a PASSIVE side of a split is waited for",
     caughtBy: "L1",
-    plan: waitedFor,
+    plan: waitForPassiveSide,
     workloads: ["side stays PASSIVE"],
   },
   {
     name: "hand edits of the pod template are left",
     caughtBy: "L3",
-    client: unmended,
+    client: withoutDriftRepair,
     workloads: ["pod template edited by hand"],
   },
   {
     name: "a refusal is taken for an outage",
     caughtBy: "I22",
-    client: asOutage,
+    client: rejectionAsOutage,
     faults: ["writes fail"],
     workloads: ["grow", "stop and"],
   },
 ];
 
-/** ACTIVE all the time, and as good as if the state had changed and come back. */
+/** Pretends that the cluster state changed and came back, although it was ACTIVE all the time. */
 function asIfChanged(observation: Observation): Observation {
   const { members } = observation;
   const active = members.every((member) => member.known && member.clusterState === "ACTIVE");
-  if (!active || before(observation)?.operation?.step !== "Reactivating") return observation;
+  if (!active || observedLedger(observation)?.operation?.step !== "Reactivating") return observation;
   return { ...observation, members: members.map((member) => ({ ...member, clusterState: "NO_MIGRATION" as const })) };
 }
 
@@ -63,7 +66,7 @@ function nothingCompletes(observation: Observation): Observation {
   return { ...observation, jobs: { ...jobs, jobs: running } };
 }
 
-function waitedFor(plan: Planner): Planner {
+function waitForPassiveSide(plan: Planner): Planner {
   return (observation) => {
     const step = plan(observation);
     const side = step.kind === "blocked" ? step.by.find(({ check }) => check === "PassiveSide") : undefined;
@@ -71,8 +74,8 @@ function waitedFor(plan: Planner): Planner {
   };
 }
 
-/** A write of the template without the ledger is nobody's but the mending's. */
-function unmended(client: KubeClient): KubeClient {
+/** Drops the writes that revert drift. They are the only writes that change the template without the ledger. */
+function withoutDriftRepair(client: KubeClient): KubeClient {
   return {
     ...client,
     jsonPatch: async <T>(...call: Parameters<KubeClient["jsonPatch"]>) => {
@@ -84,7 +87,7 @@ function unmended(client: KubeClient): KubeClient {
   };
 }
 
-function asOutage(client: KubeClient): KubeClient {
+function rejectionAsOutage(client: KubeClient): KubeClient {
   const outage = async <T>(call: Promise<T>): Promise<T> => {
     try {
       return await call;

@@ -1,7 +1,10 @@
-import type { Fate, WriteCall } from "./model/client.ts";
+import type { WriteCall, WriteOutcome } from "./model/client.ts";
 import type { Random } from "./model/random.ts";
 
-/** One kind of trouble; a schedule has a random half of them (swarm testing: all at once hide each other). */
+/**
+ * The kinds of fault. Each schedule enables a random half of them (swarm testing), because faults mask each other when
+ * all are enabled.
+ */
 export const faultKinds = [
   "writes fail",
   "responses get lost",
@@ -25,14 +28,17 @@ export type FaultKind = (typeof faultKinds)[number];
 
 export type Faults = ReadonlySet<FaultKind>;
 
-export const none: Faults = new Set();
+export const noFaults: Faults = new Set();
 
-export function randomHalf(random: Random): Faults {
+export function randomHalfOfFaults(random: Random): Faults {
   return new Set(faultKinds.filter(() => random.chance(0.5)));
 }
 
-/** What becomes of a write while faults last. Each kind is rare enough for the operator to get somewhere. */
-export function fateUnder(faults: Faults, random: Random): (call: WriteCall) => Fate {
+/**
+ * Returns a function that picks the outcome of each write while faults are active. Each failure is rare enough for the
+ * operator to make progress.
+ */
+export function randomWriteOutcomes(faults: Faults, random: Random): (call: WriteCall) => WriteOutcome {
   return () => {
     if (faults.has("operator crashes") && random.chance(0.02)) return random.pick(["crash-before", "crash-after"]);
     if (faults.has("responses get lost") && random.chance(0.05)) return "response-lost";

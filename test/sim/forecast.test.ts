@@ -1,22 +1,22 @@
 import { describe, expect, test } from "vitest";
-import type { JetCluster, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { type Forecast, forecast } from "../../src/core/forecast/forecast.ts";
-import { type Objects, presentOf } from "../../src/core/forecast/present.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { type Forecast, forecast } from "../../src/jetcluster/core/forecast/forecast.ts";
+import { buildInitialObservation, type ClusterObjects } from "../../src/jetcluster/core/forecast/initial-state.ts";
 import { resources } from "../../src/kube/objects.ts";
-import { none } from "./faults.ts";
+import { noFaults } from "./faults.ts";
 import { checkLiveness } from "./liveness.ts";
 import type { Commit } from "./model/api-server.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import type { Job } from "./model/jobs.ts";
-import { desired } from "./operator.ts";
-import { edit, rests, submit, works } from "./person.ts";
-import { limit } from "./settings.ts";
+import { simulatedOperatorSettings } from "./operator.ts";
+import { allJobsRun, edit, isSteady, submit } from "./person.ts";
+import { testTimeoutMillis } from "./settings.ts";
 import { maintenanceWindows } from "./stop-workloads.ts";
 import { World } from "./world.ts";
 
 /**
- * Before each edit of a cluster at rest the forecast is made from what a user can read; then the operator does it. Both must have the same
- * steps, members, jobs and obstacles.
+ * For each edit of a cluster in steady state, the test computes the forecast from the objects that a user can read and
+ * then lets the operator apply the edit. Both must have the same steps, members, jobs and obstacles.
  */
 const archived = { losslessRestart: { mode: "Archive", archive: { storage: { size: "1Gi" } } } } as const;
 const onVolumes = {
@@ -27,7 +27,7 @@ const onVolumes = {
 const heap = (heapPercent: number) => ({ jvm: { heapPercent } });
 const [suspend, resume] = [{ suspend: true }, { suspend: false }];
 
-const stories: [string, JetClusterSpecInput, JetClusterSpecInput[]][] = [
+const scenarios: [string, JetClusterSpecInput, JetClusterSpecInput[]][] = [
   ["sizes", {}, [{ replicas: 5 }, { replicas: 3 }, { replicas: 7 }, {}]],
   ["even sizes made odd", { evenReplicas: "RoundUp" }, [{ replicas: 4 }, { replicas: 6 }, { replicas: 5 }]],
   ["fewer members than a job needs", { replicas: 5 }, [{ replicas: 1 }]],
@@ -46,39 +46,39 @@ const stories: [string, JetClusterSpecInput, JetClusterSpecInput[]][] = [
   ["a restart in a maintenance window", { maintenanceWindows, ...archived }, [{ backupCount: 2 }, suspend]],
 ];
 
-describe("what is forecast is what the operator does", () => {
-  test.each(stories)("%s", { timeout: limit }, async (_, spec, edits) => {
-    const witness = new Witness();
-    const options = { seed: 1, faults: none, invariants: [witness], restMillis: 60_000 };
+describe("the forecast matches what the operator does", () => {
+  test.each(scenarios)("%s", { timeout: testTimeoutMillis }, async (_, spec, edits) => {
+    const recorder = new ActivityRecorder();
+    const options = { seed: 1, faults: noFaults, invariants: [recorder], restMillis: 60_000 };
     const world = new World({ ...options, spec: { replicas: 3, ...spec } });
     world.startOperator();
-    await until(world, rests);
+    await advanceUntil(world, isSteady);
     submit("protected", { protected: true }).act(world);
     submit("plain", { protected: false }).act(world);
     submit("fixed", { protected: false, autoScaling: false }).act(world);
-    await until(world, works);
-    // Until status names them.
+    await advanceUntil(world, allJobsRun);
+    // Wait until the status lists the jobs.
     await world.timeline.advance(60_000);
     for (const change of edits) {
-      const before = uidsOf(world);
+      const before = podUidsByName(world);
       const events = world.events.length;
-      witness.begin(world);
+      recorder.begin(world);
       edit(change).act(world);
-      const found = forecastOf(world);
+      const found = computeForecast(world);
       await checkLiveness(world);
       const seen = {
         steps: world.events.slice(events).flatMap(({ reason, action }) => (action === undefined ? [] : [reason])),
-        members: changed(before, uidsOf(world)),
-        restarts: [...witness.restarts].sort(),
-        clientsOut: witness.clientsOut,
+        members: changedPodNames(before, podUidsByName(world)),
+        restarts: [...recorder.restarts].sort(),
+        clientsOut: recorder.clientsOut,
         obstacles: world.cluster?.status?.blockedBy?.map(({ check }) => check) ?? [],
       };
-      expect({ change, ...told(found) }).toEqual({ change, ...seen });
+      expect({ change, ...summarizeForecast(found) }).toEqual({ change, ...seen });
     }
   });
 });
 
-function told({ steps, obstacles, ...end }: Forecast) {
+function summarizeForecast({ steps, obstacles, ...end }: Forecast) {
   const resumed = steps.flatMap(({ reason, jobs }) => (reason === "ResumeJob" ? jobs : []));
   return {
     steps: steps.map(({ reason }) => reason),
@@ -89,8 +89,8 @@ function told({ steps, obstacles, ...end }: Forecast) {
   };
 }
 
-/** Sees which jobs begin to run, and whether clients are kept out. */
-class Witness {
+/** Records which jobs start and whether clients are kept out. */
+class ActivityRecorder {
   readonly id = "forecast";
   readonly says = "nothing: it only looks";
   readonly restarts = new Set<string>();
@@ -98,7 +98,7 @@ class Witness {
 
   begin({ api }: World): void {
     this.restarts.clear();
-    this.clientsOut = api.list(resources.services).some(keepsOut);
+    this.clientsOut = api.list(resources.services).some(isGateClosed);
   }
 
   started(_: World, { id }: Job): undefined {
@@ -106,29 +106,36 @@ class Witness {
   }
 
   committed(_: World, { resource, object }: Commit): undefined {
-    this.clientsOut ||= resource === resources.services && keepsOut(object);
+    this.clientsOut ||= resource === resources.services && isGateClosed(object);
   }
 }
 
-const keepsOut = ({ spec }: { readonly spec?: object }) => (spec as { selector?: unknown })?.selector === "closed";
+const isGateClosed = ({ spec }: { readonly spec?: object }) => (spec as { selector?: unknown })?.selector === "closed";
 
-async function until(world: World, holds: (world: World) => boolean): Promise<void> {
+async function advanceUntil(world: World, holds: (world: World) => boolean): Promise<void> {
   for (let waited = 0; !holds(world) && waited < 600; waited += 1) await world.timeline.advance(1_000);
 }
 
-const uidsOf = ({ pods }: World) => new Map(pods.map(({ metadata }) => [metadata.name, metadata.uid]));
+const podUidsByName = ({ pods }: World) => new Map(pods.map(({ metadata }) => [metadata.name, metadata.uid]));
 
-function changed(before: ReturnType<typeof uidsOf>, after: ReturnType<typeof uidsOf>): string[] {
+function changedPodNames(before: ReturnType<typeof podUidsByName>, after: ReturnType<typeof podUidsByName>): string[] {
   const names = new Set([...before.keys(), ...after.keys()]);
   return [...names].filter((name) => before.get(name) !== after.get(name)).sort();
 }
 
-function forecastOf({ api, cluster, statefulSet, pods, timeline }: World): Forecast {
+function computeForecast({ api, cluster, statefulSet, pods, timeline }: World): Forecast {
   const [job] = api.list(resources.jobs);
   const objects = {
     ...{ statefulSet, pods, configMap: undefined, namesTaken: [] },
     claims: api.list(resources.persistentVolumeClaims),
     archiveJob: job && { job, pods: api.list(resources.pods).filter(isArchivePod) },
   };
-  return forecast(presentOf(cluster as JetCluster, objects as object as Objects, desired, timeline.now));
+  return forecast(
+    buildInitialObservation(
+      cluster as JetCluster,
+      objects as object as ClusterObjects,
+      simulatedOperatorSettings,
+      timeline.now,
+    ),
+  );
 }

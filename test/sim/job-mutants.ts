@@ -1,63 +1,69 @@
-import type { JobFacts, Observation } from "../../src/core/evidence/observation.ts";
-import { membershipViews, undividedView } from "../../src/core/evidence/views.ts";
-import type { WaitingJob, WrittenLedger } from "../../src/core/ledger.ts";
-import { effectOf, ledgerChanged, type Mutant, seeing } from "./mutants.ts";
+import type { WaitingJob, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { membershipViews, undividedView } from "../../src/jetcluster/core/model/membership/views.ts";
+import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
+import { effectStep, type Mutant, mutateLedger, mutateObservation } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 
-/** Mistakes about jobs that were suspended by a loss or on the smaller side of a split, and about those that vanish. */
+/**
+ * Mutants for jobs that were suspended by a member loss or on the smaller side of a split, and for jobs that disappear.
+ */
 export const jobMutants: readonly Mutant[] = [
   {
     name: "a waiting job goes on as soon as the view is whole",
     caughtBy: "I5",
-    plan: seeing((seen) => withSpec(seen, { splitBrain: { ...seen.cluster.spec.splitBrain, settleSeconds: 0 } })),
+    plan: mutateObservation((seen) =>
+      withSpec(seen, { splitBrain: { ...seen.cluster.spec.splitBrain, settleSeconds: 0 } }),
+    ),
     workloads: ["job without auto-scaling", "shrink below"],
   },
   {
     name: "a job suspended before a loss is taken for the engine's",
     caughtBy: "I5",
-    plan: seeing((seen) => jobs(seen, (job) => ({ ...job, lastActive: { snapshot: job.snapshot } }))),
+    plan: mutateObservation((seen) => mapJobs(seen, (job) => ({ ...job, lastActive: { snapshot: job.snapshot } }))),
     workloads: ["right after its user"],
   },
   {
     name: "what the cluster was when a job was suspended is forgotten",
     caughtBy: "I5",
-    plan: ledgerChanged((ledger) => waiting(ledger, (job) => ({ ...job, size: 1 }))),
+    plan: mutateLedger((ledger) => mapWaitingJobs(ledger, (job) => ({ ...job, size: 1 }))),
     workloads: ["shrink below"],
   },
   {
     name: "waiting jobs are resumed although their user wants to do that",
     caughtBy: "I5",
-    plan: seeing((seen) => withSpec(seen, { jobs: { ...seen.cluster.spec.jobs, resume: "Automatic" } })),
+    plan: mutateObservation((seen) => withSpec(seen, { jobs: { ...seen.cluster.spec.jobs, resume: "Automatic" } })),
     workloads: ["resumed by hand"],
   },
   {
     name: "it is not remembered on whom a job without auto-scaling ran",
     caughtBy: "L3",
-    plan: seeing(ranOnThese),
+    plan: mutateObservation(assumeRanOnCurrentMembers),
     workloads: ["job without auto-scaling"],
   },
   {
     name: "a smaller side's jobs are not noted",
     caughtBy: "L3",
-    plan: suspendUnnoted,
+    plan: suspendWithoutRecording,
     workloads: ["all of them smaller"],
   },
   {
     name: "the next member leaves before the jobs run again",
     caughtBy: "L1",
-    plan: seeing((seen) => jobs(seen, (job) => (job.status === "NOT_RUNNING" ? { ...job, status: "RUNNING" } : job))),
+    plan: mutateObservation((seen) =>
+      mapJobs(seen, (job) => (job.status === "NOT_RUNNING" ? { ...job, status: "RUNNING" } : job)),
+    ),
     faults: ["responses get lost"],
     workloads: ["shrink under jobs", "shrink by four under jobs"],
   },
   {
     name: "a vanished job is taken for one that has ended",
     caughtBy: "L3",
-    plan: seeing(withoutMemoryOfJobs),
+    plan: mutateObservation(withoutJobsInStatus),
     workloads: ["record vanishes"],
   },
 ];
 
-function jobs(observation: Observation, change: (job: JobFacts) => JobFacts): Observation {
+function mapJobs(observation: Observation, change: (job: JobFacts) => JobFacts): Observation {
   const { jobs: facts } = observation;
   return facts?.known ? { ...observation, jobs: { ...facts, jobs: facts.jobs.map(change) } } : observation;
 }
@@ -67,12 +73,12 @@ function withSpec(observation: Observation, change: Partial<Observation["cluster
   return { ...observation, cluster: { ...cluster, spec: { ...cluster.spec, ...change } } };
 }
 
-function waiting(ledger: WrittenLedger, change: (job: WaitingJob) => WaitingJob): WrittenLedger {
+function mapWaitingJobs(ledger: WrittenLedger, change: (job: WaitingJob) => WaitingJob): WrittenLedger {
   return ledger.jobs ? { ...ledger, jobs: { ...ledger.jobs, waiting: ledger.jobs.waiting.map(change) } } : ledger;
 }
 
-/** Whoever is there now counts as those it ran on: nobody is ever missed. */
-function ranOnThese(observation: Observation): Observation {
+/** Pretends that the jobs ran on the current members, so that no member ever appears to be lost. */
+function assumeRanOnCurrentMembers(observation: Observation): Observation {
   const { statefulSet } = observation;
   if (statefulSet?.ledger.kind !== "ledger") return observation;
   const { ledger } = statefulSet.ledger;
@@ -83,18 +89,18 @@ function ranOnThese(observation: Observation): Observation {
   return { ...observation, statefulSet: { ...statefulSet, ledger: { kind: "ledger", ledger: seen } } };
 }
 
-function suspendUnnoted(plan: Planner): Planner {
+function suspendWithoutRecording(plan: Planner): Planner {
   return (observation) => {
     const step = plan(observation);
     const noting = step.kind === "effect" && step.effect.kind === "WriteLedger" && step.effect.ledger.jobs?.waiting;
     const [job] = noting ? noting.filter((each) => each.by === "Minority" && each.snapshots.length === 0) : [];
     const through = job?.asked?.at(-1);
     if (!job || through === undefined) return step;
-    return effectOf(observation, { kind: "SuspendJob", job: job.id, through });
+    return effectStep(observation, { kind: "SuspendJob", job: job.id, through });
   };
 }
 
-function withoutMemoryOfJobs(observation: Observation): Observation {
+function withoutJobsInStatus(observation: Observation): Observation {
   const { jobs: _, ...status } = observation.cluster.status ?? {};
   return { ...observation, cluster: { ...observation.cluster, status } };
 }

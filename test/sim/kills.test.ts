@@ -1,15 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { killLane } from "./archive-lane.ts";
 import { Counters } from "./counters.ts";
-import { killsReach } from "./reached.ts";
-import { passes } from "./report.ts";
-import { archiveStories, firstSeed, full, limit } from "./settings.ts";
+import { requiredKillCases } from "./reached.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, killWorkloadNames, testTimeoutMillis } from "./settings.ts";
 
-/** A file of its own, so that it runs beside the others. */
-describe("the operator in a simulated world", () => {
-  test("whoever is killed at any step of a save or a restore, all comes back", { timeout: limit }, async () => {
+/** These tests have their own file so that they run in parallel with the others. */
+describe("the operator in the simulation", () => {
+  test("restores all state after any component is killed at any step of a save or a restore", {
+    timeout: testTimeoutMillis,
+  }, async () => {
     const counters = new Counters();
-    await passes(counters, "kills around archives", () => killLane(firstSeed, archiveStories, full ? 1 : 29));
-    expect(killsReach.filter((name) => counters.of(name) === 0)).toEqual([]);
+    await expectLaneToPass(counters, "kills around archives", () =>
+      killLane(firstSeed, killWorkloadNames, isFullRun ? 1 : 29),
+    );
+    expect(requiredKillCases.filter((name) => counters.of(name) === 0)).toEqual([]);
   });
 });

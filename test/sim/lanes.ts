@@ -1,8 +1,13 @@
+/**
+ * A schedule is one run of a workload with a given seed and set of faults. A lane is a series of schedules that follow
+ * one testing strategy, such as crashing the operator at every write.
+ */
+
 import { backupWorkloads } from "./backup-workloads.ts";
 import { Counters } from "./counters.ts";
-import { type Faults, none, randomHalf } from "./faults.ts";
+import { type Faults, noFaults, randomHalfOfFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
-import type { Fate } from "./model/client.ts";
+import type { WriteOutcome } from "./model/client.ts";
 import { createRandom } from "./model/random.ts";
 import { moveWorkloads } from "./move-workloads.ts";
 import type { Mutant } from "./mutants.ts";
@@ -10,7 +15,7 @@ import { runSchedule } from "./schedule.ts";
 import { type Workload, workloads } from "./workloads.ts";
 import type { World } from "./world.ts";
 
-/** A schedule whose end was bad, with all that it takes to see it again. */
+/** A failed schedule, with everything needed to reproduce it. */
 export interface Failure {
   readonly workload: string;
   readonly seed: number;
@@ -25,8 +30,8 @@ export interface Lane {
   readonly failures: readonly Failure[];
 }
 
-/** Stops a lane that finds one failure after the other. */
-const enough = 5;
+/** A lane stops after this many failures. */
+const maxFailures = 5;
 
 export class Tally {
   schedules = 0;
@@ -40,53 +45,64 @@ export class Tally {
   }
 
   get full(): boolean {
-    return this.failures.length >= enough;
+    return this.failures.length >= maxFailures;
   }
 }
 
-/** Each story once without any fault. */
-export async function calmLane(seed: number, stories = workloads): Promise<Lane> {
+/** Runs each workload once without faults. */
+export async function faultFreeLane(seed: number, selectedWorkloads = workloads): Promise<Lane> {
   const tally = new Tally();
-  for (const workload of stories) {
+  for (const workload of selectedWorkloads) {
     if (tally.full) break;
-    tally.add(await runSchedule(workload, { seed, faults: none, invariants }), workload, seed, none);
+    tally.add(await runSchedule(workload, { seed, faults: noFaults, invariants }), workload, seed, noFaults);
   }
   return tally;
 }
 
-/** Shorter than in a calm run, which shows what is written at rest as well. */
-const restMillis = 3 * 60_000;
+/** Shorter than in a fault-free run, which also checks for writes in steady state. */
+const idleWatchMillis = 3 * 60_000;
 
-const moments = ["crash-before", "crash-after", "response-lost"] as const;
+const crashVariants = ["crash-before", "crash-after", "response-lost"] as const;
 
 /**
- * Sieve's rule: the operator ends at every single write of a story, before it, after it, or without hearing of it. All stories
- * begin with a cluster that forms: only the first one's operator ends there.
- * @param every only each n-th write, to save time.
- * @param each how many of these three moments are tried at each write; one: they take turns.
+ * Crashes the operator at every write of a workload, as the Sieve testing tool does: before the write, after it, or
+ * with the response lost. All workloads begin by forming a cluster, so that phase is tested only in the first one.
+ * @param every Only every n-th write is tested, to save time.
+ * @param each How many of the three variants are tried at each write. With 1, they take turns.
  */
-export async function crashLane(seed: number, stories: readonly Workload[], each: 1 | 3, every = 1): Promise<Lane> {
+export async function crashLane(
+  seed: number,
+  selectedWorkloads: readonly Workload[],
+  each: 1 | 3,
+  every = 1,
+): Promise<Lane> {
   const tally = new Tally();
-  for (const workload of stories) {
-    const whole = await runSchedule(workload, { seed, faults: none, invariants });
-    const first = workload === stories[0] ? 0 : whole.writesBeforeActs;
-    for (let write = first; write < whole.writesBeforeRest && !tally.full; write += every) {
-      for (const moment of each === 3 ? moments : [moments[write % 3] ?? "crash-before"]) {
-        const fateOf = (index: number): Fate => (index === write ? moment : "ok");
-        const world = await runSchedule(workload, { seed, faults: none, invariants, fateOf, restMillis });
-        tally.add(world, workload, seed, none, `${moment} at write ${write}`);
+  for (const workload of selectedWorkloads) {
+    const baseline = await runSchedule(workload, { seed, faults: noFaults, invariants });
+    const first = workload === selectedWorkloads[0] ? 0 : baseline.writesBeforeActs;
+    for (let write = first; write < baseline.writesBeforeRest && !tally.full; write += every) {
+      for (const variant of each === 3 ? crashVariants : [crashVariants[write % 3] ?? "crash-before"]) {
+        const fateOf = (index: number): WriteOutcome => (index === write ? variant : "ok");
+        const world = await runSchedule(workload, {
+          seed,
+          faults: noFaults,
+          invariants,
+          fateOf,
+          restMillis: idleWatchMillis,
+        });
+        tally.add(world, workload, seed, noFaults, `${variant} at write ${write}`);
       }
     }
   }
   return tally;
 }
 
-/** Random stories under a random half of all faults: one for each seed. */
+/** Runs one random workload for each seed, with a random half of the fault kinds. */
 export async function stormLane(firstSeed: number, seeds: number): Promise<Lane> {
   const tally = new Tally();
   for (let seed = firstSeed; seed < firstSeed + seeds && !tally.full; seed += 1) {
     const random = createRandom(seed * 7_919 + 13);
-    const faults = randomHalf(random);
+    const faults = randomHalfOfFaults(random);
     const workload = random.pick(workloads);
     tally.add(await runSchedule(workload, { seed, faults, invariants }), workload, seed, faults);
   }
@@ -99,16 +115,16 @@ export async function stormLane(firstSeed: number, seeds: number): Promise<Lane>
  * @returns the invariants that reported a violation; the liveness checks always run and may be among them.
  */
 export async function detectMutant(mutant: Mutant, rounds: number): Promise<string[]> {
-  const stories = [...workloads, ...backupWorkloads, ...moveWorkloads].filter((workload) =>
+  const selectedWorkloads = [...workloads, ...backupWorkloads, ...moveWorkloads].filter((workload) =>
     mutant.workloads.some((word) => workload.name.includes(word)),
   );
-  if (stories.length === 0) throw new RangeError(`mutant "${mutant.name}": no workload is named like that`);
+  if (selectedWorkloads.length === 0) throw new RangeError(`mutant "${mutant.name}": no workload is named like that`);
   const named = invariants.filter(({ id }) => id === mutant.caughtBy);
   const violated = new Set<string>();
   for (let seed = 1; seed <= rounds; seed += 1) {
-    for (const workload of stories) {
-      const options = { seed, faults: faultsOf(mutant, seed), invariants: named };
-      const { violation } = await runSchedule(workload, { ...options, ...pick(mutant) });
+    for (const workload of selectedWorkloads) {
+      const options = { seed, faults: faultsForMutant(mutant, seed), invariants: named };
+      const { violation } = await runSchedule(workload, { ...options, ...mutationOptions(mutant) });
       if (!violation || (await runSchedule(workload, options)).violation) continue;
       violated.add(violation.invariant);
       if (violation.invariant === mutant.caughtBy) return [...violated];
@@ -117,11 +133,11 @@ export async function detectMutant(mutant: Mutant, rounds: number): Promise<stri
   return [...violated];
 }
 
-function faultsOf({ faults }: Mutant, seed: number): Faults {
+function faultsForMutant({ faults }: Mutant, seed: number): Faults {
   if (faults) return new Set(faults);
-  return seed === 1 ? none : randomHalf(createRandom(seed * 31 + 7));
+  return seed === 1 ? noFaults : randomHalfOfFaults(createRandom(seed * 31 + 7));
 }
 
-function pick({ plan, client, program }: Mutant) {
+function mutationOptions({ plan, client, program }: Mutant) {
   return { ...(plan && { plan }), ...(client && { client }), ...(program && { program }) };
 }

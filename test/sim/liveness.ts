@@ -1,32 +1,39 @@
-import { majorityOf } from "../../src/core/evidence/quorum.ts";
-import { desiredReplicas } from "../../src/core/evidence/sizes.ts";
+import { majorityOf } from "../../src/jetcluster/core/model/membership/quorum.ts";
+import { desiredReplicas } from "../../src/jetcluster/core/model/spec/replicas.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { archiveProblem } from "./archive-liveness.ts";
-import { helpAsTold } from "./help.ts";
+import { followStatusRemedies } from "./help.ts";
 import { byOperator } from "./invariants/invariant.ts";
-import { endedAs } from "./model/job-controller.ts";
+import { finishedConditionType } from "./model/job-controller.ts";
 import { type Job, losesEntries } from "./model/jobs.ts";
-import { replicasOf } from "./model/stateful-set-controller.ts";
+import { specReplicas } from "./model/stateful-set-controller.ts";
 import type { World } from "./world.ts";
 
-/** Virtual time within which all must be well after the last fault and the last edit, in milliseconds. */
-const patienceMillis = 45 * 60_000;
-/** L1–L6, I16, I19: after the storm the cluster comes to what the spec asks for, stays so, and then nothing is written. */
+/** The virtual time within which the cluster must converge after the last fault and the last edit, in milliseconds. */
+const convergenceTimeoutMillis = 45 * 60_000;
+/**
+ * Checks that after the faults end, the cluster converges to its spec and stays there, and that the operator then
+ * writes nothing (L1–L6, I16, I19).
+ */
 export async function checkLiveness(world: World): Promise<void> {
   const { restMillis = 10 * 60_000 } = world.options;
-  const end = world.timeline.now + patienceMillis;
-  // Longer than an answer at rest may be old: jobs are asked for every 15 s, members for their whole view every 60 s.
-  for (let quiet = 0; quiet < 5 && world.timeline.now < end && !world.violation; ) {
+  const end = world.timeline.now + convergenceTimeoutMillis;
+  // Require a steady state for longer than a cached response may be old. Jobs are polled every 15 s, and the members'
+  // full view every 60 s.
+  for (let steadyChecks = 0; steadyChecks < 5 && world.timeline.now < end && !world.violation; ) {
     await world.timeline.advance(15_000);
-    helpAsTold(world);
-    // All may be back already from what struck since the last look.
-    const same = world.timeline.now - world.truth.membersChangedAt >= 15_000;
-    quiet = same && atRest(world) && !waitsForEver(world) ? quiet + 1 : 0;
+    followStatusRemedies(world);
+    // The cluster may already have recovered from a fault that happened since the last check.
+    const isMembershipStable = world.timeline.now - world.truth.membersChangedAt >= 15_000;
+    steadyChecks = isMembershipStable && isSteadyState(world) && !waitsForever(world) ? steadyChecks + 1 : 0;
   }
   if (world.violation) return;
-  if (!atRest(world))
-    return world.violated("L1", `not at rest after ${patienceMillis / 60_000} minutes: ${standing(world)}`);
-  const wrong = endState(world);
+  if (!isSteadyState(world))
+    return world.violated(
+      "L1",
+      `not at rest after ${convergenceTimeoutMillis / 60_000} minutes: ${describeState(world)}`,
+    );
+  const wrong = endStateProblem(world);
   if (wrong) return world.violated("L3", wrong);
   const writes: string[] = [];
   world.api.listen((commit) => {
@@ -36,101 +43,128 @@ export async function checkLiveness(world: World): Promise<void> {
   await world.timeline.advance(restMillis);
   if (world.violation) return;
   if (writes.length > 0) world.violated("I19", `${writes.length} writes at rest: ${writes[0]?.slice(0, 1_500)}`);
-  if (!atRest(world)) world.violated("L1", `did not stay at rest: ${standing(world)}`);
+  if (!isSteadyState(world)) world.violated("L1", `did not stay at rest: ${describeState(world)}`);
 }
 
-/** Ends that name what forbids to go on (L1), each where it may be the end. */
-const mayEndBlocked: Record<string, (world: World) => boolean> = {
+/** The block reasons with which a run may end (L1), each with the condition under which it is justified. */
+const justifiedBlockReasons: Record<string, (world: World) => boolean> = {
   NotLossless: (world) => world.cluster?.spec.losslessRestart.mode === "Disabled" && !world.lossAccepted,
-  JobsWouldStrand: (world) => jobsOf(world).some((job) => job.quorum > wantedOf(world) && !isRefreshed(world, job)),
-  SnapshotIncomplete: (world) => jobsOf(world).some((job) => losesEntries(job, membersOf(world))),
-  SnapshotsTooLarge: (world) => jobsOf(world).some((job) => losesEntries(job, wantedOf(world))),
+  JobsWouldStrand: (world) =>
+    currentJobs(world).some((job) => job.quorum > desiredSize(world) && !isRefreshed(world, job)),
+  SnapshotIncomplete: (world) => currentJobs(world).some((job) => losesEntries(job, memberCount(world))),
+  SnapshotsTooLarge: (world) => currentJobs(world).some((job) => losesEntries(job, desiredSize(world))),
   StateLost: (world) => world.engine.losses.length > 0 || world.engine.startedAnew,
   VolumesMissing: (world) => world.api.list(resources.persistentVolumeClaims).length < (world.truth.atStop?.size ?? 0),
-  TooFewForJobs: (world) => (world.archiveTruth.stopped?.jobs ?? []).some((job) => job.quorum > wantedOf(world)),
-  ForeignClusterState: heldByPerson,
+  TooFewForJobs: (world) => (world.archiveTruth.stopped?.jobs ?? []).some((job) => job.quorum > desiredSize(world)),
+  ForeignClusterState: isKeptInactiveByUser,
   Paused: () => true,
 };
 
-/** Its quorum comes down with the members: it is no reason to refuse anything. */
+/** True if the job's quorum is lowered along with the member count, so that it is no reason to block anything. */
 function isRefreshed({ cluster }: World, { status }: Job): boolean {
   return cluster?.spec.jobs.quorumRefresh === "Automatic" && status === "RUNNING";
 }
 
-function refused(world: World): boolean {
+function isJustifiablyBlocked(world: World): boolean {
   const { lastStep } = world;
-  return lastStep?.kind === "blocked" && lastStep.by.every((unmet) => mayEndBlocked[unmet.check]?.(world) === true);
+  return (
+    lastStep?.kind === "blocked" &&
+    lastStep.by.every((blocker) => justifiedBlockReasons[blocker.check]?.(world) === true)
+  );
 }
 
-/** A job came, or was found to lose entries, after the operation had begun: it goes no further without a person. */
-function heldMidway(world: World): boolean {
+/**
+ * True if a job was submitted, or was found to lose snapshot entries, after the operation began. The operation then
+ * needs the user to continue.
+ */
+function isBlockedMidOperation(world: World): boolean {
   const { lastStep, ledger } = world;
   const checks = lastStep?.kind === "blocked" ? lastStep.by.map(({ check }) => check) : [];
-  return ledger?.operation !== undefined && refused(world) && checks.every((check) => check.startsWith("Snapshot"));
+  return (
+    ledger?.operation !== undefined &&
+    isJustifiablyBlocked(world) &&
+    checks.every((check) => check.startsWith("Snapshot"))
+  );
 }
 
-/** A volume went in the very moment of the start: the engine itself waits for the member that was on it. */
+/**
+ * True if a volume was deleted just as the cluster started. The engine itself then waits for the member that used it.
+ */
 function waitsForLostVolume({ truth, ledger }: World): boolean {
   return truth.claimGoneAt !== undefined && ledger?.operation?.kind === "Start";
 }
 
-/** It waits without an end. Its wait becomes Stalled after a while, and members still come: only then it stands still. */
-function waitsForEver(world: World): boolean {
-  return waitsForLostVolume(world) || heldByPerson(world);
+/**
+ * True if the operator waits indefinitely. Such a wait becomes Stalled after a while and members may still join, so the
+ * status settles only later.
+ */
+function waitsForever(world: World): boolean {
+  return waitsForLostVolume(world) || isKeptInactiveByUser(world);
 }
 
-/** A person keeps the cluster from being ACTIVE: nobody new may join it then, and sides of a split never merge. */
-function heldByPerson({ engine, stateIsPersons }: World): boolean {
+/**
+ * True if the user keeps the cluster from being ACTIVE. New members cannot join then, and the sides of a split never
+ * merge.
+ */
+function isKeptInactiveByUser({ engine, stateIsPersons }: World): boolean {
   return stateIsPersons && engine.islands.some((island) => island.state !== "ACTIVE");
 }
 
 /**
- * Refused, with a pod that no node has room for: such a cluster is never settled. A growth can neither end then nor, for a job
- * that has seen more members than before, be taken back.
+ * True if the operator is blocked and a pod is unschedulable, in which case the cluster never settles. A scale-up then
+ * cannot finish, and it cannot be reverted if a job has already seen the additional members.
  */
-function heldWithoutRoom({ kubelet, ledger }: World, isRefused: boolean): boolean {
+function isBlockedAndUnschedulable({ kubelet, ledger }: World, isBlocked: boolean): boolean {
   const { kind = "Grow" } = ledger?.operation ?? {};
-  return isRefused && kind === "Grow" && kubelet.noRoomFor !== undefined;
+  return isBlocked && kind === "Grow" && kubelet.noRoomFor !== undefined;
 }
 
-function atRest(world: World): boolean {
-  if (heldWithoutRoom(world, refused(world))) return true;
+function isSteadyState(world: World): boolean {
+  if (isBlockedAndUnschedulable(world, isJustifiablyBlocked(world))) return true;
   if (waitsForLostVolume(world)) return true;
-  if (heldByPerson(world)) return refused(world) || world.options.faults.size > 0;
-  // A backup that fails is tried again for minutes, and status tells of its end.
+  if (isKeptInactiveByUser(world)) return isJustifiablyBlocked(world) || world.options.faults.size > 0;
+  // A failing backup is retried for minutes, and its result changes the status.
   const backups = world.api.list(resources.jobs).filter(({ metadata }) => metadata.name.includes("-backup-"));
-  if (backups.some((job) => !endedAs(job))) return false;
+  if (backups.some((job) => !finishedConditionType(job))) return false;
   if (!world.cluster) return !world.statefulSet && world.pods.length === 0;
-  if (world.lastStep?.kind !== "done" && !refused(world)) return false;
+  if (world.lastStep?.kind !== "done" && !isJustifiablyBlocked(world)) return false;
   // The next maintenance window opens within minutes.
   if (world.lastStep?.kind === "done" && world.lastStep.postponed) return false;
-  // What is still being compared changes status once more.
+  // A snapshot that is still being checked will change the status once more.
   if (world.cluster.status?.jobs?.some(({ snapshot }) => snapshot?.state === "Unchecked")) return false;
-  const stopped = replicasOf(world.statefulSet) === 0 && world.pods.length === 0;
-  // A job may wait for as long as its user wants the view to stand; what never goes on is the end state's business.
+  const stopped = specReplicas(world.statefulSet) === 0 && world.pods.length === 0;
+  // A job may wait for the settle time that the user configured. The end state check catches jobs that never resume.
   const waits = (world.ledger?.jobs?.waiting ?? []).some((job) => job.snapshots.length > 0);
-  if ((waits && !jobsGoOn(world)) || jobsOf(world).some((job) => job.status === "COMPLETING")) return false;
-  return (world.ledger?.operation === undefined || heldMidway(world)) && (stopped || world.truth.settled());
+  if ((waits && !noJobAwaitsResume(world)) || currentJobs(world).some((job) => job.status === "COMPLETING"))
+    return false;
+  return (world.ledger?.operation === undefined || isBlockedMidOperation(world)) && (stopped || world.truth.settled());
 }
 
-function endState(world: World): string | undefined {
-  if (!world.cluster || waitsForLostVolume(world) || heldByPerson(world) || heldWithoutRoom(world, refused(world)))
+function endStateProblem(world: World): string | undefined {
+  if (
+    !world.cluster ||
+    waitsForLostVolume(world) ||
+    isKeptInactiveByUser(world) ||
+    isBlockedAndUnschedulable(world, isJustifiablyBlocked(world))
+  )
     return undefined;
-  // Held in the middle of an operation: sizes and jobs are still on their way.
-  if (heldMidway(world)) return undefined;
-  const problem = refused(world) ? undefined : (sizeProblem(world) ?? readyProblem(world));
+  // The operation is blocked midway, so the size and the jobs have not reached their final state.
+  if (isBlockedMidOperation(world)) return undefined;
+  const problem = isJustifiablyBlocked(world) ? undefined : (sizeProblem(world) ?? readyProblem(world));
   return problem ?? ledgerProblem(world) ?? jobProblem(world) ?? archiveProblem(world);
 }
 
-function wantedOf({ cluster }: World): number {
+function desiredSize({ cluster }: World): number {
   return !cluster || cluster.spec.suspend ? 0 : desiredReplicas(cluster.spec);
 }
 
 function sizeProblem(world: World): string | undefined {
-  const replicas = replicasOf(world.statefulSet);
-  if (replicas !== wantedOf(world)) return `${replicas} members, ${wantedOf(world)} are asked for`;
-  const outdated = world.pods.filter((pod) => hashOf(pod) !== hashOf(world.statefulSet));
-  // A single one is replaced only when somebody asks for it: status says so.
+  const replicas = specReplicas(world.statefulSet);
+  if (replicas !== desiredSize(world)) return `${replicas} members, ${desiredSize(world)} are asked for`;
+  const outdated = world.pods.filter(
+    (pod) => templateHashAnnotation(pod) !== templateHashAnnotation(world.statefulSet),
+  );
+  // A single member is replaced only at the user's request, which the status reports.
   const waits = replicas === 1 && world.cluster?.status?.pendingTemplate !== undefined;
   if (outdated.length > 0 && !waits) return `${outdated.length} pods have an old template`;
   const account = (world.statefulSet?.spec?.template?.spec as { serviceAccountName?: string })?.serviceAccountName;
@@ -139,42 +173,51 @@ function sizeProblem(world: World): string | undefined {
 
 function readyProblem(world: World): string | undefined {
   const ready = world.cluster?.status?.conditions?.find((c) => c.type === "Ready");
-  const wanted = wantedOf(world) === 0 ? "False" : "True";
+  const wanted = desiredSize(world) === 0 ? "False" : "True";
   return ready?.status === wanted ? undefined : `Ready is ${ready?.status} (${ready?.reason})`;
 }
 
-/** Q above the members would keep jobs waiting for more than there are, for ever. */
+/** A quorum base Q above the member count would make jobs wait forever for members that do not exist. */
 function ledgerProblem({ ledger, statefulSet }: World): string | undefined {
-  const replicas = replicasOf(statefulSet);
+  const replicas = specReplicas(statefulSet);
   if (!statefulSet || replicas === 0) return undefined;
   if (ledger?.formedSize !== replicas) return `formed ${ledger?.formedSize}, replicas ${replicas}`;
   return ledger.quorumBase === replicas ? undefined : `Q is ${ledger.quorumBase} for ${replicas} members`;
 }
 
-/** L4, L5: no state that an operation left behind; every job runs that may. */
+/**
+ * Checks that no operation left the cluster in a temporary state and that every job that may run is running (L4, L5).
+ */
 function jobProblem(world: World): string | undefined {
   const island = world.engine.largest;
   if (!island) return undefined;
   if (island.state !== "ACTIVE") return `the cluster was left ${island.state}`;
-  const stranded = jobsOf(world).filter((job) => job.status === "NOT_RUNNING" && job.quorum > island.members.length);
+  const stranded = currentJobs(world).filter(
+    (job) => job.status === "NOT_RUNNING" && job.quorum > island.members.length,
+  );
   if (stranded.length > 0)
     return `${stranded.map((job) => job.id).join(", ")} can never start again with so few members`;
-  const idle = jobsOf(world).filter(
+  const idle = currentJobs(world).filter(
     (job) => job.status !== "RUNNING" && !job.damaged && job.quorum <= island.members.length,
   );
-  const ours = idle.filter((job) => job.suspendedBy !== "person" && !isLeftToPerson(world, job) && isKnown(world, job));
+  const ours = idle.filter(
+    (job) => job.suspendedBy !== "person" && !isLeftToUser(world, job) && isSuspenderKnown(world, job),
+  );
   if (ours.length > 0) return `${ours.map((job) => `${job.id} is ${job.status}`).join(", ")}`;
-  return forgottenProblem(world);
+  return unreportedLostJobsProblem(world);
 }
 
-/** One that began to run a moment before the loss is not known to have run: nothing tells it from a user's. */
-function isKnown({ told, archiveTruth, backupTruth }: World, { id, suspendedBy }: Job): boolean {
+/**
+ * True if the operator can know who suspended the job. If a job started just before a member loss, the operator never
+ * saw it run and cannot distinguish its suspension from one by the user.
+ */
+function isSuspenderKnown({ told, archiveTruth, backupTruth }: World, { id, suspendedBy }: Job): boolean {
   if (suspendedBy !== "engine") return true;
   return archiveTruth.stopped?.live ? backupTruth.waited.has(id) : told.unscaled.has(id);
 }
 
-/** Status names it, and what the person can do. */
-function isLeftToPerson({ ledger, cluster, engine }: World, job: Job): boolean {
+/** True if the job waits for the user. The status then names the job and the remedy. */
+function isLeftToUser({ ledger, cluster, engine }: World, job: Job): boolean {
   const waiting = ledger?.jobs?.waiting.find((each) => each.id === job.id);
   if (!waiting) return false;
   const needed = majorityOf(Math.max(waiting.size, ledger?.quorumBase ?? 0));
@@ -184,10 +227,10 @@ function isLeftToPerson({ ledger, cluster, engine }: World, job: Job): boolean {
   return unclear || cluster?.spec.jobs.resume === "Manual" || tooFew;
 }
 
-/** A job whose record is lost is told of, if it ever was: a person must hear of it. */
-function forgottenProblem({ engine, ledger, told, lossAccepted, options }: World): string | undefined {
-  // A status that arrives late, or comes from a superseded operator's old caches, tells of jobs as they were before, and what
-  // was told of since is told of no more.
+/** Checks that a job whose record is lost is reported to the user, provided that the status ever listed it. */
+function unreportedLostJobsProblem({ engine, ledger, told, lossAccepted, options }: World): string | undefined {
+  // A status that arrives late, or that comes from the stale caches of a replaced operator, lists the jobs as they were
+  // earlier and overwrites what was reported since.
   const late = options.faults.has("requests get stuck") || options.faults.has("two operators");
   if (ledger?.stateLost || lossAccepted || late) return undefined;
   const named = new Set(ledger?.jobs?.vanished.map((job) => job.id));
@@ -195,35 +238,32 @@ function forgottenProblem({ engine, ledger, told, lossAccepted, options }: World
   return forgotten.length > 0 ? `${forgotten.join(", ")} vanished, and nobody says so` : undefined;
 }
 
-function jobsGoOn(world: World): boolean {
-  return jobsOf(world).every(
+function noJobAwaitsResume(world: World): boolean {
+  return currentJobs(world).every(
     (job) =>
-      job.status !== "SUSPENDED" ||
-      job.suspendedBy === "person" ||
-      job.cause !== undefined ||
-      isLeftToPerson(world, job),
+      job.status !== "SUSPENDED" || job.suspendedBy === "person" || job.cause !== undefined || isLeftToUser(world, job),
   );
 }
 
-function jobsOf(world: World) {
+function currentJobs(world: World) {
   return world.engine.largest?.jobs.all() ?? [];
 }
 
-function membersOf(world: World): number {
+function memberCount(world: World): number {
   return world.engine.largest?.members.length ?? 0;
 }
 
-function hashOf(object: World["statefulSet"]): string | undefined {
+function templateHashAnnotation(object: World["statefulSet"]): string | undefined {
   return object?.metadata.annotations?.["jet-operator.io/template-hash"];
 }
 
-function standing(world: World): string {
+function describeState(world: World): string {
   const { lastStep, ledger } = world;
   const step =
     lastStep?.kind === "wait"
       ? `${lastStep.for.check}: ${lastStep.for.observed}`
       : lastStep?.kind === "blocked"
-        ? lastStep.by.map((unmet) => `${unmet.check}: ${unmet.observed}`).join("; ")
+        ? lastStep.by.map((blocker) => `${blocker.check}: ${blocker.observed}`).join("; ")
         : `${lastStep?.kind}`;
-  return `${step}; replicas ${replicasOf(world.statefulSet)}, ledger ${JSON.stringify(ledger)}`;
+  return `${step}; replicas ${specReplicas(world.statefulSet)}, ledger ${JSON.stringify(ledger)}`;
 }

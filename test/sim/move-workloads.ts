@@ -1,7 +1,7 @@
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { volumeActs } from "./archive-person.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { archiveActions } from "./archive-person.ts";
 import { followUpgrade } from "./move-person.ts";
-import { type Act, edit, rests, submit, suspendJob, works } from "./person.ts";
+import { allJobsRun, edit, isSteady, submit, suspendJob, type UserAction } from "./person.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -15,43 +15,57 @@ const restoredOrEmpty: JetClusterSpecInput = {
   restoreFrom: { ...restored.restoreFrom, ifNoBackup: "StartEmpty" },
 };
 
-const atOnce = (says: string, act: Act["act"]): Act => ({ says, act, when: () => true, pause: [0, 0] });
-const follows = atOnce("follows what status says", followUpgrade);
+const immediateAction = (says: string, act: UserAction["act"]): UserAction => ({
+  says,
+  act,
+  when: () => true,
+  pause: [0, 0],
+});
+const followStatusInstructions = immediateAction("follows what status says", followUpgrade);
 const jobs = [
-  submit("protected", { protected: true }, { when: rests }),
+  submit("protected", { protected: true }, { when: isSteady }),
   submit("fixed", { protected: false, autoScaling: false }),
   submit("stateless", { protected: false, guaranteed: false }),
-  volumeActs.writers(),
-  follows,
+  archiveActions.writers(),
+  followStatusInstructions,
 ];
-const upgrade = edit({ version: "5.7.0" }, { when: works });
-const starts = ({ ledger }: World) => ledger?.operation?.kind === "Start";
+const upgrade = edit({ version: "5.7.0" }, { when: allJobsRun });
+const isStarting = ({ ledger }: World) => ledger?.operation?.kind === "Start";
 const hasBackup = (rested: readonly string[]) =>
-  atOnce("has a backup of 5.5.0 in a bucket", ({ archiveTruth, bucket, timeline }) =>
+  immediateAction("has a backup of 5.5.0 in a bucket", ({ archiveTruth, bucket, timeline }) =>
     archiveTruth.beginsWith(bucket.fill("5.5.0", rested, timeline.now - 3_600_000)),
   );
-const bucketRefuses = (refuses: boolean) =>
-  atOnce(refuses ? "has wrong credentials" : "corrects the credentials", ({ bucket }) => {
+const setBucketAccessDenied = (refuses: boolean) =>
+  immediateAction(refuses ? "has wrong credentials" : "corrects the credentials", ({ bucket }) => {
     bucket.refuses = refuses;
   });
 
-/** State moves to another minor version of the engine, or from a bucket to a new cluster. */
+/** Workloads that move state to another minor version of the engine, or from a bucket to a new cluster. */
 export const moveWorkloads: readonly Workload[] = [
-  { name: "bucket: a new cluster of another size", spec: restored, acts: [hasBackup(["mine"]), volumeActs.writers()] },
+  {
+    name: "bucket: a new cluster of another size",
+    spec: restored,
+    acts: [hasBackup(["mine"]), archiveActions.writers()],
+  },
   {
     name: "bucket: it refuses at first, and the cluster has a newer engine",
     spec: { ...restored, replicas: 3, version: "5.7.0" },
-    acts: [hasBackup([]), bucketRefuses(true), follows, { ...bucketRefuses(false), pause: [20_000, 50_000] }],
+    acts: [
+      hasBackup([]),
+      setBucketAccessDenied(true),
+      followStatusInstructions,
+      { ...setBucketAccessDenied(false), pause: [20_000, 50_000] },
+    ],
   },
   {
     name: "bucket: an empty bucket starts an empty cluster",
     spec: restoredOrEmpty,
-    acts: [submit("protected", { protected: true }, { when: rests }), volumeActs.writers()],
+    acts: [submit("protected", { protected: true }, { when: isSteady }), archiveActions.writers()],
   },
   {
     name: "bucket: wrong credentials do not count as an empty bucket",
     spec: restoredOrEmpty,
-    acts: [hasBackup([]), bucketRefuses(true), { ...bucketRefuses(false), pause: [20_000, 50_000] }],
+    acts: [hasBackup([]), setBucketAccessDenied(true), { ...setBucketAccessDenied(false), pause: [20_000, 50_000] }],
   },
   { name: "upgrade: from 5.5", spec: { ...archived, version: "5.5.0" }, acts: [...jobs, upgrade] },
   { name: "upgrade: from 4.5", spec: { ...archived, version: "4.5.4" }, acts: [...jobs, upgrade] },
@@ -60,12 +74,12 @@ export const moveWorkloads: readonly Workload[] = [
     spec: { ...archived, version: "5.5.0" },
     acts: [
       ...jobs,
-      suspendJob("protected", { when: works }),
-      atOnce("has no image of 5.7.0", ({ kubelet }) => {
+      suspendJob("protected", { when: allJobsRun }),
+      immediateAction("has no image of 5.7.0", ({ kubelet }) => {
         kubelet.unavailable = "5.7.0";
       }),
       edit({ version: "5.7.0" }),
-      edit({ version: "5.5.0" }, { when: starts, pause: [10_000, 60_000] }),
+      edit({ version: "5.5.0" }, { when: isStarting, pause: [10_000, 60_000] }),
     ],
   },
 ];

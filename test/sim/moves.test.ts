@@ -1,30 +1,30 @@
 import { describe, expect, test } from "vitest";
 import { killLane } from "./archive-lane.ts";
 import { Counters } from "./counters.ts";
-import { calmLane, crashLane } from "./lanes.ts";
-import { submitsAgain } from "./move-person.ts";
+import { crashLane, faultFreeLane } from "./lanes.ts";
+import { jobResubmittedCounter } from "./move-person.ts";
 import { moveWorkloads } from "./move-workloads.ts";
-import { passes } from "./report.ts";
-import { firstSeed, full, limit } from "./settings.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
-describe("another minor version, and a new cluster from a bucket, in a simulated world", { timeout: limit }, () => {
-  test("every story ends with all jobs and maps when nothing fails", async () => {
+describe("minor version upgrades and restores from a bucket in the simulation", { timeout: testTimeoutMillis }, () => {
+  test("every workload ends with all jobs and maps when there are no faults", async () => {
     const counters = new Counters();
-    await passes(counters, "calm moves", () => calmLane(firstSeed, moveWorkloads));
-    expect(counters.of(submitsAgain)).toBe(2 + 3 + 3);
+    await expectLaneToPass(counters, "calm moves", () => faultFreeLane(firstSeed, moveWorkloads));
+    expect(counters.of(jobResubmittedCounter)).toBe(2 + 3 + 3);
   });
 
-  test("the operator may end at any write", async () => {
-    await passes(new Counters(), "crashes in moves", () =>
-      crashLane(firstSeed, moveWorkloads, full ? 3 : 1, full ? 1 : 4),
+  test("tolerates an operator crash at any write", async () => {
+    await expectLaneToPass(new Counters(), "crashes in moves", () =>
+      crashLane(firstSeed, moveWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 4),
     );
   });
 
-  test("the operator, or the pod that saves, fetches or restores, may be killed at any step", async () => {
+  test("tolerates a kill of the operator, or of the pod that saves, downloads or restores, at any step", async () => {
     const names = moveWorkloads.map(({ name }) => name);
     for (const victim of ["operator", "the archive's"]) {
-      await passes(new Counters(), `kills in moves: ${victim}`, () =>
-        killLane(firstSeed, names, full ? 1 : 29, victim),
+      await expectLaneToPass(new Counters(), `kills in moves: ${victim}`, () =>
+        killLane(firstSeed, names, isFullRun ? 1 : 29, victim),
       );
     }
   });

@@ -7,7 +7,7 @@ import { detectMutant } from "./lanes.ts";
 import { moveMutants } from "./move-mutants.ts";
 import { mutants } from "./mutants.ts";
 
-/** A file of its own, so that it runs beside the schedules. */
+/** These tests have their own file so that they run in parallel with the others. */
 describe("each mutant is detected by the invariant that it names", () => {
   test.each([...mutants, ...jobMutants, ...faultMutants, ...archiveMutants, ...backupMutants, ...moveMutants])(
     "$name: $caughtBy",

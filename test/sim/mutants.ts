@@ -1,149 +1,173 @@
-import type { JobFacts, KnownMember, MemberFacts, Observation } from "../../src/core/evidence/observation.ts";
-import type { Ledger, WrittenLedger } from "../../src/core/ledger.ts";
-import { underWay, withoutRecord, withRecord } from "../../src/core/ledger-record.ts";
-import { changeMembers } from "../../src/core/ledger-transitions.ts";
-import { evidenceOf } from "../../src/core/plan/evidence.ts";
-import type { Effect, Step } from "../../src/core/plan/step.ts";
-import type { JsonPatchOperation, KubeClient } from "../../src/kube/client.ts";
+import type { Ledger, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  currentOperation,
+  withLegacyOperation,
+  withoutLegacyOperation,
+} from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { recordMembershipChange } from "../../src/jetcluster/core/ledger/transitions.ts";
+import type { JobFacts, KnownMember, MemberFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
+import { capturePreconditions } from "../../src/jetcluster/core/plan/step/effect.ts";
+import type { Effect, Step } from "../../src/jetcluster/core/plan/step/step.ts";
+import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";
 import type { FaultKind } from "./faults.ts";
-import type { ProgramBend } from "./model/program-bend.ts";
+import type { ProgramMutation } from "./model/program-bend.ts";
 import type { Planner } from "./operator.ts";
 
-/** A seeded mistake: the product with one rule left out or bent. Some workload must show that an invariant sees it. */
+/**
+ * A deliberate bug: the operator with one rule removed or changed. At least one workload must show that an invariant
+ * detects it.
+ */
 export interface Mutant {
   readonly name: string;
   /** The id of the invariant that must detect it: one from invariants/, or L1, L3 or I19 from liveness.ts. */
   readonly caughtBy: string;
-  readonly plan?: Bend;
+  readonly plan?: PlannerMutation;
   readonly client?: (client: KubeClient) => KubeClient;
-  readonly program?: ProgramBend;
-  /** Words of the names of the workloads that give the mistake its chance. */
+  readonly program?: ProgramMutation;
+  /** Substrings of the names of the workloads that can expose the bug. */
   readonly workloads: readonly string[];
-  /** Without these it makes no difference; else each seed but the first has a random half of all. */
+  /**
+   * The faults needed to expose the bug. If omitted, the first seed has no faults and every other seed has a random
+   * half of them.
+   */
   readonly faults?: readonly FaultKind[];
 }
 
-type Bend = (plan: Planner) => Planner;
+type PlannerMutation = (plan: Planner) => Planner;
 
 type KnownPart = Partial<Omit<KnownMember, "known" | "pod" | "podUid">>;
 
-/** The planner is shown something else than what was observed. */
-export function seeing(change: (observation: Observation) => Observation): Bend {
+/** Creates a mutation that gives the planner a modified observation. */
+export function mutateObservation(change: (observation: Observation) => Observation): PlannerMutation {
   return (plan) => (observation) => {
     const step = plan(change(observation));
-    // What justifies the effect is still read from what was really observed, or the driver would never act.
-    return step.kind === "effect" ? { ...step, because: evidenceOf(observation) } : step;
+    // The effect's preconditions must come from the real observation. Otherwise the reconciler would never execute it.
+    return step.kind === "effect" ? { ...step, because: capturePreconditions(observation) } : step;
   };
 }
 
-/** The planner's effects are bent on their way to the driver. */
-export function doing(change: (effect: Effect, observation: Observation) => Effect): Bend {
+/** Creates a mutation that modifies the planner's effects before they are executed. */
+export function mutateEffect(change: (effect: Effect, observation: Observation) => Effect): PlannerMutation {
   return (plan) => (observation) => {
     const step = plan(observation);
     return step.kind === "effect" ? { ...step, effect: change(step.effect, observation) } : step;
   };
 }
 
-export function ledgerChanged(change: (ledger: WrittenLedger, observation: Observation) => WrittenLedger): Bend {
-  return doing((effect, observation) =>
-    "ledger" in effect ? { ...effect, ledger: withoutRecord(change(withRecord(effect.ledger), observation)) } : effect,
+export function mutateLedger(
+  change: (ledger: WrittenLedger, observation: Observation) => WrittenLedger,
+): PlannerMutation {
+  return mutateEffect((effect, observation) =>
+    "ledger" in effect
+      ? { ...effect, ledger: withoutLegacyOperation(change(withLegacyOperation(effect.ledger), observation)) }
+      : effect,
   );
 }
 
-const members = (change: (member: KnownMember) => KnownPart) =>
-  seeing((observation) => ({
+const mutateMembers = (change: (member: KnownMember) => KnownPart) =>
+  mutateObservation((observation) => ({
     ...observation,
     members: observation.members.map((member) => (member.known ? { ...member, ...change(member) } : member)),
   }));
 
-export const before = (observation: Observation): WrittenLedger | undefined => {
+export const observedLedger = (observation: Observation): WrittenLedger | undefined => {
   const reading = observation.statefulSet?.ledger;
-  return reading?.kind === "ledger" ? withRecord(reading.ledger) : undefined;
+  return reading?.kind === "ledger" ? withLegacyOperation(reading.ledger) : undefined;
 };
 
 export const mutants: readonly Mutant[] = [
   {
     name: "the safe gate is dropped",
     caughtBy: "I2",
-    plan: members(() => ({ safe: true, migrations: 0 })),
+    plan: mutateMembers(() => ({ safe: true, migrations: 0 })),
     workloads: ["shrink by", "roll"],
   },
   {
     name: "a split is taken for one view",
     caughtBy: "I6c",
-    plan: seeing(asOneView),
+    plan: mutateObservation(asOneView),
     workloads: ["grow under", "sizes", "grow twice"],
   },
   {
     name: "a member that does not answer is taken for a good one",
     caughtBy: "I2",
-    plan: seeing(unknownAsGood),
+    plan: mutateObservation(unknownAsGood),
     workloads: ["ledger taken away while shrinking"],
   },
   {
     name: "leaving members count as staying",
     caughtBy: "I1",
-    plan: seeing(nobodyLeaves),
+    plan: mutateObservation(hideLeavingMembers),
     workloads: ["shrink by", "roll"],
   },
-  { name: "Q is not raised by a growth", caughtBy: "I6", plan: ledgerChanged(keepQuorum), workloads: ["grow"] },
-  { name: "Q is raised only after a growth", caughtBy: "I6", plan: ledgerChanged(raiseLate), workloads: ["grow"] },
+  { name: "Q is not raised by a growth", caughtBy: "I6", plan: mutateLedger(keepQuorum), workloads: ["grow"] },
+  { name: "Q is raised only after a growth", caughtBy: "I6", plan: mutateLedger(raiseLate), workloads: ["grow"] },
   {
     name: "Q falls as soon as a shrink begins",
     caughtBy: "I6",
-    plan: ledgerChanged(lowerEarly),
+    plan: mutateLedger(lowerEarly),
     workloads: ["shrink"],
   },
   {
     name: "Q never falls again",
     caughtBy: "L3",
-    plan: ledgerChanged(neverLower),
+    plan: mutateLedger(neverLower),
     workloads: ["shrink", "take it back"],
   },
   {
     name: "Q is one too small",
     caughtBy: "I6",
-    plan: ledgerChanged((ledger) => ({ ...ledger, quorumBase: Math.max(1, ledger.quorumBase - 1) })),
+    plan: mutateLedger((ledger) => ({ ...ledger, quorumBase: Math.max(1, ledger.quorumBase - 1) })),
     workloads: ["form three", "grow"],
   },
   { name: "a growth is finished without its view", caughtBy: "I6c", plan: finishEarly, workloads: ["grow"] },
-  { name: "pods that joined are taken back", caughtBy: "L1", plan: takeBackAll, workloads: ["take it back", "sizes"] },
+  {
+    name: "pods that joined are taken back",
+    caughtBy: "L1",
+    plan: revertScaleUpAtOnce,
+    workloads: ["take it back", "sizes"],
+  },
   {
     name: "a shrink takes two at once",
     caughtBy: "I1",
-    plan: doing(twoAtOnce),
+    plan: mutateEffect(twoAtOnce),
     workloads: ["shrink by", "shrink, and"],
   },
   {
     name: "a shrink does not wait between members",
     caughtBy: "I1",
-    plan: seeing(surplusIgnored),
+    plan: mutateObservation(surplusIgnored),
     workloads: ["shrink by", "shrink, and"],
   },
   {
     name: "a new StatefulSet forgets what there was",
     caughtBy: "I6b",
-    plan: forgetful,
+    plan: forgetPreviousCluster,
     workloads: ["StatefulSet orphaned"],
   },
   {
     name: "a ledger written again counts only what is asked for",
     caughtBy: "I6b",
-    plan: ledgerChanged(countAsked),
+    plan: mutateLedger(resetQuorumInRebuiltLedger),
     workloads: ["ledger taken away, other"],
   },
   {
     name: "the epoch stands still",
     caughtBy: "I14",
-    plan: ledgerChanged((ledger, seen) => ({ ...ledger, epoch: before(seen)?.epoch ?? ledger.epoch })),
+    plan: mutateLedger((ledger, seen) => ({ ...ledger, epoch: observedLedger(seen)?.epoch ?? ledger.epoch })),
     workloads: ["form three", "grow"],
   },
-  { name: "patches have no preconditions", caughtBy: "I12", client: untested, workloads: ["grow", "shrink by"] },
+  {
+    name: "patches have no preconditions",
+    caughtBy: "I12",
+    client: withoutPatchTests,
+    workloads: ["grow", "shrink by"],
+  },
   { name: "deletes have no preconditions", caughtBy: "I12", client: deleteByName, workloads: ["roll"] },
   {
     name: "maintenance windows are not looked at",
     caughtBy: "windows",
-    plan: seeing(({ cluster: { spec, ...cluster }, ...seen }) => {
+    plan: mutateObservation(({ cluster: { spec, ...cluster }, ...seen }) => {
       return { ...seen, cluster: { ...cluster, spec: { ...spec, maintenanceWindows: [] } } };
     }),
     workloads: ["in a maintenance window"],
@@ -152,7 +176,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "a stop does not wait for PASSIVE",
     caughtBy: "I8",
-    plan: (plan) => doing(withoutLastCheck)(seeing(passiveDuringStop)(plan)),
+    plan: (plan) => mutateEffect(withoutLastCheck)(mutateObservation(passiveDuringStop)(plan)),
     workloads: ["stop and start", "deleted gracefully"],
   },
   { name: "a stop needs nobody's word", caughtBy: "I8", plan: stopAtOnce, workloads: ["stop refused"] },
@@ -165,63 +189,65 @@ export const mutants: readonly Mutant[] = [
   {
     name: "a stopped cluster starts at the size asked for",
     caughtBy: "I9",
-    plan: doing(startAsAsked),
+    plan: mutateEffect(startAtDesiredSize),
     workloads: ["replicas 0 and start larger"],
   },
   {
     name: "a start does not look at the volumes",
     caughtBy: "I9",
-    plan: seeing(claimsThere),
+    plan: mutateObservation(assumeAllPvcsExist),
     workloads: ["a volume deleted"],
   },
   {
     name: "every suspended job is resumed",
     caughtBy: "I5",
-    plan: seeing(jobsOfAnybody),
+    plan: mutateObservation(listUserSuspendedJobs),
     workloads: ["shrink with jobs suspended"],
   },
   {
     name: "jobs stay suspended after an operation",
     caughtBy: "L3",
-    plan: seeing(noSuspendedJobs),
+    plan: mutateObservation(noSuspendedJobs),
     workloads: ["shrink with jobs suspended", "shrink that refreshes"],
   },
   {
     name: "a shrink does not ask what jobs need",
     caughtBy: "L3",
-    plan: seeing(jobsWithoutQuorum),
+    plan: mutateObservation(jobsWithoutQuorum),
     workloads: ["strand"],
   },
   {
     name: "a job's snapshots are not asked for",
     caughtBy: "I21",
-    plan: seeing((seen) => jobs(seen, (job) => ({ ...job, completeness: { kind: "Small", chunks: 0 } }))),
+    plan: mutateObservation((seen) => mapJobs(seen, (job) => ({ ...job, completeness: { kind: "Small", chunks: 0 } }))),
     faults: ["caches lag"],
     workloads: ["roll refused for snapshots"],
   },
   {
     name: "a large snapshot is taken for whole as long as it was not compared",
     caughtBy: "I21",
-    plan: seeing((seen) => jobs(seen, uncheckedAsSmall)),
+    plan: mutateObservation((seen) => mapJobs(seen, uncheckedAsSmall)),
     faults: ["caches lag"],
     workloads: ["roll refused for snapshots"],
   },
   {
     name: "a shrink does not ask whether snapshots will fit",
     caughtBy: "I21",
-    plan: seeing((seen) => jobs(seen, (job) => ({ ...job, completeness: { ...job.completeness, chunks: 0 } }))),
+    plan: mutateObservation((seen) =>
+      mapJobs(seen, (job) => ({ ...job, completeness: { ...job.completeness, chunks: 0 } })),
+    ),
     workloads: ["would lack entries"],
   },
   {
     name: "claims are deleted with their members",
     caughtBy: "I10",
-    plan: seeing(deleteClaims),
+    plan: mutateObservation(deleteClaims),
     workloads: ["surplus", "stop and start"],
   },
   {
     name: "status is believed although it is not settled",
     caughtBy: "I17",
-    plan: seeing(nothingToDo),
+    plan: mutateObservation(assumeDesiredSizeReached),
     workloads: ["grow under", "shrink by"],
   },
 ];
@@ -245,7 +271,7 @@ function unknownAsGood(observation: Observation): Observation {
   return { ...observation, members: observation.members.map(good) };
 }
 
-function nobodyLeaves(observation: Observation): Observation {
+function hideLeavingMembers(observation: Observation): Observation {
   const pods = observation.pods.map((pod) => ({ ...pod, terminating: false, ready: true }));
   const stay = (m: MemberFacts): MemberFacts =>
     m.known ? { ...m, nodeState: "ACTIVE", safe: true, migrations: 0 } : m;
@@ -254,12 +280,12 @@ function nobodyLeaves(observation: Observation): Observation {
 
 function keepQuorum(ledger: WrittenLedger, observation: Observation): WrittenLedger {
   return ledger.operation?.kind === "Grow"
-    ? { ...ledger, quorumBase: before(observation)?.quorumBase ?? ledger.quorumBase }
+    ? { ...ledger, quorumBase: observedLedger(observation)?.quorumBase ?? ledger.quorumBase }
     : ledger;
 }
 
 function raiseLate(ledger: WrittenLedger, observation: Observation): WrittenLedger {
-  const now = before(observation);
+  const now = observedLedger(observation);
   const begins = ledger.operation?.kind === "Grow" && now?.operation === undefined;
   return begins ? { ...ledger, quorumBase: now?.quorumBase ?? 1 } : ledger;
 }
@@ -270,47 +296,47 @@ function lowerEarly(ledger: WrittenLedger): WrittenLedger {
 }
 
 function neverLower(ledger: WrittenLedger, observation: Observation): WrittenLedger {
-  return { ...ledger, quorumBase: Math.max(ledger.quorumBase, before(observation)?.quorumBase ?? 0) };
+  return { ...ledger, quorumBase: Math.max(ledger.quorumBase, observedLedger(observation)?.quorumBase ?? 0) };
 }
 
 function finishEarly(plan: Planner): Planner {
   return (observation) => {
-    const ledger = before(observation);
+    const ledger = observedLedger(observation);
     if (ledger?.operation?.kind !== "Grow" || ledger.operation.step !== "Joining") return plan(observation);
     const { operation, changing: _, ...rest } = ledger;
     const next: Ledger = { ...rest, epoch: ledger.epoch + 1, formedSize: operation.to };
     const step = plan(observation);
-    return step.kind === "wait" ? effectOf(observation, { kind: "WriteLedger", ledger: next }) : step;
+    return step.kind === "wait" ? effectStep(observation, { kind: "WriteLedger", ledger: next }) : step;
   };
 }
 
-/** All new pods at once, joined or not, as soon as the user no longer wants them. */
-function takeBackAll(plan: Planner): Planner {
+/** Removes all new pods at once, whether or not they have joined, as soon as the user reverts the scale-up. */
+function revertScaleUpAtOnce(plan: Planner): Planner {
   return (observation) => {
-    const ledger = before(observation);
+    const ledger = observedLedger(observation);
     const { operation } = ledger ?? {};
     const unwanted = operation?.kind === "Grow" && observation.cluster.spec.replicas < operation.to;
     if (!ledger || !unwanted || operation.from === 0) return plan(observation);
     const { from: replicas } = operation;
-    const next = changeMembers(
-      withoutRecord(ledger),
+    const next = recordMembershipChange(
+      withoutLegacyOperation(ledger),
       { replicas, to: replicas },
       new Date(observation.now).toISOString(),
     );
     if (operation.to === operation.from) return plan(observation);
-    return effectOf(observation, { kind: "Scale", from: operation.to, to: operation.from, ledger: next });
+    return effectStep(observation, { kind: "Scale", from: operation.to, to: operation.from, ledger: next });
   };
 }
 
 function twoAtOnce(effect: Effect): Effect {
-  if (effect.kind !== "Scale" || effect.to !== effect.from - 1 || underWay(effect.ledger)?.kind !== "Shrink")
+  if (effect.kind !== "Scale" || effect.to !== effect.from - 1 || currentOperation(effect.ledger)?.kind !== "Shrink")
     return effect;
   const { changing } = effect.ledger;
   const to = Math.max(changing?.to ?? 0, effect.to - 1);
   return { ...effect, to, ledger: { ...effect.ledger, ...(changing && { changing: { ...changing, replicas: to } }) } };
 }
 
-/** Pods above the size and what the members say of them are not looked at. */
+/** Hides the pods above the replica count, and removes them from the members' views. */
 function surplusIgnored(observation: Observation): Observation {
   const replicas = observation.statefulSet?.replicas ?? 0;
   const pods = observation.pods.filter((pod) => pod.ordinal < replicas);
@@ -322,7 +348,7 @@ function surplusIgnored(observation: Observation): Observation {
   return { ...observation, pods, members: kept.map(cut) };
 }
 
-function forgetful(plan: Planner): Planner {
+function forgetPreviousCluster(plan: Planner): Planner {
   return (observation) => {
     const { status: _, ...cluster } = observation.cluster;
     const blank = {
@@ -332,12 +358,12 @@ function forgetful(plan: Planner): Planner {
       claims: [],
     };
     const step = observation.statefulSet ? plan(observation) : plan(blank);
-    return step.kind === "effect" ? { ...step, because: evidenceOf(observation) } : step;
+    return step.kind === "effect" ? { ...step, because: capturePreconditions(observation) } : step;
   };
 }
 
-function countAsked(ledger: WrittenLedger, observation: Observation): WrittenLedger {
-  const anew = before(observation) === undefined && observation.statefulSet !== undefined;
+function resetQuorumInRebuiltLedger(ledger: WrittenLedger, observation: Observation): WrittenLedger {
+  const anew = observedLedger(observation) === undefined && observation.statefulSet !== undefined;
   return anew ? { ...ledger, quorumBase: 1, formedSize: 1 } : ledger;
 }
 
@@ -347,14 +373,14 @@ function rollAll(plan: Planner): Planner {
     const old = observation.pods.find(
       (pod) => pod.templateHash !== observation.statefulSet?.templateHash && !pod.terminating,
     );
-    if (before(observation)?.operation?.kind !== "Roll" || step.kind !== "wait" || !old) return step;
-    return effectOf(observation, { kind: "DeletePod", name: old.name, uid: old.uid });
+    if (observedLedger(observation)?.operation?.kind !== "Roll" || step.kind !== "wait" || !old) return step;
+    return effectStep(observation, { kind: "DeletePod", name: old.name, uid: old.uid });
   };
 }
 
 function stopAtOnce(plan: Planner): Planner {
   return (observation) => {
-    const ledger = before(observation);
+    const ledger = observedLedger(observation);
     const size = observation.statefulSet?.replicas ?? 0;
     if (!observation.cluster.spec.suspend || !ledger || ledger.operation || size === 0) return plan(observation);
     const operation = {
@@ -367,7 +393,7 @@ function stopAtOnce(plan: Planner): Planner {
       because: "Suspend" as const,
       lossless: false,
     };
-    return effectOf(observation, {
+    return effectStep(observation, {
       kind: "Scale",
       from: size,
       to: 0,
@@ -379,24 +405,24 @@ function stopAtOnce(plan: Planner): Planner {
 function leavePassive(plan: Planner): Planner {
   return (observation) => {
     const step = plan(observation);
-    const ledger = before(observation);
+    const ledger = observedLedger(observation);
     if (step.kind !== "effect" || step.effect.kind !== "ChangeClusterState" || step.effect.to !== "ACTIVE" || !ledger)
       return step;
     if (ledger.operation?.kind !== "Stop") return step;
     const { operation: _, ...rest } = ledger;
-    return effectOf(observation, { kind: "WriteLedger", ledger: { ...rest, epoch: ledger.epoch + 1 } });
+    return effectStep(observation, { kind: "WriteLedger", ledger: { ...rest, epoch: ledger.epoch + 1 } });
   };
 }
 
-function startAsAsked(effect: Effect, { cluster }: Observation): Effect {
+function startAtDesiredSize(effect: Effect, { cluster }: Observation): Effect {
   if (effect.kind !== "Scale" || effect.from !== 0 || effect.ledger.operation?.kind !== "Start") return effect;
   const to = cluster.spec.replicas;
   const operation = { ...effect.ledger.operation, to, replicas: to };
   return { ...effect, to, ledger: { ...effect.ledger, quorumBase: Math.max(to, effect.ledger.quorumBase), operation } };
 }
 
-function claimsThere(observation: Observation): Observation {
-  const size = before(observation)?.formedSize ?? 0;
+function assumeAllPvcsExist(observation: Observation): Observation {
+  const size = observedLedger(observation)?.formedSize ?? 0;
   const claim = (ordinal: number) =>
     observation.claims.find((c) => c.ordinal === ordinal) ?? {
       name: `data-${observation.cluster.metadata.name}-${ordinal}`,
@@ -412,24 +438,24 @@ function claimsThere(observation: Observation): Observation {
   return { ...observation, claims: Array.from({ length: size }, (_, ordinal) => claim(ordinal)) };
 }
 
-const jobs = (observation: Observation, change: (job: JobFacts) => JobFacts): Observation =>
+const mapJobs = (observation: Observation, change: (job: JobFacts) => JobFacts): Observation =>
   observation.jobs?.known
     ? { ...observation, jobs: { ...observation.jobs, jobs: observation.jobs.jobs.map(change) } }
     : observation;
 
-/** A job that somebody suspended looks as if it ran until the operation has it on its list. */
-function jobsOfAnybody(observation: Observation): Observation {
-  const listing = before(observation)?.operation === undefined;
+/** Reports suspended jobs as running until an operation has put them on its list. */
+function listUserSuspendedJobs(observation: Observation): Observation {
+  const listing = observedLedger(observation)?.operation === undefined;
   return listing
-    ? jobs(observation, (job) => (job.status === "SUSPENDED" ? { ...job, status: "RUNNING" } : job))
+    ? mapJobs(observation, (job) => (job.status === "SUSPENDED" ? { ...job, status: "RUNNING" } : job))
     : observation;
 }
 
 function noSuspendedJobs(observation: Observation): Observation {
-  const { changing } = before(observation) ?? {};
+  const { changing } = observedLedger(observation) ?? {};
   const ending = changing !== undefined && changing.to === changing.replicas;
   return ending
-    ? jobs(observation, (job) => (job.status === "SUSPENDED" ? { ...job, status: "RUNNING" } : job))
+    ? mapJobs(observation, (job) => (job.status === "SUSPENDED" ? { ...job, status: "RUNNING" } : job))
     : observation;
 }
 
@@ -440,25 +466,25 @@ function uncheckedAsSmall(job: JobFacts): JobFacts {
 }
 
 function jobsWithoutQuorum(observation: Observation): Observation {
-  return jobs(observation, (job) => ({ ...job, quorum: 0 }));
+  return mapJobs(observation, (job) => ({ ...job, quorum: 0 }));
 }
 
 function deleteClaims(observation: Observation): Observation {
   const { cluster } = observation;
   const policy = { ...cluster.spec.persistentVolumeClaimRetentionPolicy, whenScaled: "Delete" as const };
-  const size = before(observation)?.stopped ? 0 : (observation.statefulSet?.replicas ?? 0);
+  const size = observedLedger(observation)?.stopped ? 0 : (observation.statefulSet?.replicas ?? 0);
   const shifted = observation.claims.map((claim) => ({ ...claim, ordinal: claim.ordinal + (size > 1 ? 1 : 0) }));
   const spec = { ...cluster.spec, persistentVolumeClaimRetentionPolicy: policy };
-  const resting = before(observation)?.operation === undefined;
+  const resting = observedLedger(observation)?.operation === undefined;
   return { ...observation, cluster: { ...cluster, spec }, claims: resting ? shifted : observation.claims };
 }
 
-function nothingToDo(observation: Observation): Observation {
+function assumeDesiredSizeReached(observation: Observation): Observation {
   const replicas = observation.statefulSet?.replicas ?? observation.cluster.spec.replicas;
   return { ...observation, cluster: { ...observation.cluster, spec: { ...observation.cluster.spec, replicas } } };
 }
 
-function untested(client: KubeClient): KubeClient {
+function withoutPatchTests(client: KubeClient): KubeClient {
   return {
     ...client,
     jsonPatch: (ref, operations: readonly JsonPatchOperation[], write, call) =>
@@ -475,13 +501,13 @@ function deleteByName(client: KubeClient): KubeClient {
   return { ...client, delete: (ref, _options, call) => client.delete(ref, {}, call) };
 }
 
-export function effectOf(observation: Observation, effect: Effect): Step {
-  return { kind: "effect", effect, because: evidenceOf(observation), says: "a mutant acts" };
+export function effectStep(observation: Observation, effect: Effect): Step {
+  return { kind: "effect", effect, because: capturePreconditions(observation), says: "a mutant acts" };
 }
 
 /** Only during a stop: a planner that always saw PASSIVE members would never get as far as stopping them. */
 function passiveDuringStop(observation: Observation): Observation {
-  if (before(observation)?.operation?.kind !== "Stop") return observation;
+  if (observedLedger(observation)?.operation?.kind !== "Stop") return observation;
   const passive = (member: MemberFacts): MemberFacts =>
     member.known ? { ...member, clusterState: "PASSIVE" } : member;
   return { ...observation, members: observation.members.map(passive) };

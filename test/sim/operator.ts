@@ -1,36 +1,40 @@
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import { childNames } from "../../src/api/names.ts";
-import type { Caches } from "../../src/controller/caches.ts";
-import { type Children, nothingJudged, revertManualChanges } from "../../src/controller/children.ts";
-import { ensureClaims } from "../../src/controller/claims.ts";
-import { createEngineCommands } from "../../src/controller/engine-commands.ts";
-import { guardCommands } from "../../src/controller/guard-commands.ts";
-import { createJobSource } from "../../src/controller/jobs.ts";
-import { createMemberSource } from "../../src/controller/members.ts";
-import { createNameConflicts } from "../../src/controller/name-conflicts.ts";
-import { queuedAs, type Urgency, urgencyOf } from "../../src/controller/news.ts";
-import { createObserver, hashKey } from "../../src/controller/observer.ts";
-import { createOwnStatus } from "../../src/controller/own-status.ts";
-import { createQuietLooks, type QuietLooks, restMillis } from "../../src/controller/quiet-looks.ts";
-import { createReconciler } from "../../src/controller/reconciler.ts";
-import { createRefusals } from "../../src/controller/refusals.ts";
-import { createSnapshotSource, type SnapshotSource } from "../../src/controller/snapshots.ts";
-import { createWarningEventSource } from "../../src/controller/warning-events.ts";
-import { backupCronJob } from "../../src/core/desired/backup-cron-job.ts";
-import type { OperatorsPart } from "../../src/core/desired/context.ts";
-import { type DesiredHashes, desiredHashes } from "../../src/core/desired/desired-hashes.ts";
-import { statefulSet } from "../../src/core/desired/stateful-set.ts";
-import type { Engine } from "../../src/core/evidence/capabilities.ts";
-import type { Observation } from "../../src/core/evidence/observation.ts";
-import type { Step } from "../../src/core/plan/step.ts";
-import type { EngineJobs, JobsAtRest } from "../../src/engine/jobs.ts";
-import type { EngineRest } from "../../src/engine/rest.ts";
-import type { KubeClient } from "../../src/kube/client.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../src/api/jetcluster/names.ts";
+import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
+import type { EngineRest } from "../../src/engine/rest/client.ts";
+import { type Children, newDriftCache, revertManualChanges } from "../../src/jetcluster/controller/apply/children.ts";
+import { guardCommands } from "../../src/jetcluster/controller/apply/command-guard.ts";
+import { createEngineCommands } from "../../src/jetcluster/controller/apply/engine-commands.ts";
+import { ensurePvcs } from "../../src/jetcluster/controller/apply/pvcs.ts";
+import type { Caches } from "../../src/jetcluster/controller/caches.ts";
+import {
+  createHealthPoller,
+  type HealthPoller,
+  idlePollMillis,
+} from "../../src/jetcluster/controller/health-poller.ts";
+import { createNameConflicts } from "../../src/jetcluster/controller/name-conflicts.ts";
+import { createJobSource } from "../../src/jetcluster/controller/observe/jobs.ts";
+import { createMemberSource } from "../../src/jetcluster/controller/observe/members.ts";
+import { createObserver, hashKey } from "../../src/jetcluster/controller/observe/observer.ts";
+import { createSnapshotSource, type SnapshotSource } from "../../src/jetcluster/controller/observe/snapshots.ts";
+import { createWarningEventSource } from "../../src/jetcluster/controller/observe/warning-events.ts";
+import { classifyEvent, enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
+import { createReconciler } from "../../src/jetcluster/controller/reconciler.ts";
+import { createRejectedWrites } from "../../src/jetcluster/controller/rejected-writes.ts";
+import { createStatusCache } from "../../src/jetcluster/controller/status-cache.ts";
+import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+import type { OperatorSettings } from "../../src/jetcluster/core/desired/context.ts";
+import { type DesiredHashes, desiredHashes } from "../../src/jetcluster/core/desired/desired-hashes.ts";
+import { statefulSet } from "../../src/jetcluster/core/desired/stateful-set.ts";
+import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
+import type { Engine } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
+import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
+import { createExpectations } from "../../src/kube/cache/expectations.ts";
+import type { Informer } from "../../src/kube/cache/informer.ts";
+import type { KubeClient } from "../../src/kube/client/client.ts";
 import { systemClock } from "../../src/kube/clock.ts";
 import { ApiError, NotLeaderError, TransportError } from "../../src/kube/errors.ts";
-import type { EventRecord } from "../../src/kube/events.ts";
-import { createExpectations } from "../../src/kube/expectations.ts";
-import type { Informer } from "../../src/kube/informer.ts";
+import type { EventRecord } from "../../src/kube/events/recorder.ts";
 import { type KubeObject, type Resource, resources } from "../../src/kube/objects.ts";
 import { type ApiServer, namespace } from "./model/api-server.ts";
 import { OperatorCrash } from "./model/client.ts";
@@ -50,28 +54,32 @@ export interface OperatorParts {
   readonly lag: Lag;
   readonly plan: Planner;
   /**
-   * False once another leads: the lease is lost, and all calls with it, seconds before anybody else can have it. Writes to the
-   * API server go on here all the same: their preconditions must be enough.
+   * Returns false once another process is the leader. A real operator loses its lease, and aborts all calls, seconds
+   * before another can acquire it. The simulation lets writes to the API server continue anyway, because their
+   * preconditions must be sufficient.
    */
   readonly leads: () => boolean;
   readonly onEvent: (event: EventRecord) => void;
-  /** The process has ended by itself, at a write that was to end it. */
+  /** Called when the process crashes at a write with an injected crash. */
   readonly onCrash: () => void;
 }
 
-/** Real ones wait this long after the n-th failure in a row, in milliseconds. */
+/** The backoff of the real operator after the n-th consecutive failure, in milliseconds. */
 const backOffMillis = (failures: number) => Math.min(500 * 2 ** failures, 30_000);
 
-/** One process of the operator: the real reconciler, observer, member source, expectations and driver around the models. */
+/**
+ * One operator process. It runs the real reconciler, observer, member source, expectations and effect execution against
+ * the models.
+ */
 export class OperatorProcess {
   alive = true;
-  /** Passes that have ended. */
+  /** The number of finished reconciles. */
   passes = 0;
   readonly #parts: OperatorParts;
   readonly #informers: LaggingInformer<unknown>[] = [];
   readonly #snapshots: SnapshotSource;
-  readonly #looks: QuietLooks;
-  readonly #ownStatus = createOwnStatus();
+  readonly #looks: HealthPoller;
+  readonly #ownStatus = createStatusCache();
   #timer: { at: number; timer: Timer } | undefined;
   #running = false;
   #again = false;
@@ -101,7 +109,7 @@ export class OperatorProcess {
     this.#timer = { at, timer: this.#parts.timeline.after(delay, () => this.#parts.timeline.beside(this.#pass())) };
   }
 
-  /** SIGKILL. A write that is on its way stays on its way. */
+  /** Simulates SIGKILL. A write that is already in flight is not canceled. */
   kill(): void {
     this.alive = false;
     this.#timer?.timer.cancel();
@@ -109,15 +117,18 @@ export class OperatorProcess {
     for (const informer of this.#informers) informer.close();
   }
 
-  /** As `run` does, which would slow down each event of the timeline for as long as it lasts. */
-  #lookLater(millis = restMillis): void {
+  /**
+   * Schedules the periodic health poll as the poller's `run` method does. That method is not used, because it would
+   * slow down every timeline event for as long as it runs.
+   */
+  #lookLater(millis = idlePollMillis): void {
     const { timeline } = this.#parts;
-    const look = async () => {
-      const next = timeline.now + restMillis;
+    const poll = async () => {
+      const next = timeline.now + idlePollMillis;
       await this.#looks.lookAtAll(new AbortController().signal);
       this.#lookLater(Math.max(0, next - timeline.now));
     };
-    timeline.after(millis, () => this.alive && timeline.beside(look()));
+    timeline.after(millis, () => this.alive && timeline.beside(poll()));
   }
 
   async #pass(): Promise<void> {
@@ -135,7 +146,7 @@ export class OperatorProcess {
         if (this.alive) this.#parts.onCrash();
         return;
       }
-      if (!isTriedAgain(error)) throw error;
+      if (!isRetryable(error)) throw error;
       next = backOffMillis(this.#failures++);
     }
     this.passes += 1;
@@ -147,33 +158,33 @@ export class OperatorProcess {
     return `${namespace}/${this.#parts.cluster}`;
   }
 
-  /** Something has changed. */
+  /** Enqueues a reconcile after a change. */
   #wake(urgency: Urgency = "Now"): void {
     if (urgency === "Never") return;
-    this.enqueue(queuedAs[urgency].afterMillis ?? 20);
+    this.enqueue(enqueueOptions[urgency].afterMillis ?? 20);
   }
 
-  #compose(): QuietLooks {
+  #compose(): HealthPoller {
     const { timeline, client, rest, jobs, plan, leads, onEvent } = this.#parts;
     const caches = this.#caches();
     const now = () => timeline.now;
     const nameConflicts = createNameConflicts();
-    const refusals = createRefusals(() => {});
+    const refusals = createRejectedWrites(() => {});
     const members = createMemberSource(rest, now);
     const observer = createObserver({
       ...{ caches, members },
-      jobs: createJobSource(jobs, this.#snapshots, now, jobsAtRest(jobs, rest)),
+      jobs: createJobSource(jobs, this.#snapshots, now, createIdleJobPoller(jobs, rest)),
       namespaceTerminating: () => Promise.resolve(false),
       ...{ nameConflicts, refusals },
       troubles: createWarningEventSource(client, now),
       progress: { observe: async () => undefined, forget: () => {} },
-      // In this world every entry has as many backups as jobs have.
+      // In the simulation, every map entry has the same backup count as the jobs.
       stateSize: {
         observe: () => ({ ...{ known: true, bytes: 0, users: false }, lacking: [], notKept: [] }),
         forget: () => {},
         stop: () => {},
       },
-      hashes: hashesOf,
+      hashes: cachedHashes,
       now,
       elapsed: now,
     });
@@ -183,12 +194,12 @@ export class OperatorProcess {
       client,
       observer,
       engine: guardCommands(createEngineCommands(rest, jobs), leads),
-      children: gateAndBudget(client, caches),
+      children: createSimChildren(client, caches),
       ...{ nameConflicts, refusals },
       ownStatus: this.#ownStatus,
       expectations: createExpectations(cacheOf),
       events: { record: onEvent, drain: () => Promise.resolve() },
-      desired,
+      desired: simulatedOperatorSettings,
       onObserved: () => {},
       plan,
     });
@@ -196,7 +207,7 @@ export class OperatorProcess {
     const onError = (_: string, error: unknown) => {
       throw error;
     };
-    return createQuietLooks({ pass, observer, clock, onNews: () => this.#wake(), onError });
+    return createHealthPoller({ pass, observer, clock, onNews: () => this.#wake(), onError });
   }
 
   #caches(): Caches {
@@ -204,7 +215,7 @@ export class OperatorProcess {
     const informer = <T>(resource: Resource) => {
       const made = createLaggingInformer<T>(api, timeline, resource, {
         lag,
-        onChange: (change) => this.#wake(urgencyOf(change, this.#ownStatus)),
+        onChange: (change) => this.#wake(classifyEvent(change, this.#ownStatus)),
       });
       this.#informers.push(made as LaggingInformer<unknown>);
       return made;
@@ -225,8 +236,8 @@ export class OperatorProcess {
   }
 }
 
-/** The models have no connections to keep. */
-function jobsAtRest(jobs: EngineJobs, rest: EngineRest): JobsAtRest {
+/** Polls jobs without connection reuse, because the models have no connections. */
+function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClient {
   return {
     async list(asked, signal) {
       const view = await rest.view(asked.address, signal);
@@ -235,38 +246,38 @@ function jobsAtRest(jobs: EngineJobs, rest: EngineRest): JobsAtRest {
       const members = view.value.members.map(({ uuid }) => uuid);
       return list.known ? { ...list, value: { ...list.value, members } } : list;
     },
-    details: (...question) => jobs.details(...question),
+    details: (...args) => jobs.details(...args),
     hangUp: () => {},
   };
 }
 
-/** What the real loop meets with a back-off; anything else is a mistake of the program and ends the run. */
-function isTriedAgain(error: unknown): boolean {
+/** True for errors that the real work queue retries with backoff. Any other error is a bug and ends the run. */
+function isRetryable(error: unknown): boolean {
   const silent = error instanceof Error && error.name === "EngineSilent";
   return silent || error instanceof NotLeaderError || error instanceof ApiError || error instanceof TransportError;
 }
 
-export const desired = {
+export const simulatedOperatorSettings = {
   operator: { namespace: "jet-operator", podLabels: { app: "jet-operator" } },
   metricsClients: [],
   images: { platform: "platform", platformEnterprise: "platform-ee", jet: "jet", jetEnterprise: "jet-ee" },
   archiveImage: "jet-operator:1",
   archiveImagePullPolicy: "IfNotPresent",
-} as const satisfies OperatorsPart;
+} as const satisfies OperatorSettings;
 
 function pluralKey(written: KubeObject): string {
   return Object.entries(resources).find(([, r]) => r.kind === written.kind)?.[0] ?? "";
 }
 
-/** The same for the same spec in every world: rendering takes longer than all the rest of a short story. */
-const rendered = new Map<string, DesiredHashes>();
-const judged = nothingJudged();
+/** A cache shared by all simulated worlds, because rendering takes longer than the rest of a short workload. */
+const hashCache = new Map<string, DesiredHashes>();
+const driftCache = newDriftCache();
 
-/** As the product computes them. */
-function hashesOf(cluster: JetCluster, engine: Engine): DesiredHashes {
+/** Computes the hashes as the real operator does. */
+function cachedHashes(cluster: JetCluster, engine: Engine): DesiredHashes {
   const key = JSON.stringify([hashKey(cluster, engine), cluster.spec]);
-  const hashes = rendered.get(key) ?? desiredHashes(desired, cluster, engine, undefined);
-  rendered.set(key, hashes);
+  const hashes = hashCache.get(key) ?? desiredHashes(simulatedOperatorSettings, cluster, engine, undefined);
+  hashCache.set(key, hashes);
   return hashes;
 }
 
@@ -275,15 +286,18 @@ function cacheOf(caches: Caches, resource: Resource): Informer<unknown> {
   return resource === resources.cronJobs ? caches.cronJobs : caches.podDisruptionBudgets;
 }
 
-/** Of the children only those that change with the cluster's life: who may evict, whether clients get in, and who is backed up. */
-function gateAndBudget(client: KubeClient, caches: Caches): Children {
+/**
+ * Manages only the children that change during the cluster's life: the PodDisruptionBudget, the client Service and the
+ * backup CronJob.
+ */
+function createSimChildren(client: KubeClient, caches: Caches): Children {
   return {
     newStatefulSet: (context, replicas, ledger) => statefulSet(context, { replicas, ledger }),
     writeTemplateChildren: () => Promise.resolve(),
     async ensure(context, observation, writes, signal) {
       const { name: cluster, uid } = observation.cluster.metadata;
       const { backupCronJob: backup } = childNames(cluster);
-      const wanted = [
+      const desiredChildren = [
         {
           resource: resources.podDisruptionBudgets,
           name: cluster,
@@ -295,7 +309,7 @@ function gateAndBudget(client: KubeClient, caches: Caches): Children {
           : []),
       ];
       const written: KubeObject[] = [];
-      for (const { resource, name, spec } of wanted) {
+      for (const { resource, name, spec } of desiredChildren) {
         const cached = cacheOf(caches, resource).get(namespace, name) as { spec?: unknown } | undefined;
         if (JSON.stringify(cached?.spec) === JSON.stringify(spec)) continue;
         const owner = {
@@ -312,9 +326,9 @@ function gateAndBudget(client: KubeClient, caches: Caches): Children {
         );
         if (done) written.push(done);
       }
-      const claims = await ensureClaims(client, context, observation, writes, signal);
+      const claims = await ensurePvcs(client, context, observation, writes, signal);
       const reverted = await writes.attempt({ object: `StatefulSet/${cluster}` }, () =>
-        revertManualChanges(client, caches, context, judged, signal),
+        revertManualChanges(client, caches, context, driftCache, signal),
       );
       written.push(...claims, ...(reverted?.written ?? []));
       return { written, deleted: [], taken: [], reverted: reverted?.of ?? [] };

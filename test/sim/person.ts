@@ -1,6 +1,8 @@
-import { type JetClusterSpecInput, jetClusterSpec } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
-import { acceptance } from "../../src/core/evidence/accept.ts";
+/** The actions of the simulated user, and the conditions that workloads use to time them. */
+
+import { type JetClusterSpecInput, jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
+import { acceptanceValue } from "../../src/jetcluster/core/model/spec/acceptance.ts";
 import { resources } from "../../src/kube/objects.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import { changeState } from "./model/change-state.ts";
@@ -8,71 +10,76 @@ import { healNetwork, splitNetwork } from "./model/divide.ts";
 import { beginSuspension } from "./model/engine-jobs.ts";
 import { orphan } from "./model/garbage-collector.ts";
 import { isBecomingPassive } from "./model/island.ts";
-import { replicasOf } from "./model/stateful-set-controller.ts";
+import { specReplicas } from "./model/stateful-set-controller.ts";
 import { clusterName, type World } from "./world.ts";
 
-/** What a person does, and what must be so before they do it (at most ten minutes are waited for it). */
-export interface Act {
+/** An action of the simulated user, and the condition to wait for before it. The wait lasts at most ten minutes. */
+export interface UserAction {
   readonly says: string;
   readonly when: (world: World) => boolean;
-  /** Milliseconds after that, the least and the most. */
+  /** The minimum and maximum delay after the condition holds, in milliseconds. */
   readonly pause: readonly [number, number];
   readonly act: (world: World) => void;
 }
 
 const always = () => true;
-export const formed = (world: World) => world.ledger?.formedSize !== undefined && world.ledger.operation === undefined;
-/** Its jobs run, too. */
-export const works = (world: World) =>
-  rests(world) && (world.engine.largest?.jobs.all().every((job) => job.status === "RUNNING") ?? false);
-export const deleted = (world: World) => !world.cluster;
-export const allGone = (world: World) => deleted(world) && !world.statefulSet && world.pods.length === 0;
-/** Two sides have noticed that they are alone, and the operator has had time to see it. */
-export const divided = (world: World) => world.engine.islands.length > 1;
-/** A stop has asked for PASSIVE, and the jobs take their last snapshots. */
-export const becomesPassive = ({ engine }: World) => engine.islands.some(isBecomingPassive);
-/** It has come, and nobody has let the pods go yet. */
-export const quiet = ({ engine, ledger }: World) =>
+export const isFormed = (world: World) =>
+  world.ledger?.formedSize !== undefined && world.ledger.operation === undefined;
+/** True if the cluster is in steady state and all of its jobs are running. */
+export const allJobsRun = (world: World) =>
+  isSteady(world) && (world.engine.largest?.jobs.all().every((job) => job.status === "RUNNING") ?? false);
+export const isDeleted = (world: World) => !world.cluster;
+export const allGone = (world: World) => isDeleted(world) && !world.statefulSet && world.pods.length === 0;
+/** True once the sides of a split have detected it and formed separate clusters. */
+export const isSplit = (world: World) => world.engine.islands.length > 1;
+/** True while PASSIVE has been requested and the jobs are taking their final snapshots. */
+export const isChangingToPassive = ({ engine }: World) => engine.islands.some(isBecomingPassive);
+/** True when a stop has made the cluster PASSIVE but has not removed the pods yet. */
+export const isQuiesced = ({ engine, ledger }: World) =>
   ledger?.operation?.step === "Quiescing" && engine.largest?.state === "PASSIVE";
-/** All members have come back from a stop, and nobody has asked for ACTIVE yet. */
-export const backPassive = ({ engine, ledger }: World) =>
+/** True when all members are back after a stop and ACTIVE has not been requested yet. */
+export const isPassiveAfterStart = ({ engine, ledger }: World) =>
   ledger?.operation?.kind === "Start" && engine.largest?.state === "PASSIVE";
-/** Status tells of this job, and that it runs. */
-export const told = (id: string) => (world: World) =>
+/** True if the status lists this job as running. */
+export const statusListsRunningJob = (id: string) => (world: World) =>
   world.cluster?.status?.jobs?.some((job) => job.id === id && job.status === "RUNNING") ?? false;
-/** The operator remembers that this job runs without auto-scaling. */
-export const watched = (id: string) => (world: World) =>
-  works(world) && (world.ledger?.jobs?.unscaled?.jobs.includes(id) ?? false);
-export const stopped = (world: World) => world.ledger?.stopped !== undefined;
-export const lost = (world: World) => world.ledger?.stateLost !== undefined;
-export const rests = (world: World) => formed(world) && world.truth.settled();
+/** True if the ledger records that this job runs without auto-scaling. */
+export const ledgerListsUnscaledJob = (id: string) => (world: World) =>
+  allJobsRun(world) && (world.ledger?.jobs?.unscaled?.jobs.includes(id) ?? false);
+export const isStopped = (world: World) => world.ledger?.stopped !== undefined;
+export const isStateLost = (world: World) => world.ledger?.stateLost !== undefined;
+export const isSteady = (world: World) => isFormed(world) && world.truth.settled();
 
-function act(says: string, doIt: (world: World) => void, timing: Partial<Pick<Act, "when" | "pause">> = {}): Act {
-  return { says, when: timing.when ?? always, pause: timing.pause ?? [0, 20_000], act: doIt };
+function act(
+  says: string,
+  perform: (world: World) => void,
+  timing: Partial<Pick<UserAction, "when" | "pause">> = {},
+): UserAction {
+  return { says, when: timing.when ?? always, pause: timing.pause ?? [0, 20_000], act: perform };
 }
 
-export const edit = (spec: JetClusterSpecInput, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const edit = (spec: JetClusterSpecInput, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `edits ${JSON.stringify(spec)}`,
     (world) => {
       world.api.change("person", resources.jetClusters, clusterName, (o) => ({
         ...o,
-        spec: defaulted({ ...o.spec, ...spec }),
+        spec: withSpecDefaults({ ...o.spec, ...spec }),
       }));
     },
     timing,
   );
 
-export const scaleByHand = (replicas: number, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const scaleManually = (replicas: number, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(`scales the StatefulSet to ${replicas}`, (world) => withStatefulSet(world, { spec: { replicas } }), timing);
 
-export const takeLedgerAway = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const removeLedger = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act("takes the ledger away", (world) => withStatefulSet(world, { ledger: undefined }), timing);
 
-export const damageLedger = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const damageLedger = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act("damages the ledger", (world) => withStatefulSet(world, { ledger: "{oops" }), timing);
 
-export const deleteStatefulSet = (how: "Orphan" | "Background", timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const deleteStatefulSet = (how: "Orphan" | "Background", timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `deletes the StatefulSet (${how})`,
     (world) => {
@@ -84,8 +91,8 @@ export const deleteStatefulSet = (how: "Orphan" | "Background", timing?: Partial
     timing,
   );
 
-/** Ledger and hashes, all at once. */
-export const takeAnnotationsAway = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Removes the ledger and the hashes at the same time. */
+export const removeAnnotations = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "takes all annotations of the StatefulSet away",
     (world) => {
@@ -97,7 +104,7 @@ export const takeAnnotationsAway = (timing?: Partial<Pick<Act, "when" | "pause">
     timing,
   );
 
-export const editTemplate = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const editTemplate = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "edits the pod template",
     (world) => {
@@ -109,7 +116,7 @@ export const editTemplate = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
     timing,
   );
 
-export const wipeStatus = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const wipeStatus = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "wipes the status",
     (world) => {
@@ -118,7 +125,7 @@ export const wipeStatus = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
     timing,
   );
 
-export const deletePod = (ordinal: number, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const deletePod = (ordinal: number, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `deletes pod ${ordinal}`,
     (world) => {
@@ -128,8 +135,8 @@ export const deletePod = (ordinal: number, timing?: Partial<Pick<Act, "when" | "
     timing,
   );
 
-/** SIGTERM to the process in the container: Kubernetes knows of nothing until its probe fails. */
-export const stopProcess = (ordinal: number, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Sends SIGTERM to the process in the container. Kubernetes notices only when the probe fails. */
+export const stopProcess = (ordinal: number, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `stops the process of pod ${ordinal}`,
     (world) => {
@@ -141,7 +148,7 @@ export const stopProcess = (ordinal: number, timing?: Partial<Pick<Act, "when" |
     timing,
   );
 
-export const pause = (paused: boolean, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const pause = (paused: boolean, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     paused ? "pauses" : "unpauses",
     (world) => {
@@ -153,8 +160,8 @@ export const pause = (paused: boolean, timing?: Partial<Pick<Act, "when" | "paus
     timing,
   );
 
-/** One-shot: bound to the uid and generation of the moment. */
-export const acceptLoss = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Sets an acceptance that can be used once. It is bound to the cluster's current UID and generation. */
+export const acceptLoss = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "accepts the loss of state",
     (world) => {
@@ -165,7 +172,7 @@ export const acceptLoss = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
           ...o.metadata,
           annotations: {
             ...o.metadata.annotations,
-            [annotation.accept]: acceptance(o.metadata as { uid: string }, world.ledger?.accepted, "lose-data"),
+            [annotation.accept]: acceptanceValue(o.metadata as { uid: string }, world.ledger?.accepted, "lose-data"),
           },
         },
       }));
@@ -173,7 +180,7 @@ export const acceptLoss = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
     timing,
   );
 
-export const deleteCluster = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const deleteCluster = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "deletes the JetCluster",
     (world) => {
@@ -184,22 +191,22 @@ export const deleteCluster = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
     timing,
   );
 
-export const createAgain = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const createAgain = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act("creates the JetCluster again", (world) => world.createCluster(), timing);
 
-/** With the engine's own tool, past the operator. */
-export const setState = (state: "ACTIVE" | "PASSIVE", timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Changes the cluster state with the engine's own tool, bypassing the operator. */
+export const setState = (state: "ACTIVE" | "PASSIVE", timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `sets the state ${state}`,
     (world) => {
       world.stateIsPersons = state !== "ACTIVE";
-      setStateOf(world, state);
+      applyClusterState(world, state);
     },
     timing,
   );
 
-/** Of one side alone, as a change does that a split cuts through. */
-export const activateSide = (which: "largest" | "smallest", timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Makes only one side ACTIVE, as happens when a split interrupts a state change. */
+export const activateSide = (which: "largest" | "smallest", timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `makes the ${which} side ACTIVE`,
     ({ engine }) => {
@@ -210,8 +217,8 @@ export const activateSide = (which: "largest" | "smallest", timing?: Partial<Pic
     timing,
   );
 
-/** ACTIVE in the very moment in which an operator has seen that all is PASSIVE and is about to let all members go. */
-export const disturbStop = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Makes the cluster ACTIVE just when the operator has seen it PASSIVE and is about to stop all members. */
+export const disturbStop = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "waits for the end of a stop to make it ACTIVE",
     (world) => {
@@ -219,7 +226,7 @@ export const disturbStop = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
       world.api.listen(({ author, resource, object }) => {
         const says = (object.status as { clusterState?: string } | undefined)?.clusterState;
         const seen = author.startsWith("operator-") && resource === resources.jetClusters && says === "PASSIVE";
-        if (!waiting || !seen || !quiet(world)) return;
+        if (!waiting || !seen || !isQuiesced(world)) return;
         waiting = false;
         world.disturbedAt = world.timeline.now;
         world.timeline.after(1, () => {
@@ -230,16 +237,16 @@ export const disturbStop = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
     timing,
   );
 
-/** Back to ACTIVE a person tries until it is so: the engine refuses while a member is being missed. */
-function setStateOf(world: World, state: "ACTIVE" | "PASSIVE"): void {
+/** The user retries a change to ACTIVE until it succeeds, because the engine rejects it while a member is missing. */
+function applyClusterState(world: World, state: "ACTIVE" | "PASSIVE"): void {
   const { engine } = world;
   for (const island of engine.islands) changeState(engine, island, state, () => 500);
-  // With nobody there it would be said to nobody: members may come back as they were.
-  const isSo = engine.islands.length > 0 && engine.islands.every((island) => island.state === state);
-  if (state === "ACTIVE" && !isSo) world.timeline.after(5_000, () => setStateOf(world, state));
+  // Without members the change has no effect, and they may come back in their previous state.
+  const isApplied = engine.islands.length > 0 && engine.islands.every((island) => island.state === state);
+  if (state === "ACTIVE" && !isApplied) world.timeline.after(5_000, () => applyClusterState(world, state));
 }
 
-export const deleteClaim = (ordinal: number, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const deletePvc = (ordinal: number, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `deletes claim ${ordinal}`,
     (world) => {
@@ -250,7 +257,7 @@ export const deleteClaim = (ordinal: number, timing?: Partial<Pick<Act, "when" |
     timing,
   );
 
-export const suspendJob = (id: string, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const suspendJob = (id: string, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `suspends ${id}`,
     ({ engine }) => {
@@ -260,8 +267,8 @@ export const suspendJob = (id: string, timing?: Partial<Pick<Act, "when" | "paus
     timing,
   );
 
-/** One of its steps waits for an answer that never comes. */
-export const block = (id: string, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Makes a stage of the job wait for a response that never comes. */
+export const blockJob = (id: string, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `blocks a step of ${id}`,
     ({ engine }) => {
@@ -271,7 +278,7 @@ export const block = (id: string, timing?: Partial<Pick<Act, "when" | "pause">>)
     timing,
   );
 
-export const noRoomAbove = (ordinal: number, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const makeUnschedulableFrom = (ordinal: number, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     ordinal === Number.POSITIVE_INFINITY ? "adds nodes" : `leaves no room for ordinals from ${ordinal}`,
     (world) => {
@@ -280,7 +287,7 @@ export const noRoomAbove = (ordinal: number, timing?: Partial<Pick<Act, "when" |
     timing,
   );
 
-export const noRoomFor = (ordinal: number | undefined, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const makeUnschedulable = (ordinal: number | undefined, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     ordinal === undefined ? "adds a node" : `leaves no room for ordinal ${ordinal}`,
     (world) => {
@@ -289,8 +296,8 @@ export const noRoomFor = (ordinal: number | undefined, timing?: Partial<Pick<Act
     timing,
   );
 
-/** Asks for new pods without any other change of the spec. */
-export const restart = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Requests new pods without changing the spec. */
+export const restart = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "asks for a restart",
     (world) => {
@@ -310,11 +317,11 @@ export const submit = (
     readonly chunks?: number;
     readonly guaranteed?: boolean;
   },
-  timing?: Partial<Pick<Act, "when" | "pause">>,
+  timing?: Partial<Pick<UserAction, "when" | "pause">>,
 ) => act(`submits ${id}`, (world) => world.engine.submit({ id, autoScaling: true, chunks: 1, ...job }), timing);
 
-/** SIGKILL to the process in the container, which then starts again. */
-export const crash = (ordinal: number, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Sends SIGKILL to the process in the container, which then restarts. */
+export const crash = (ordinal: number, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `kills the process of pod ${ordinal}`,
     (world) => {
@@ -324,8 +331,8 @@ export const crash = (ordinal: number, timing?: Partial<Pick<Act, "when" | "paus
     timing,
   );
 
-/** Cuts the network between these groups of ordinals; who is in none of them makes another. */
-export const split = (groups: readonly (readonly number[])[], timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Splits the network between these groups of ordinals. Members that are in no group form one more group. */
+export const split = (groups: readonly (readonly number[])[], timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `splits the network into ${JSON.stringify(groups)}`,
     ({ engine }) => {
@@ -336,11 +343,11 @@ export const split = (groups: readonly (readonly number[])[], timing?: Partial<P
     timing,
   );
 
-export const heal = (timing?: Partial<Pick<Act, "when" | "pause">>) =>
+export const heal = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act("heals the network", (world) => healNetwork(world.engine), timing);
 
-/** No member is heard by an operator any more, or all are again. */
-export const silence = (silent: boolean, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/** Makes all members unreachable for the operator, or reachable again. */
+export const setMembersUnreachable = (silent: boolean, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     silent ? "cuts the operator off" : "lets the operator hear again",
     ({ network }) => {
@@ -350,8 +357,11 @@ export const silence = (silent: boolean, timing?: Partial<Pick<Act, "when" | "pa
     timing,
   );
 
-/** As a loss of more members than there are backups does it: the engine says nothing of it. */
-export const loseRecord = (id: string, timing?: Partial<Pick<Act, "when" | "pause">>) =>
+/**
+ * Drops a job's record, as happens when more members are lost than the backup count covers. The engine does not report
+ * this.
+ */
+export const loseRecord = (id: string, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     `makes the record of ${id} vanish`,
     (world) => {
@@ -360,8 +370,8 @@ export const loseRecord = (id: string, timing?: Partial<Pick<Act, "when" | "paus
     timing,
   );
 
-/** The API server fills defaults in; a workload that says no mode means none. */
-function defaulted(spec: JetClusterSpecInput): Record<string, unknown> {
+/** Applies defaults as the API server does, except that the lossless restart mode defaults to Disabled. */
+function withSpecDefaults(spec: JetClusterSpecInput): Record<string, unknown> {
   return jetClusterSpec.parse({ losslessRestart: { mode: "Disabled" }, ...spec });
 }
 
@@ -373,7 +383,7 @@ function withStatefulSet(world: World, change: { spec?: { replicas: number }; le
     return {
       ...object,
       metadata: { ...object.metadata, annotations },
-      spec: { ...object.spec, replicas: change.spec?.replicas ?? replicasOf(object) },
+      spec: { ...object.spec, replicas: change.spec?.replicas ?? specReplicas(object) },
     };
   });
 }

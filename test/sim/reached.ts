@@ -1,5 +1,5 @@
-/** What a run must have reached at least once: else it has not tested it. */
-export const mustReach: readonly string[] = [
+/** The cases that a run must reach at least once. A case that is not reached is untested. */
+export const requiredCases: readonly string[] = [
   "done",
   "effect: CreateStatefulSet Form Joining",
   "effect: Scale Form Joining",
@@ -67,11 +67,11 @@ export const mustReach: readonly string[] = [
   "blocked: ForeignJobs",
 ];
 
-/** What somebody's death in the middle of a save or a restore brings about. */
-export const killsReach: readonly string[] = ["blocked: RestoreFailed"];
+/** The cases that must be reached when components are killed during a save or a restore. */
+export const requiredKillCases: readonly string[] = ["blocked: RestoreFailed"];
 
-/** These, too, in a run with storms. */
-export const stormsReach: readonly string[] = [
+/** The additional cases that must be reached in a run with random faults. */
+export const requiredStormCases: readonly string[] = [
   "fault: write crash-before",
   "fault: write crash-after",
   "fault: write response-lost",

@@ -2,10 +2,10 @@ import { expect } from "vitest";
 import type { Counters } from "./counters.ts";
 import type { Failure, Lane } from "./lanes.ts";
 
-/** The end of a failed schedule's story, in lines. */
+/** The number of trace lines shown for a failed schedule. */
 const traceLines = 60;
 
-/** What it takes to see a failure again, and the last that happened before it. */
+/** Describes how to reproduce a failure, followed by the last events before it. */
 function describeFailure({ workload, seed, faults, write, world }: Failure): string {
   const { violation, trace } = world;
   return [
@@ -20,8 +20,11 @@ function describeLane(name: string, lane: Lane, millis: number): string {
   return `${name}: ${lane.schedules} schedules in ${Math.round(millis / 1000)} s (${rate} a second), ${lane.failures.length} failed`;
 }
 
-/** Runs the lane, says what it has seen and adds it to `reached`. Each schedule that failed is told of with its way there. */
-export async function passes(reached: Counters, name: string, run: () => Promise<Lane>): Promise<void> {
+/**
+ * Runs the lane, logs a summary and adds its counters to `reached`. The test fails with the trace of each failed
+ * schedule.
+ */
+export async function expectLaneToPass(reached: Counters, name: string, run: () => Promise<Lane>): Promise<void> {
   const began = Date.now();
   const lane = await run();
   reached.merge(lane.counters);

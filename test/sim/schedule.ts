@@ -3,17 +3,17 @@ import { beginStorm, endStorm } from "./storm.ts";
 import type { Workload } from "./workloads.ts";
 import { World, type WorldOptions } from "./world.ts";
 
-/** Longest that an act waits for its condition, in milliseconds. */
-const conditionMillis = 10 * 60_000;
+/** The maximum time that an action waits for its condition, in milliseconds. */
+const conditionTimeoutMillis = 10 * 60_000;
 
-/** Runs one story under one seed's faults to its end, or to the first broken invariant. */
+/** Runs one workload with the given seed and faults, until it ends or an invariant is violated. */
 export async function runSchedule(workload: Workload, options: Omit<WorldOptions, "spec">): Promise<World> {
   const world = new World({ ...options, spec: workload.spec });
   world.startOperator();
   beginStorm(world);
   for (const [index, act] of workload.acts.entries()) {
-    const limit = world.timeline.now + conditionMillis;
-    while (!act.when(world) && world.timeline.now < limit && !world.violation) await world.timeline.advance(500);
+    const deadline = world.timeline.now + conditionTimeoutMillis;
+    while (!act.when(world) && world.timeline.now < deadline && !world.violation) await world.timeline.advance(500);
     await world.timeline.advance(world.random.between(...act.pause));
     if (index === 0) world.writesBeforeActs = world.writes;
     world.note(`person ${act.says}`);

@@ -1,25 +1,27 @@
 import { afterAll, describe, expect, test } from "vitest";
 import { Counters } from "./counters.ts";
-import { type Faults, faultKinds, none } from "./faults.ts";
+import { type Faults, faultKinds, noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
-import { calmLane, crashLane, stormLane } from "./lanes.ts";
-import { replicasOf } from "./model/stateful-set-controller.ts";
-import { mustReach, stormsReach } from "./reached.ts";
-import { passes } from "./report.ts";
+import { crashLane, faultFreeLane, stormLane } from "./lanes.ts";
+import { specReplicas } from "./model/stateful-set-controller.ts";
+import { requiredCases, requiredStormCases } from "./reached.ts";
+import { expectLaneToPass } from "./report.ts";
 import { runSchedule } from "./schedule.ts";
-import { archiveStories, firstSeed, full, limit } from "./settings.ts";
+import { firstSeed, isFullRun, killWorkloadNames, testTimeoutMillis } from "./settings.ts";
 import { workloads } from "./workloads.ts";
 import type { World } from "./world.ts";
 
-/** One story for each seed: the same ones on every machine. */
-const storms = full ? 2_000 : 60;
+/** The number of seeds. Each seed picks one workload, which is the same on every machine. */
+const stormCount = isFullRun ? 2_000 : 60;
 const reached = new Counters();
 
-describe("the operator in a simulated world", () => {
-  test("seven members shrink to three with protected jobs, which then need two", { timeout: limit }, async () => {
-    const { violation, statefulSet, engine } = await run("shrink by four with protected jobs", none);
+describe("the operator in the simulation", () => {
+  test("scales down from seven members to three and lowers the quorum of protected jobs to two", {
+    timeout: testTimeoutMillis,
+  }, async () => {
+    const { violation, statefulSet, engine } = await run("shrink by four with protected jobs", noFaults);
     expect(violation).toBeUndefined();
-    expect(replicasOf(statefulSet)).toBe(3);
+    expect(specReplicas(statefulSet)).toBe(3);
     expect(engine.largest?.jobs.all()).toMatchObject([
       { id: "protected", status: "RUNNING", protected: true, quorum: 2 },
       { id: "plain", status: "RUNNING", protected: false },
@@ -27,31 +29,35 @@ describe("the operator in a simulated world", () => {
     ]);
   });
 
-  test("a seed determines everything, also under all faults at once", { timeout: limit }, async () => {
-    const once = await run("archive: stop and start", new Set(faultKinds));
-    const again = await run("archive: stop and start", new Set(faultKinds));
-    expect(again.trace).toEqual(once.trace);
-    expect(wholeOf(again)).toEqual(wholeOf(once));
+  test("is deterministic for a seed, even with all faults enabled", { timeout: testTimeoutMillis }, async () => {
+    const firstRun = await run("archive: stop and start", new Set(faultKinds));
+    const secondRun = await run("archive: stop and start", new Set(faultKinds));
+    expect(secondRun.trace).toEqual(firstRun.trace);
+    expect(runFingerprint(secondRun)).toEqual(runFingerprint(firstRun));
   });
 
-  test("every story ends as its spec wants it when nothing fails", { timeout: limit }, async () => {
-    for (const seed of full ? [firstSeed, firstSeed + 1] : [firstSeed]) {
-      await passes(reached, "calm", () => calmLane(seed));
+  test("every workload converges to its spec when there are no faults", { timeout: testTimeoutMillis }, async () => {
+    for (const seed of isFullRun ? [firstSeed, firstSeed + 1] : [firstSeed]) {
+      await expectLaneToPass(reached, "calm", () => faultFreeLane(seed));
     }
   });
 
-  test("it may end at any write of a stop with an archive, and of the start from it", { timeout: limit }, async () => {
-    const stories = workloads.filter((workload) => archiveStories.includes(workload.name));
-    expect(stories).toHaveLength(archiveStories.length);
-    await passes(reached, "crashes around archives", () => crashLane(firstSeed, stories, full ? 3 : 1, full ? 1 : 7));
+  test("tolerates an operator crash at any write of a stop with an archive and of the following start", {
+    timeout: testTimeoutMillis,
+  }, async () => {
+    const selectedWorkloads = workloads.filter((workload) => killWorkloadNames.includes(workload.name));
+    expect(selectedWorkloads).toHaveLength(killWorkloadNames.length);
+    await expectLaneToPass(reached, "crashes around archives", () =>
+      crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 7),
+    );
   });
 
-  test("no invariant breaks in any storm, and all is well after it", { timeout: limit }, async () => {
-    await passes(reached, "storms", () => stormLane(firstSeed, storms));
+  test("keeps all invariants under random faults and converges afterward", { timeout: testTimeoutMillis }, async () => {
+    await expectLaneToPass(reached, "storms", () => stormLane(firstSeed, stormCount));
   });
 
-  test("every action and every reason was reached", () => {
-    expect([...mustReach, ...stormsReach].filter((name) => reached.of(name) === 0)).toEqual([]);
+  test("reaches every effect and every reason", () => {
+    expect([...requiredCases, ...requiredStormCases].filter((name) => reached.of(name) === 0)).toEqual([]);
   });
 });
 
@@ -70,7 +76,7 @@ function run(name: string, faults: Faults): Promise<World> {
   return runSchedule(story, { seed: firstSeed, faults, invariants });
 }
 
-/** The trace has only the end of a long story; these differ wherever anything before it did. */
-function wholeOf({ timeline, random, counters }: World) {
+/** The trace holds only the end of a long run. These values differ if anything earlier in the run differed. */
+function runFingerprint({ timeline, random, counters }: World) {
   return { at: timeline.now, events: timeline.events, next: random.next(), reached: counters.entries() };
 }

@@ -1,91 +1,94 @@
-import type { JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import {
   acceptLoss,
   activateSide,
-  backPassive,
-  becomesPassive,
+  allJobsRun,
   crash,
-  deleteClaim,
+  deletePvc,
   deleteStatefulSet,
   disturbStop,
-  divided,
   edit,
   heal,
-  lost,
-  quiet,
-  rests,
-  scaleByHand,
-  silence,
+  isChangingToPassive,
+  isPassiveAfterStart,
+  isQuiesced,
+  isSplit,
+  isStateLost,
+  isSteady,
+  isStopped,
+  removeLedger,
+  scaleManually,
+  setMembersUnreachable,
   split,
-  stopped,
   submit,
-  takeLedgerAway,
   wipeStatus,
-  works,
 } from "./person.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
-const once = { when: rests };
-const working = { when: works, pause: [0, 5_000] } as const;
-const lossless = (replicas: number): JetClusterSpecInput => ({
+const whenSteady = { when: isSteady };
+const whenJobsRun = { when: allJobsRun, pause: [0, 5_000] } as const;
+const hotRestartSpec = (replicas: number): JetClusterSpecInput => ({
   replicas,
   licenseKeySecretRef: { name: "licence", key: "key" },
   losslessRestart: { mode: "HotRestart", hotRestart: { storage: { size: "10Gi" } } },
 });
-const jobs = [submit("protected", { protected: true }, once), submit("plain", { protected: false })];
+const jobs = [submit("protected", { protected: true }, whenSteady), submit("plain", { protected: false })];
 
-/** Five minutes each: a cluster forms, and is edited, before the first. */
+/** Each window lasts five minutes. The cluster forms and is edited before the first one opens. */
 export const maintenanceWindows: NonNullable<JetClusterSpecInput["maintenanceWindows"]> = [
   { name: "often", schedule: "10/20 * * * *", durationSeconds: 300 },
 ];
 
-/** A split meets the members when they are back from a stop, and PASSIVE. */
-const startDivided = [
-  edit({ suspend: true }, working),
-  silence(true, { when: stopped }),
+/** Splits the network when the members are back from a stop and still PASSIVE. */
+const splitDuringStart = [
+  edit({ suspend: true }, whenJobsRun),
+  setMembersUnreachable(true, { when: isStopped }),
   edit({ suspend: false }),
-  split([[0]], { when: backPassive, pause: [0, 0] }),
+  split([[0]], { when: isPassiveAfterStart, pause: [0, 0] }),
 ];
-const apart = { when: divided, pause: [0, 2_000] } as const;
-const mended = [heal({ pause: [0, 30_000] }), silence(false)];
+const whenSplit = { when: isSplit, pause: [0, 2_000] } as const;
+const restoreConnectivity = [heal({ pause: [0, 30_000] }), setMembersUnreachable(false)];
 
-/** Until it has stopped all the same. */
-const quietly = { when: (world: World) => quiet(world) || stopped(world), pause: [0, 900] } as const;
+/** Waits until the cluster is quiesced, or has stopped despite the interference. */
+const whenQuiescedOrStopped = {
+  when: (world: World) => isQuiesced(world) || isStopped(world),
+  pause: [0, 900],
+} as const;
 
-/** Stories of clusters that keep their state on volumes while they stop and start. */
+/** Workloads in which a cluster keeps its state on the members' volumes across a stop and start. */
 export const stopWorkloads: readonly Workload[] = [
   {
     name: "stop and start",
-    spec: lossless(3),
-    acts: [...jobs, edit({ suspend: true }, working), edit({ suspend: false }, { when: stopped })],
+    spec: hotRestartSpec(3),
+    acts: [...jobs, edit({ suspend: true }, whenJobsRun), edit({ suspend: false }, { when: isStopped })],
   },
   {
     name: "stop by replicas 0 and start larger",
-    spec: lossless(3),
-    acts: [...jobs, edit({ replicas: 0 }, working), edit({ replicas: 5 }, { when: stopped })],
+    spec: hotRestartSpec(3),
+    acts: [...jobs, edit({ replicas: 0 }, whenJobsRun), edit({ replicas: 5 }, { when: isStopped })],
   },
   {
     name: "stop and think again",
-    spec: lossless(3),
-    acts: [...jobs, edit({ suspend: true }, working), edit({ suspend: false }, { pause: [0, 8_000] })],
+    spec: hotRestartSpec(3),
+    acts: [...jobs, edit({ suspend: true }, whenJobsRun), edit({ suspend: false }, { pause: [0, 8_000] })],
   },
   {
     name: "stop, lose a member on the way to PASSIVE, and think again",
-    spec: lossless(3),
+    spec: hotRestartSpec(3),
     acts: [
       ...jobs,
-      edit({ suspend: true }, working),
-      crash(2, { when: becomesPassive, pause: [0, 200] }),
+      edit({ suspend: true }, whenJobsRun),
+      crash(2, { when: isChangingToPassive, pause: [0, 200] }),
       edit({ suspend: false }, { pause: [0, 3_000] }),
     ],
   },
   {
     name: "stop and think again often",
-    spec: lossless(3),
+    spec: hotRestartSpec(3),
     acts: [
       ...jobs,
-      edit({ suspend: true }, working),
+      edit({ suspend: true }, whenJobsRun),
       edit({ suspend: false }),
       edit({ suspend: true }),
       edit({ suspend: false }),
@@ -94,67 +97,78 @@ export const stopWorkloads: readonly Workload[] = [
   },
   {
     name: "stopped, StatefulSet deleted, started",
-    spec: lossless(3),
+    spec: hotRestartSpec(3),
     acts: [
       ...jobs,
-      edit({ suspend: true }, working),
-      deleteStatefulSet("Background", { when: stopped }),
+      edit({ suspend: true }, whenJobsRun),
+      deleteStatefulSet("Background", { when: isStopped }),
       wipeStatus(),
       edit({ suspend: false }),
     ],
   },
   {
     name: "stopped, ledger taken away, started",
-    spec: lossless(3),
-    acts: [...jobs, edit({ suspend: true }, working), takeLedgerAway({ when: stopped }), edit({ suspend: false })],
+    spec: hotRestartSpec(3),
+    acts: [...jobs, edit({ suspend: true }, whenJobsRun), removeLedger({ when: isStopped }), edit({ suspend: false })],
   },
   {
     name: "stop, and somebody makes it ACTIVE right before its end",
-    spec: lossless(3),
-    acts: [...jobs, disturbStop(working), edit({ suspend: true }), disturbStop(quietly), disturbStop(quietly)],
+    spec: hotRestartSpec(3),
+    acts: [
+      ...jobs,
+      disturbStop(whenJobsRun),
+      edit({ suspend: true }),
+      disturbStop(whenQuiescedOrStopped),
+      disturbStop(whenQuiescedOrStopped),
+    ],
   },
   {
     name: "ledger taken away while it stops",
-    spec: lossless(3),
+    spec: hotRestartSpec(3),
     acts: [
       ...jobs,
-      edit({ suspend: true }, working),
-      takeLedgerAway({ when: becomesPassive, pause: [0, 2_000] }),
+      edit({ suspend: true }, whenJobsRun),
+      removeLedger({ when: isChangingToPassive, pause: [0, 2_000] }),
       edit({ suspend: false }),
     ],
   },
   {
     name: "StatefulSet deleted while it stops",
-    spec: lossless(3),
+    spec: hotRestartSpec(3),
     acts: [
       ...jobs,
-      edit({ suspend: true }, working),
-      deleteStatefulSet("Background", { when: becomesPassive, pause: [0, 2_000] }),
+      edit({ suspend: true }, whenJobsRun),
+      deleteStatefulSet("Background", { when: isChangingToPassive, pause: [0, 2_000] }),
       edit({ suspend: false }),
     ],
   },
   {
     name: "split while it starts, one side stays PASSIVE",
-    spec: lossless(3),
-    acts: [...jobs, ...startDivided, activateSide("largest", apart), ...mended],
+    spec: hotRestartSpec(3),
+    acts: [...jobs, ...splitDuringStart, activateSide("largest", whenSplit), ...restoreConnectivity],
   },
   {
     name: "split while it starts, the larger side stays PASSIVE",
-    spec: lossless(3),
-    acts: [...jobs, ...startDivided, activateSide("smallest", apart), ...mended],
+    spec: hotRestartSpec(3),
+    acts: [...jobs, ...splitDuringStart, activateSide("smallest", whenSplit), ...restoreConnectivity],
   },
   {
     name: "stopped, scaled by hand, started",
-    spec: lossless(3),
-    acts: [...jobs, edit({ suspend: true }, working), scaleByHand(2, { when: stopped }), edit({ suspend: false })],
+    spec: hotRestartSpec(3),
+    acts: [
+      ...jobs,
+      edit({ suspend: true }, whenJobsRun),
+      scaleManually(2, { when: isStopped }),
+      edit({ suspend: false }),
+    ],
   },
   {
     name: "stopped, a volume deleted",
-    spec: lossless(3),
+    spec: hotRestartSpec(3),
     acts: [
       ...jobs,
-      edit({ suspend: true }, working),
-      deleteClaim(1, { when: stopped }),
+      edit({ suspend: true }, whenJobsRun),
+      deletePvc(1, { when: isStopped }),
       edit({ suspend: false }, { pause: [20_000, 40_000] }),
     ],
   },
@@ -163,19 +177,27 @@ export const stopWorkloads: readonly Workload[] = [
     spec: { replicas: 3 },
     acts: [
       ...jobs,
-      crash(0, working),
+      crash(0, whenJobsRun),
       crash(1, { pause: [0, 100] }),
       crash(2, { pause: [0, 100] }),
-      edit({ suspend: true }, { when: lost }),
+      edit({ suspend: true }, { when: isStateLost }),
       acceptLoss({ pause: [1_000, 20_000] }),
     ],
   },
-  { name: "stopped for good", spec: lossless(5), acts: [...jobs, edit({ replicas: 0 }, working)] },
-  { name: "restart for a cluster-wide key", spec: lossless(3), acts: [...jobs, edit({ backupCount: 2 }, working)] },
+  { name: "stopped for good", spec: hotRestartSpec(5), acts: [...jobs, edit({ replicas: 0 }, whenJobsRun)] },
+  {
+    name: "restart for a cluster-wide key",
+    spec: hotRestartSpec(3),
+    acts: [...jobs, edit({ backupCount: 2 }, whenJobsRun)],
+  },
   {
     name: "restart in a maintenance window",
-    spec: { ...lossless(3), maintenanceWindows },
-    acts: [...jobs, edit({ backupCount: 2 }, working)],
+    spec: { ...hotRestartSpec(3), maintenanceWindows },
+    acts: [...jobs, edit({ backupCount: 2 }, whenJobsRun)],
   },
-  { name: "restart of a single member", spec: lossless(1), acts: [edit({ jvm: { heapPercent: 50 } }, once)] },
+  {
+    name: "restart of a single member",
+    spec: hotRestartSpec(1),
+    acts: [edit({ jvm: { heapPercent: 50 } }, whenSteady)],
+  },
 ];

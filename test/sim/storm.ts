@@ -1,11 +1,16 @@
+/**
+ * A storm is the phase of a schedule in which the enabled faults are injected at random. After it ends, the cluster
+ * must converge.
+ */
+
 import { resources } from "../../src/kube/objects.ts";
 import type { FaultKind } from "./faults.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { healNetwork, splitNetwork } from "./model/divide.ts";
-import { clusterName, letsMembersGo, type World } from "./world.ts";
+import { clusterName, isRemovingMembers, type World } from "./world.ts";
 
-/** Faults that come by themselves, each again and again at random moments while the storm lasts. */
-const strikes: Partial<Record<FaultKind, (world: World) => void>> = {
+/** Faults that are injected repeatedly at random times while the storm lasts. */
+const recurringFaults: Partial<Record<FaultKind, (world: World) => void>> = {
   "operator crashes": (world) => {
     const process = world.operators.find((operator) => operator.alive);
     if (process) world.crashed(process);
@@ -19,7 +24,7 @@ const strikes: Partial<Record<FaultKind, (world: World) => void>> = {
   "members crash": (world) => {
     const { joined } = world.engine;
     if (joined.length === 0) return;
-    aboutToTake(world);
+    recordImminentMemberLoss(world);
     world.engine.crash(world.random.pick(joined));
   },
   "pods are killed": (world) => {
@@ -40,7 +45,7 @@ const strikes: Partial<Record<FaultKind, (world: World) => void>> = {
   },
   "nodes are lost": (world) => {
     if (world.pods.length === 0) return;
-    aboutToTake(world);
+    recordImminentMemberLoss(world);
     world.kubelet.loseNodeOf(world.random.pick(world.pods));
     world.timeline.after(world.random.between(10_000, 150_000), () => world.kubelet.nodesBack());
   },
@@ -63,19 +68,19 @@ const strikes: Partial<Record<FaultKind, (world: World) => void>> = {
   },
 };
 
-/** To be called before it takes a member: jobs may hang when two go at once. */
-function aboutToTake(world: World): void {
+/** Must be called before a fault removes a member, because jobs may hang when two members leave at once. */
+function recordImminentMemberLoss(world: World): void {
   world.struckAt = world.timeline.now;
-  if (letsMembersGo(world, world.ledger)) world.told.membersEnded = true;
+  if (isRemovingMembers(world, world.ledger)) world.told.membersEnded = true;
 }
 
 export function beginStorm(world: World): void {
-  for (const [kind, strike] of Object.entries(strikes) as [FaultKind, (world: World) => void][]) {
-    if (world.options.faults.has(kind)) again(world, kind, strike);
+  for (const [kind, inject] of Object.entries(recurringFaults) as [FaultKind, (world: World) => void][]) {
+    if (world.options.faults.has(kind)) scheduleRecurringFault(world, kind, inject);
   }
 }
 
-/** From here on nothing fails any more, and what is broken is mended. */
+/** Stops injecting faults and repairs those that are still in effect. */
 export function endStorm(world: World): void {
   world.stormy = false;
   healNetwork(world.engine);
@@ -87,12 +92,12 @@ export function endStorm(world: World): void {
   for (const old of alive.slice(0, -1)) old.kill();
 }
 
-function again(world: World, kind: FaultKind, strike: (world: World) => void): void {
+function scheduleRecurringFault(world: World, kind: FaultKind, inject: (world: World) => void): void {
   world.timeline.after(world.random.between(5_000, 90_000), () => {
     if (!world.stormy) return;
     world.counters.add(`fault: ${kind}`);
     world.note(`fault: ${kind}`);
-    strike(world);
-    again(world, kind, strike);
+    inject(world);
+    scheduleRecurringFault(world, kind, inject);
   });
 }

@@ -1,47 +1,58 @@
-import type { JetCluster } from "../../src/api/jet-cluster.ts";
-import type { WrittenLedger } from "../../src/core/ledger.ts";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../src/kube/objects.ts";
 import type { Commit } from "./model/api-server.ts";
-import { ledgerIn } from "./world.ts";
+import { storedLedger } from "./world.ts";
 
-/** What of jobs was ever written down, and is still there for somebody to know. */
-export class Told {
-  /** Jobs that this JetCluster's status ever told of as active. */
+/** Tracks which facts about jobs were recorded in the status or the ledger and are still available to the operator. */
+export class RecordedJobFacts {
+  /** Jobs that this JetCluster's status has ever listed as active. */
   readonly jobs = new Set<string>();
-  /** Those that the ledger ever knew to run without auto-scaling. */
+  /** Jobs that the ledger has ever recorded as running without auto-scaling. */
   readonly unscaled = new Set<string>();
-  /** People ended members, or one was lost while others were let go, and jobs may have waited for their start just then: these may hang. */
+  /**
+   * True if the user terminated members, or a member was lost while others were being removed. Jobs that were waiting
+   * to start at that moment may hang.
+   */
   membersEnded = false;
-  /** Jobs that a person let go on in the middle of a stop, and then suspended again: whose they are nobody can say. */
+  /** Jobs that the user resumed during a stop and then suspended again. The operator cannot know who suspended them. */
   readonly takenBack = new Set<string>();
 
-  /** @param suspended the cluster is to be stopped. */
+  /** @param suspended True if the spec requests a stop. */
   committed(commit: Commit, suspended: boolean): void {
     if (commit.resource === resources.pods && commit.author === "person") this.membersEnded = true;
     this.#forget(commit, suspended);
-    const known = commit.type === "DELETED" ? undefined : ledgerIn(commit.object)?.jobs?.unscaled;
+    const known = commit.type === "DELETED" ? undefined : storedLedger(commit.object)?.jobs?.unscaled;
     for (const id of known?.jobs ?? []) this.unscaled.add(id);
     if (commit.resource !== resources.jetClusters) return;
     const { status } = commit.object as unknown as JetCluster;
     for (const job of status?.jobs ?? []) this.jobs.add(job.id);
   }
 
-  /** What nobody can tell of any more: status tells of no jobs of a stopped cluster, and a person may wipe it. */
+  /**
+   * Forgets what the operator can no longer know. The status of a stopped cluster lists no jobs, and the user may wipe
+   * the status.
+   */
   #forget({ author, type, before, object }: Commit, suspended: boolean): void {
     const wiped = author === "person" && before?.status && !object.status;
-    if (wiped || ledgerIn(object)?.stopped || (type === "DELETED" && suspended)) this.jobs.clear();
-    // Who had suspended those that waited went with the ledger: the engine says the same of a loss as of a user's wish.
+    if (wiped || storedLedger(object)?.stopped || (type === "DELETED" && suspended)) this.jobs.clear();
+    // Only the ledger recorded who suspended the waiting jobs. The engine reports a suspension after a member loss like
+    // one by the user.
     const deleted = type === "DELETED";
-    const gone = deleted || !ledgerIn(object) ? ledgerIn(deleted ? object : before) : undefined;
+    const gone = deleted || !storedLedger(object) ? storedLedger(deleted ? object : before) : undefined;
     for (const { id } of [...(gone?.jobs?.waiting ?? []), ...(gone?.jobs?.vanished ?? [])]) this.unscaled.delete(id);
-    // Its members go as well, and may leave such a job suspended to those of the next one.
+    // The members of a deleted StatefulSet leave too, and the members of the next one may inherit such a job as
+    // suspended.
     if (deleted) for (const id of gone?.jobs?.unscaled?.jobs ?? []) this.unscaled.delete(id);
-    for (const id of notedBy(ledgerIn(before), ledgerIn(object))) this.unscaled.delete(id);
+    for (const id of acknowledgedJobs(storedLedger(before), storedLedger(object))) this.unscaled.delete(id);
   }
 }
 
-/** Jobs of which nobody could say who had suspended them, and of which a person has taken note: they are that person's. */
-function notedBy(before: WrittenLedger | undefined, after: WrittenLedger | undefined): string[] {
+/**
+ * Returns the jobs with an unknown suspender that the user acknowledged in this write. They now count as suspended by
+ * the user.
+ */
+function acknowledgedJobs(before: WrittenLedger | undefined, after: WrittenLedger | undefined): string[] {
   if (!before || !after || before.accepted === after.accepted) return [];
   const waiting = before.jobs?.waiting.filter(({ snapshots }) => snapshots.length === 0) ?? [];
   return waiting.map(({ id }) => id).filter((id) => !after.jobs?.waiting.some((job) => job.id === id));

@@ -1,26 +1,26 @@
-import type { JetCluster, JetClusterSpec, JetClusterSpecInput } from "../../src/api/jet-cluster.ts";
-import { jetClusterSpec } from "../../src/api/jet-cluster.ts";
-import { annotation } from "../../src/api/names.ts";
-import { readLedger, type WrittenLedger } from "../../src/core/ledger.ts";
-import { underWay, withRecord } from "../../src/core/ledger-record.ts";
-import { plan as realPlan } from "../../src/core/plan/plan.ts";
-import type { Step } from "../../src/core/plan/step.ts";
-import type { KubeClient } from "../../src/kube/client.ts";
-import type { EventRecord } from "../../src/kube/events.ts";
+import type { JetCluster, JetClusterSpec, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/names.ts";
+import { readLedger, type WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { currentOperation, withLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { plan as realPlan } from "../../src/jetcluster/core/plan/plan.ts";
+import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
+import type { KubeClient } from "../../src/kube/client/client.ts";
+import type { EventRecord } from "../../src/kube/events/recorder.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { Counters } from "./counters.ts";
-import { type Faults, fateUnder } from "./faults.ts";
+import { type Faults, randomWriteOutcomes } from "./faults.ts";
 import { ArchiveTruth } from "./invariants/archive-truth.ts";
 import { BackupTruth } from "./invariants/backup-truth.ts";
 import { byOperator, type Invariant } from "./invariants/invariant.ts";
-import { Truth } from "./invariants/truth.ts";
+import { GroundTruth } from "./invariants/truth.ts";
 import { ApiServer, type Commit, type StoredObject } from "./model/api-server.ts";
 import { ArchivePods, isArchivePod } from "./model/archive-pods.ts";
 import { ArchiveProgram } from "./model/archive-program.ts";
 import { ArchiveVolume } from "./model/archive-volume.ts";
 import { Bucket } from "./model/bucket.ts";
-import { takeUpBudgets } from "./model/budgets.ts";
-import { createSimClient, type Fate, type WriteCall } from "./model/client.ts";
+import { runDisruptionController } from "./model/budgets.ts";
+import { createSimClient, type WriteCall, type WriteOutcome } from "./model/client.ts";
 import { CronJobController } from "./model/cron-job-controller.ts";
 import { Engine } from "./model/engine.ts";
 import { createSimJobs } from "./model/engine-jobs.ts";
@@ -31,34 +31,40 @@ import { JobController } from "./model/job-controller.ts";
 import type { Job } from "./model/jobs.ts";
 import { Kubelet } from "./model/kubelet.ts";
 import { Network } from "./model/network.ts";
-import { versionIn } from "./model/other-line.ts";
-import type { ProgramBend } from "./model/program-bend.ts";
+import { podEngineVersion } from "./model/other-line.ts";
+import type { ProgramMutation } from "./model/program-bend.ts";
 import { createRandom, type Random } from "./model/random.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import { Timeline } from "./model/timeline.ts";
 import { bindVolumes } from "./model/volumes.ts";
 import { OperatorProcess, type Planner } from "./operator.ts";
-import { Told } from "./told.ts";
+import { RecordedJobFacts } from "./told.ts";
 
 export const clusterName = "c";
 
 export interface WorldOptions {
   readonly seed: number;
-  /** Virtual time in which a cluster at rest is watched; ten minutes if not given. */
+  /** The virtual time for which a cluster is watched in steady state. The default is ten minutes. */
   readonly restMillis?: number;
   readonly spec: JetClusterSpecInput;
-  /** Which group the engine puts a member in, by its address, as the spec has it. */
+  /** Returns a member's partition group by address. It must match the groups in the spec. */
   readonly groupOf?: (address: string) => unknown;
   readonly faults: Faults;
   readonly invariants: readonly Invariant[];
-  /** A faulty planner, made once for each world, or a faulty way to the API server, that the invariants are to catch. */
+  /**
+   * Mutations that the invariants must detect. `plan` wraps the planner once for each world, and `client` wraps the API
+   * client.
+   */
   readonly plan?: (plan: Planner) => Planner;
   readonly client?: (client: KubeClient) => KubeClient;
-  readonly program?: ProgramBend;
-  /** At each step of the program that saves and restores, and after each write of an operator, in order. */
+  readonly program?: ProgramMutation;
+  /** Called in order at each step of the archive program and after each write of an operator. */
   readonly onMoment?: (world: World, moment: number) => void;
-  /** Fate of the n-th write of any operator (from 0), when not left to the faults. */
-  readonly fateOf?: (index: number) => Fate | undefined;
+  /**
+   * Overrides the outcome of the n-th write, counted from 0 across all operators. If it returns undefined, the faults
+   * decide.
+   */
+  readonly fateOf?: (index: number) => WriteOutcome | undefined;
 }
 
 export interface Violation {
@@ -67,20 +73,20 @@ export interface Violation {
   readonly at: number;
 }
 
-/** Starts where no time zone or leap second is of interest. */
-const beginning = Date.parse("2026-01-01T00:00:00Z");
-/** An operator's look takes so long where a member does not answer. */
-const lookMillis = 15_000;
+/** The start time, chosen so that time zones and leap seconds do not matter. */
+const startTime = Date.parse("2026-01-01T00:00:00Z");
+/** How long the operator's poll takes when a member does not respond. */
+const slowPollMillis = 15_000;
 
-/** One JetCluster with everything around it: models of Kubernetes and of the engine, and the real operator between them. */
+/** One JetCluster and its environment: models of Kubernetes and of the engine, with the real operator between them. */
 export class World {
-  readonly timeline = new Timeline(beginning);
+  readonly timeline = new Timeline(startTime);
   readonly random: Random;
   readonly api: ApiServer;
   readonly network = new Network();
   readonly engine: Engine;
   readonly kubelet: Kubelet;
-  readonly truth: Truth;
+  readonly truth: GroundTruth;
   readonly archivePods: ArchivePods;
   readonly archiveTruth: ArchiveTruth;
   readonly backupTruth = new BackupTruth(this);
@@ -89,61 +95,61 @@ export class World {
   readonly options: WorldOptions;
   readonly operators: OperatorProcess[] = [];
   readonly trace: string[] = [];
-  /** Of all operators, in order. */
+  /** The events of all operators, in order. */
   readonly events: EventRecord[] = [];
   violation: Violation | undefined;
-  /** Faults of calls and caches happen only while this is true. */
+  /** Faults are injected into calls and caches only while this is true. */
   stormy = true;
-  /** Writes of operators so far. */
+  /** The number of writes by operators so far. */
   writes = 0;
-  /** Those until its first act: the cluster was forming. */
+  /** The number of writes before the workload's first action, while the cluster was forming. */
   writesBeforeActs = 0;
-  /** Those until the story had been told. */
+  /** The number of writes until the end of the workload. */
   writesBeforeRest = 0;
-  /** Moments until now, see `onMoment`. */
+  /** The number of moments so far; see `onMoment`. */
   moments = 0;
   lastStep: Step | undefined;
-  /** How long the write that is being committed was stuck on its way, in milliseconds. */
+  /** How long the write that is being committed was delayed, in milliseconds. */
   lateness = 0;
-  /** When a person last did something to pods or the StatefulSet that may cost members. */
+  /** When the user last changed pods or the StatefulSet in a way that may remove members. */
   disturbedAt = Number.NEGATIVE_INFINITY;
-  /** The largest size that a person wrote into the StatefulSet and nobody has corrected. */
+  /** The largest replica count that the user set on the StatefulSet and that has not been corrected yet. */
   scaledByHand = 0;
-  readonly told = new Told();
-  /** When each operator sent its last write of the StatefulSet. */
+  readonly told = new RecordedJobFacts();
+  /** When each operator sent its last write to the StatefulSet. */
   readonly sentAt = new Map<string, number>();
-  /** When the storm last took a member or its node. */
+  /** When a random fault last removed a member or its node. */
   struckAt = Number.NEGATIVE_INFINITY;
-  /** When each operator last looked before it decided. */
+  /** The time of the observation on which each operator based its last decision. */
   readonly #lookedAt = new Map<string, number>();
-  /** The child whose write an operator was refused last, as long as its status has not told of it. */
+  /** By operator, the child whose write was last rejected, until the status reports it. */
   readonly refusedOf = new Map<string, string>();
-  /** Operators whose last status was refused: until they try again they say nothing. */
+  /** Operators whose last status write was rejected. They report nothing until they retry. */
   readonly silenced = new Set<string>();
-  /** A person has said that the jobs' state may go. */
+  /** True if the user has accepted the loss of the jobs' state. */
   lossAccepted = false;
-  /** A person has set the cluster's state and not set it back. */
+  /** True if the user has changed the cluster state and has not changed it back. */
   stateIsPersons = false;
   readonly #asking: RestFaults = {
     latency: () => this.random.between(1, 40),
     unanswered: () => this.#now("members do not answer") && this.random.chance(0.05),
   };
   #names = 0;
-  /** They work on beside the one that has taken their place, until they are ended. */
+  /** Replaced operators, which keep running alongside their successor until they are killed. */
   readonly #replaced = new WeakSet<OperatorProcess>();
-  /** Asked for many times between two writes. */
+  /** Caches the member pods, which are read many times between two writes. */
   #pods: { readonly version: number; readonly all: readonly StoredObject[] } = { version: 0, all: [] };
   readonly #volumes = new Map<string, ArchiveVolume>();
-  readonly #fates: (call: WriteCall) => Fate;
+  readonly #fates: (call: WriteCall) => WriteOutcome;
   readonly #plan: Planner;
 
   constructor(options: WorldOptions) {
     this.options = options;
     this.random = createRandom(options.seed);
-    this.#fates = fateUnder(options.faults, this.random);
+    this.#fates = randomWriteOutcomes(options.faults, this.random);
     this.#plan = options.plan?.(realPlan) ?? realPlan;
     this.api = new ApiServer(this.timeline);
-    const spec = defaulted(options.spec);
+    const spec = withSpecDefaults(options.spec);
     const startupSplit = options.faults.has("start-up splits") ? 0.15 : 0;
     const { groupOf } = options;
     this.engine = new Engine(this.timeline, this.random, this.network, {
@@ -152,17 +158,17 @@ export class World {
     new StatefulSetController(this.api, this.timeline, this.random);
     this.kubelet = new Kubelet(this.api, this.timeline, this.random, this.engine);
     collectGarbage(this.api, this.timeline, this.random);
-    takeUpBudgets(this.api, this.timeline, this.random);
+    runDisruptionController(this.api, this.timeline, this.random);
     bindVolumes(this.api, this.timeline, this.random);
     new JobController(this.api, this.timeline, this.random);
-    // A cluster at rest is one between two backups.
+    // Scheduled backups end with the storm, because a cluster is in steady state only between backups.
     new CronJobController(this.api, this.timeline, () => this.stormy);
     this.archivePods = new ArchivePods(
       this,
       (task, volume) => new ArchiveProgram(task, volume, this.#programParts()),
       (claimUid) => this.volumeOf(claimUid),
     );
-    this.truth = new Truth(this);
+    this.truth = new GroundTruth(this);
     this.archiveTruth = new ArchiveTruth(this);
     this.engine.onJobStart = (job, island) => this.#tell((each) => each.started?.(this, job, island));
     this.api.listen((commit) => this.#committed(commit));
@@ -171,16 +177,16 @@ export class World {
     this.createCluster();
   }
 
-  /** As its story begins; also again, after it was deleted. */
+  /** Creates the JetCluster with the workload's initial spec. This also recreates it after a deletion. */
   createCluster(): void {
     if (this.cluster) return;
-    // Its predecessor's status is gone with it: of what that told nobody can remind anybody.
+    // The status of the previous JetCluster is gone, so the operator cannot know which jobs it listed.
     this.told.jobs.clear();
     this.api.create("person", resources.jetClusters, {
       apiVersion: "jet-operator.io/v1beta1",
       kind: "JetCluster",
       metadata: { name: clusterName },
-      spec: defaulted(this.options.spec) as unknown as Record<string, unknown>,
+      spec: withSpecDefaults(this.options.spec) as unknown as Record<string, unknown>,
     });
   }
 
@@ -193,10 +199,10 @@ export class World {
   }
 
   get ledger(): WrittenLedger | undefined {
-    return ledgerIn(this.statefulSet);
+    return storedLedger(this.statefulSet);
   }
 
-  /** Those of members. */
+  /** The member pods, without archive pods. */
   get pods(): readonly StoredObject[] {
     const { version } = this.api;
     if (this.#pods.version !== version) {
@@ -205,7 +211,7 @@ export class World {
     return this.#pods.all;
   }
 
-  /** What lies on the volume of a claim; another claim of the same name is another volume. */
+  /** Returns the volume behind a PVC. A new PVC with the same name has a different volume. */
   volumeOf(claimUid: string): ArchiveVolume {
     const known = this.#volumes.get(claimUid);
     if (known) return known;
@@ -218,7 +224,7 @@ export class World {
     return {
       engine: this.engine,
       bucket: this.bucket,
-      version: () => versionIn(this.pods[0]),
+      version: () => podEngineVersion(this.pods[0]),
       bend: this.options.program ?? {},
       stepTime: () =>
         this.#now("snapshots take long") ? this.random.between(500, 30_000) : this.random.between(20, 900),
@@ -236,14 +242,14 @@ export class World {
     this.options.onMoment?.(this, moment);
   }
 
-  #tell(ask: (invariant: Invariant) => string | undefined): void {
+  #tell(runHook: (invariant: Invariant) => string | undefined): void {
     for (const invariant of this.options.invariants) {
-      const detail = ask(invariant);
+      const detail = runHook(invariant);
       if (detail !== undefined) this.violated(invariant.id, detail);
     }
   }
 
-  /** A new process; its caches begin with a list. */
+  /** Starts a new operator process, whose caches begin with a list. */
   startOperator(): OperatorProcess {
     const name = `operator-${++this.#names}` as const;
     const lag = () => this.#lag();
@@ -270,17 +276,23 @@ export class World {
     return process;
   }
 
-  /** Another one begins while the one before still works, for so many milliseconds at most: nobody hears from its node. */
-  replaceOperator(mostMillis: number): void {
+  /**
+   * Starts a new operator while the previous one keeps running for at most the given time, as happens when its node is
+   * unreachable.
+   */
+  replaceOperator(maxOverlapMillis: number): void {
     const before = this.operators.filter((operator) => operator.alive);
     this.startOperator();
     for (const old of before) {
       this.#replaced.add(old);
-      this.timeline.after(this.random.between(5_000, mostMillis), () => old.kill());
+      this.timeline.after(this.random.between(5_000, maxOverlapMillis), () => old.kill());
     }
   }
 
-  /** The process is gone; Kubernetes starts another, but where one has taken its place: else they would become ever more. */
+  /**
+   * Kills the process. Kubernetes starts a new one unless a replacement is already running, so that the number of
+   * processes does not keep growing.
+   */
   crashed(process: OperatorProcess): void {
     process.kill();
     this.counters.add("fault: operator ended");
@@ -296,13 +308,13 @@ export class World {
   }
 
   note(what: string): void {
-    this.trace.push(`${((this.timeline.now - beginning) / 1000).toFixed(1)} ${what}`);
+    this.trace.push(`${((this.timeline.now - startTime) / 1000).toFixed(1)} ${what}`);
     if (this.trace.length > 400) this.trace.shift();
   }
 
   violated(invariant: string, detail: string): void {
     if (this.violation) return;
-    this.violation = { invariant, detail, at: this.timeline.now - beginning };
+    this.violation = { invariant, detail, at: this.timeline.now - startTime };
     this.note(`VIOLATED ${invariant}: ${detail}`);
     this.timeline.stopped = true;
   }
@@ -318,23 +330,24 @@ export class World {
     return this.options.client?.(client) ?? client;
   }
 
-  #fate(call: WriteCall): Fate {
-    const fate = this.options.fateOf?.(this.writes) ?? (this.stormy ? this.#fates(call) : "ok");
+  #fate(call: WriteCall): WriteOutcome {
+    const outcome = this.options.fateOf?.(this.writes) ?? (this.stormy ? this.#fates(call) : "ok");
     this.writes += 1;
     if (call.ref.resource === resources.statefulSets) this.sentAt.set(call.author, this.timeline.now);
-    if (fate !== "ok") this.counters.add(`fault: write ${fate}`);
-    if (fate === "refused" && call.ref.resource === resources.jetClusters) this.silenced.add(call.author);
-    if (fate === "refused" && isChild(call)) this.refusedOf.set(call.author, call.ref.name);
-    // What ends the pass makes it forget: it is found again by the next one.
-    else if (fate !== "ok") this.refusedOf.delete(call.author);
-    return fate;
+    if (outcome !== "ok") this.counters.add(`fault: write ${outcome}`);
+    if (outcome === "refused" && call.ref.resource === resources.jetClusters) this.silenced.add(call.author);
+    if (outcome === "refused" && isChildWrite(call)) this.refusedOf.set(call.author, call.ref.name);
+    // A failure that ends the reconcile makes the operator forget the rejection. The next reconcile encounters it
+    // again.
+    else if (outcome !== "ok") this.refusedOf.delete(call.author);
+    return outcome;
   }
 
   #planned(operator: string, observation: Parameters<Planner>[0]): Step {
     this.#lookedAt.set(operator, observation.now);
     const step = this.#plan(observation);
     this.lastStep = step;
-    for (const name of namesOf(step)) this.counters.add(name);
+    for (const name of counterNames(step)) this.counters.add(name);
     return step;
   }
 
@@ -366,30 +379,31 @@ export class World {
       const healthy = status?.conditions?.find((condition) => condition.type === "JobsHealthy");
       if (healthy) this.counters.add(`JobsHealthy ${healthy.reason}`);
     }
-    this.note(told(commit));
+    this.note(describeCommit(commit));
     this.#tell((each) => each.committed?.(this, commit));
     this.archiveTruth.committed(commit);
     this.backupTruth.committed(commit);
-    // What strikes there comes right after the write, not in the middle of it.
+    // A fault at this moment must come right after the write, not in the middle of it.
     if (this.options.onMoment && commit.author.startsWith("operator-")) this.timeline.after(0, () => this.#moment());
   }
 
   /**
-   * A pod that was nobody's when the operator looked, or that is evicted before it could forbid that. The jobs wait for their
-   * start just then: they may hang.
+   * True if a member is terminated at a time that the operator could not foresee: the pod had no member when the
+   * operator polled, or it was evicted before the operator could forbid evictions. Jobs are waiting to start at that
+   * moment and may hang.
    */
   #endsUnforeseen(commit: Commit): boolean {
     if (commit.resource !== resources.pods) return false;
-    const justNow = (at = Number.NEGATIVE_INFINITY) => this.timeline.now - at < lookMillis;
+    const justNow = (at = Number.NEGATIVE_INFINITY) => this.timeline.now - at < slowPollMillis;
     if (commit.author === "eviction") return justNow(this.truth.membersChangedAt);
     const { uid } = commit.object.metadata;
     return byOperator(commit) && justNow(this.engine.members.findLast(({ podUid }) => podUid === uid)?.joinedAt);
   }
 
-  /** An operator's word that a member may leave, on its way when the storm took another one. */
+  /** True if this write lets a member leave and was already decided when a random fault removed another member. */
   #crossed({ author, resource, object }: Commit): boolean {
-    if (resource !== resources.statefulSets || !letsMembersGo(this, ledgerIn(object))) return false;
-    // One that was stuck on its way was decided before its author looked again.
+    if (resource !== resources.statefulSets || !isRemovingMembers(this, storedLedger(object))) return false;
+    // A delayed write was decided before its author's latest observation.
     const decidedAt = Math.min(this.#lookedAt.get(author) ?? this.timeline.now, this.timeline.now - this.lateness);
     return decidedAt < this.struckAt;
   }
@@ -403,60 +417,63 @@ export class World {
 }
 
 /**
- * As the API server fills it in, but for the mode: a story that says none means none. One object for each story, so that
- * what is made from it is made once.
+ * Applies defaults as the API server does, except that the lossless restart mode defaults to Disabled. Returns one
+ * object for each workload, so that values derived from it are computed once.
  */
-function defaulted(spec: JetClusterSpecInput): JetClusterSpec {
-  const whole = wholeSpecs.get(spec) ?? jetClusterSpec.parse({ losslessRestart: { mode: "Disabled" }, ...spec });
-  wholeSpecs.set(spec, whole);
+function withSpecDefaults(spec: JetClusterSpecInput): JetClusterSpec {
+  const whole = defaultedSpecs.get(spec) ?? jetClusterSpec.parse({ losslessRestart: { mode: "Disabled" }, ...spec });
+  defaultedSpecs.set(spec, whole);
   return whole;
 }
 
-const wholeSpecs = new WeakMap<JetClusterSpecInput, JetClusterSpec>();
+const defaultedSpecs = new WeakMap<JetClusterSpecInput, JetClusterSpec>();
 
-/** Not the planner's effects, which it may want no more by then, and not the status itself. */
-function isChild({ verb, subresource, ref }: WriteCall): boolean {
+/**
+ * True for the write of a child object. This excludes the status, and the planner's effects, which may no longer be
+ * needed at the next reconcile.
+ */
+function isChildWrite({ verb, subresource, ref }: WriteCall): boolean {
   return verb === "apply" && subresource === undefined && ref.resource !== resources.persistentVolumeClaims;
 }
 
 /**
- * The ledger on a StatefulSet as the API server has it, read once for each object, with the record of what is under way, by which releases
- * of the operator are judged alike.
+ * Returns the ledger of a stored StatefulSet, parsed once for each object. It includes the record of the current
+ * operation, so that all operator releases are checked in the same way.
  */
-export function ledgerIn(statefulSet: StoredObject | undefined): WrittenLedger | undefined {
+export function storedLedger(statefulSet: StoredObject | undefined): WrittenLedger | undefined {
   if (!statefulSet) return undefined;
-  const known = readings.get(statefulSet);
+  const known = parsedLedgers.get(statefulSet);
   if (known) return known.ledger;
   const reading = readLedger(statefulSet.metadata.annotations?.[annotation.ledger]);
-  const ledger = reading.kind === "ledger" ? withRecord(reading.ledger) : undefined;
-  readings.set(statefulSet, { ledger });
+  const ledger = reading.kind === "ledger" ? withLegacyOperation(reading.ledger) : undefined;
+  parsedLedgers.set(statefulSet, { ledger });
   return ledger;
 }
 
-const leaving: readonly (string | undefined)[] = ["Withdrawing", "Leaving", "Replacing"];
+const memberRemovalSteps: readonly (string | undefined)[] = ["Withdrawing", "Leaving", "Replacing"];
 
-/** The operator has given its word that a member may go, and cannot look again before that member ends. */
-export function letsMembersGo({ truth }: World, ledger: WrittenLedger | undefined): boolean {
+/** True if the operator has allowed a member to leave and cannot poll again before that member terminates. */
+export function isRemovingMembers({ truth }: World, ledger: WrittenLedger | undefined): boolean {
   const { kind, step, to, replicas, jobs } = ledger?.operation ?? {};
-  const onlyJobsGoOn = kind === "Shrink" && jobs !== undefined && to === replicas && truth.settled();
-  return leaving.includes(step) && !onlyJobsGoOn;
+  const onlyResumesJobs = kind === "Shrink" && jobs !== undefined && to === replicas && truth.settled();
+  return memberRemovalSteps.includes(step) && !onlyResumesJobs;
 }
 
-const readings = new WeakMap<StoredObject, { readonly ledger: WrittenLedger | undefined }>();
+const parsedLedgers = new WeakMap<StoredObject, { readonly ledger: WrittenLedger | undefined }>();
 
-function namesOf(step: Step): string[] {
+function counterNames(step: Step): string[] {
   if (step.kind === "wait") return [`wait: ${step.for.check}`];
-  if (step.kind === "blocked") return step.by.map((unmet) => `blocked: ${unmet.check}`);
+  if (step.kind === "blocked") return step.by.map((blocker) => `blocked: ${blocker.check}`);
   if (step.kind === "done") return ["done"];
   const { effect } = step;
   if (!("ledger" in effect)) return [`effect: ${effect.kind}`];
-  const operation = underWay(effect.ledger);
+  const operation = currentOperation(effect.ledger);
   return [`effect: ${effect.kind} ${operation ? `${operation.kind} ${operation.step}` : "at rest"}`];
 }
 
-function told({ author, type, resource, object }: Commit): string {
+function describeCommit({ author, type, resource, object }: Commit): string {
   const { metadata, spec, status } = object;
-  const ledger = ledgerIn(object);
+  const ledger = storedLedger(object);
   const more = [
     spec?.replicas === undefined ? "" : `replicas ${spec.replicas}`,
     ledger
@@ -464,12 +481,12 @@ function told({ author, type, resource, object }: Commit): string {
       : "",
     metadata.deletionTimestamp === undefined ? "" : "deleting",
     resource === resources.pods ? JSON.stringify(status ?? {}) : "",
-    resource === resources.jetClusters ? readyOf(object) : "",
+    resource === resources.jetClusters ? describeReady(object) : "",
   ];
   return `${author} ${type} ${resource.plural}/${metadata.name} ${more.filter((m) => m !== "").join(" ")}`;
 }
 
-function readyOf(object: StoredObject): string {
+function describeReady(object: StoredObject): string {
   const conditions = object.status?.conditions;
   const ready = conditions?.find((c) => c.type === "Ready");
   return ready ? `Ready=${ready.status} ${ready.reason}` : "";

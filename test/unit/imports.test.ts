@@ -10,27 +10,36 @@ const allowed: Record<string, readonly string[]> = {
   "kubectl-jet": ["cli"],
   "kubectl-complete-jet": ["cli"],
   main: ["operator", "config", "http", "observability"],
-  operator: ["controller", "runtime"],
+  operator: ["jetcluster/controller", "runtime"],
   runtime: ["config", "kube", "observability"],
   config: ["api"],
   hazelcast: [],
   api: ["hazelcast"],
-  core: ["api", "hazelcast", "text"],
-  controller: ["api", "config", "core", "kube", "engine", "observability", "runtime"],
+  "jetcluster/core": ["api", "hazelcast"],
+  "jetcluster/metrics": ["api", "observability"],
+  "jetcluster/controller": [
+    "api",
+    "config",
+    "engine",
+    "jetcluster/core",
+    "jetcluster/metrics",
+    "kube",
+    "observability",
+    "runtime",
+  ],
   kube: [],
-  engine: ["hazelcast", "text"],
+  engine: ["hazelcast"],
   archive: ["api", "engine", "hazelcast", "terminal"],
   terminal: [],
-  text: [],
-  cli: ["api", "config", "core", "kube", "observability", "terminal", "text"],
+  cli: ["api", "config", "jetcluster/core", "kube", "observability", "terminal"],
   http: ["observability"],
-  observability: ["api", "kube", "text"],
+  observability: ["kube"],
 };
 
 const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
 
 function partOf(file: string): string {
-  return (file.split("/")[0] ?? "").replace(/\.ts$/, "");
+  return /^(?:jetcluster\/)?[^/.]+/.exec(file)?.[0] ?? "";
 }
 
 function importsOf(file: string): { specifier: string; typeOnly: boolean }[] {
@@ -43,7 +52,18 @@ test("what a cluster's state is kept on is asked for in one file, and all others
   const comparing = files.filter((file) =>
     /\bmode\s*[!=]==\s*"(Disabled|HotRestart|Archive)"/.test(readFileSync(join(source, file), "utf8")),
   );
-  expect(comparing).toEqual(["api/lossless-restart.ts"]);
+  expect(comparing).toEqual(["api/jetcluster/spec/lossless-restart.ts"]);
+});
+
+const pureFiles = files.filter((file) => ["jetcluster/core", "lib"].includes(partOf(file)));
+
+test("every listed part exists", () => {
+  expect([...new Set(files.map(partOf))].sort()).toEqual(Object.keys(allowed).sort());
+});
+
+test("no folder has more than 20 files", () => {
+  const crowded = [...Map.groupBy(files, (file) => dirname(file))].filter(([, inside]) => inside.length > 20);
+  expect(crowded.map(([folder]) => folder)).toEqual([]);
 });
 
 describe("imports", () => {
@@ -57,14 +77,11 @@ describe("imports", () => {
     expect(wrong).toEqual([]);
   });
 
-  test.each(files.filter((file) => ["core", "lib"].includes(partOf(file))))(
-    "%s is pure: no I/O, no clock, no randomness",
-    (file) => {
-      const text = readFileSync(join(source, file), "utf8");
-      const runtime = importsOf(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
-      const pure = ["zod", "yaml", "node:crypto"];
-      expect(runtime.map((i) => i.specifier).filter((s) => !pure.includes(s))).toEqual([]);
-      expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\./);
-    },
-  );
+  test.each(pureFiles)("%s is pure: no I/O, no clock, no randomness", (file) => {
+    const text = readFileSync(join(source, file), "utf8");
+    const runtime = importsOf(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
+    const pure = ["zod", "yaml", "node:crypto"];
+    expect(runtime.map((i) => i.specifier).filter((s) => !pure.includes(s))).toEqual([]);
+    expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\./);
+  });
 });

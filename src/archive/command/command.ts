@@ -1,17 +1,17 @@
 import { basename } from "node:path";
 import { printableName } from "../../terminal/printable.ts";
 import { sizeText } from "../../terminal/size.ts";
-import { ArchiveError } from "../errors.ts";
-import { type FoundGeneration, listGenerations } from "../generations.ts";
-import { type FileResult, verifyGeneration } from "../verify.ts";
-import { volumeOwner } from "../volume.ts";
+import { ArchiveError } from "../format/errors.ts";
+import { type FoundGeneration, listGenerations } from "../volume/generations.ts";
+import { type FileResult, verifyGeneration } from "../volume/verify.ts";
+import { volumeOwner } from "../volume/volume.ts";
 import { type Arguments, parseArguments, UsageError, usage } from "./arguments.ts";
-import { named, newestComplete } from "./choice.ts";
-import { factsOf } from "./facts.ts";
+import { summarizeGeneration } from "./generation-summary.ts";
 import { inventoryLine, volumeInventory } from "./inventory.ts";
 import { jsonText } from "./json.ts";
-import { listText } from "./list.ts";
-import { showText } from "./show.ts";
+import { formatGenerationList } from "./list.ts";
+import { newestComplete, selectGeneration } from "./select-generation.ts";
+import { formatManifest } from "./show.ts";
 
 export interface Output {
   /** Writes the command's result. */
@@ -32,7 +32,7 @@ export async function runCommand(argv: readonly string[], output: Output): Promi
   }
   try {
     const parsed = parseArguments(argv);
-    refuseGenerationDirectory(parsed.directory);
+    rejectGenerationDirectory(parsed.directory);
     return await handlers[parsed.command](parsed, output);
   } catch (error) {
     if (error instanceof UsageError) {
@@ -48,8 +48,8 @@ export async function runCommand(argv: readonly string[], output: Output): Promi
 const handlers: Record<Arguments["command"], (parsed: Arguments, output: Output) => Promise<number>> = {
   list: async ({ directory, json }, { print }) => {
     const [owner, found] = [await volumeOwner(directory), await listGenerations(directory)];
-    const generations = found.map(factsOf);
-    print(json ? jsonText({ owner, generations }) : listText(owner, generations));
+    const generations = found.map(summarizeGeneration);
+    print(json ? jsonText({ owner, generations }) : formatGenerationList(owner, generations));
     return generations.some(({ state }) => state === "unreadable") ? 1 : 0;
   },
   inventory: async ({ directory }, { print }) => {
@@ -58,24 +58,25 @@ const handlers: Record<Arguments["command"], (parsed: Arguments, output: Output)
   },
   show: async ({ directory, generation, json }, { print }) => {
     const found = await listGenerations(directory);
-    const chosen = generation === undefined ? newestComplete(directory, found) : named(directory, found, generation);
+    const chosen =
+      generation === undefined ? newestComplete(directory, found) : selectGeneration(directory, found, generation);
     const { content } = chosen;
     if (content.kind === "unreadable") throw content.error;
     if (content.kind === "interrupted")
       throw new ArchiveError(chosen.directory, "has no manifest: its save did not end");
     const { manifest, digest, verified } = content;
-    print(json ? jsonText({ digest, verified, manifest }) : showText(manifest, digest));
+    print(json ? jsonText({ digest, verified, manifest }) : formatManifest(manifest, digest));
     return 0;
   },
   verify: async ({ directory, generation, json }, { print }) => {
     const found = await listGenerations(directory);
     if (generation === undefined) newestComplete(directory, found);
-    const chosen = generation === undefined ? found : [named(directory, found, generation)];
+    const chosen = generation === undefined ? found : [selectGeneration(directory, found, generation)];
     const verdicts: Verdict[] = [];
     for (const each of chosen) {
-      const verdict = await verdictOn(each);
+      const verdict = await computeVerdict(each);
       verdicts.push(verdict);
-      if (!json) print(verdictText(verdict));
+      if (!json) print(formatVerdict(verdict));
     }
     if (json) print(jsonText({ generations: verdicts }));
     const all = new Set(verdicts.map(({ verdict }) => verdict));
@@ -91,7 +92,7 @@ interface Verdict {
   readonly files: readonly FileResult[];
 }
 
-async function verdictOn(found: FoundGeneration): Promise<Verdict> {
+async function computeVerdict(found: FoundGeneration): Promise<Verdict> {
   const { number, nonce, content } = found;
   if (content.kind === "interrupted") return { number, nonce, verdict: "interrupted", files: [] };
   if (content.kind === "unreadable") {
@@ -102,7 +103,7 @@ async function verdictOn(found: FoundGeneration): Promise<Verdict> {
   return { number, nonce, verdict: damaged ? "damaged" : "good", files };
 }
 
-function verdictText({ number, verdict, problem, files }: Verdict): string {
+function formatVerdict({ number, verdict, problem, files }: Verdict): string {
   const problems = [problem, ...files.map((file) => file.problem)].filter((each) => each !== undefined);
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const entries = files.reduce((sum, file) => sum + file.entries, 0);
@@ -114,7 +115,7 @@ function verdictText({ number, verdict, problem, files }: Verdict): string {
   return `Generation ${number}: ${what}\n${problems.map((each) => `  ${printableName(each)}\n`).join("")}`;
 }
 
-function refuseGenerationDirectory(directory: string): void {
+function rejectGenerationDirectory(directory: string): void {
   const number = /^generation-(\d+)-[0-9a-f]{16}$/.exec(basename(directory))?.[1];
   if (number === undefined) return;
   throw new UsageError(

@@ -1,14 +1,14 @@
-import type { Inventory, InventoryItem } from "../../api/inventory.ts";
-import { type Content, type GenerationName, listGenerations } from "../generations.ts";
-import { backupsOn } from "../volume.ts";
-import { factsOf } from "./facts.ts";
+import type { Inventory, InventoryItem } from "../../api/jetcluster/archive-inventory.ts";
+import { type GenerationContent, type GenerationName, listGenerations } from "../volume/generations.ts";
+import { findBackupDirectories } from "../volume/volume.ts";
+import { summarizeGeneration } from "./generation-summary.ts";
 
-type Found = GenerationName & { readonly content: Content };
+type Found = GenerationName & { readonly content: GenerationContent };
 
 /** The stop archives and the backups on a volume. @throws ArchiveIoError if the volume cannot be read */
 export async function volumeInventory(volume: string): Promise<Inventory> {
-  const inventory = (await listGenerations(volume)).map((found) => itemOf(found, "archive"));
-  for (const directory of await backupsOn(volume)) {
+  const inventory = (await listGenerations(volume)).map((found) => toInventoryItem(found, "archive"));
+  for (const directory of await findBackupDirectories(volume)) {
     inventory.push(...backupInventory(await listGenerations(directory)).inventory);
   }
   return { inventory };
@@ -16,7 +16,7 @@ export async function volumeInventory(volume: string): Promise<Inventory> {
 
 /** The contents of a bucket prefix, or of the backup directory of a volume. */
 export function backupInventory(generations: readonly Found[]): Inventory {
-  return { inventory: generations.map((found) => itemOf(found, "backup")) };
+  return { inventory: generations.map((found) => toInventoryItem(found, "backup")) };
 }
 
 /** The inventory is a single line, so that a reader can find it in a pod's log and cannot mistake a part of it for the whole. */
@@ -25,8 +25,8 @@ export function inventoryLine(inventory: Inventory): string {
 }
 
 /** @param presumedKind the kind to report if there is no manifest */
-function itemOf(found: Found, presumedKind: InventoryItem["kind"]): InventoryItem {
-  const { content: totals, ...facts } = factsOf(found);
+function toInventoryItem(found: Found, presumedKind: InventoryItem["kind"]): InventoryItem {
+  const { content: totals, ...facts } = summarizeGeneration(found);
   if (found.content.kind !== "complete" || !totals) return { kind: presumedKind, ...facts };
   const { digest, manifest } = found.content;
   const { createdAt, engineVersion, jobs, entries, storedBytes } = totals;

@@ -1,10 +1,10 @@
 import { printableName } from "../../terminal/printable.ts";
 import { sizeText } from "../../terminal/size.ts";
 import { table } from "../../terminal/table.ts";
-import type { ArchivedMap, ArchivedStructure, Manifest } from "../manifest.ts";
+import type { ArchivedMap, ArchivedStructure, Manifest } from "../format/manifest.ts";
 
 /** @param digest the digest of the manifest file */
-export function showText(manifest: Manifest, digest: string): string {
+export function formatManifest(manifest: Manifest, digest: string): string {
   const { generation, engine, cluster, createdAt, jobs, maps, structures = [], notArchived, live } = manifest;
   const facts = table([
     ["Generation", `${generation.number}-${generation.nonce}`],

@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
 import { UsageError } from "../command/arguments.ts";
-import type { VolumeOwner } from "../volume.ts";
+import type { VolumeOwner } from "../volume/volume.ts";
 import type { StorageAccess } from "./client.ts";
 import { parseLocation, type StorageLocation } from "./location.ts";
 import type { Retention } from "./retention.ts";
@@ -63,24 +63,31 @@ The exit code is 0 on success, 1 on failure, 2 for invalid arguments, and 143 af
 In a pod the result, or why it failed, is its termination message.
 `;
 
-const text = { type: "string" } as const;
-const yes = { type: "boolean" } as const;
-const shared = {
-  endpoint: text,
-  region: text,
-  "path-style": yes,
-  ca: text,
-  credentials: text,
-  "env-proxy": yes,
-  "spec-field": text,
-  json: yes,
+const stringFlag = { type: "string" } as const;
+const booleanFlag = { type: "boolean" } as const;
+const commonFlags = {
+  endpoint: stringFlag,
+  region: stringFlag,
+  "path-style": booleanFlag,
+  ca: stringFlag,
+  credentials: stringFlag,
+  "env-proxy": booleanFlag,
+  "spec-field": stringFlag,
+  json: booleanFlag,
 };
-const transferred = { ...shared, directory: text, name: text };
-const accepted = {
-  list: shared,
-  inventory: shared,
-  upload: { ...transferred, keep: text, "keep-days": text, noted: text, pinned: text, "bytes-per-second": text },
-  download: { ...transferred, owner: text, "allow-empty": yes },
+const transferFlags = { ...commonFlags, directory: stringFlag, name: stringFlag };
+const flagsByCommand = {
+  list: commonFlags,
+  inventory: commonFlags,
+  upload: {
+    ...transferFlags,
+    keep: stringFlag,
+    "keep-days": stringFlag,
+    noted: stringFlag,
+    pinned: stringFlag,
+    "bytes-per-second": stringFlag,
+  },
+  download: { ...transferFlags, owner: stringFlag, "allow-empty": booleanFlag },
 };
 
 /** @throws UsageError that names the given value and the accepted values */
@@ -88,35 +95,44 @@ export function parseStorageTask([command = "", ...argv]: readonly string[]): St
   if (command !== "list" && command !== "inventory" && command !== "upload" && command !== "download") {
     throw new UsageError(`command "${command}": inventory, list, upload and download are accepted for object storage`);
   }
-  const { values, positionals } = parsed(argv, accepted[command]);
+  const { values, positionals } = parseFlags(argv, flagsByCommand[command]);
   const given = (name: string) => (typeof values[name] === "string" ? values[name] : undefined);
   const [location, ...more] = positionals;
   if (more.length > 0) throw new UsageError(`argument "${more[0]}": one too many`);
   const common = {
-    location: locationOf(location),
-    access: { ...accessOf(given), pathStyle: values["path-style"] === true, envProxy: values["env-proxy"] === true },
+    location: parseLocationArgument(location),
+    access: {
+      ...parseAccessFlags(given),
+      pathStyle: values["path-style"] === true,
+      envProxy: values["env-proxy"] === true,
+    },
     specField: given("spec-field"),
     json: values["json"] === true,
   };
   if (command === "list" || command === "inventory") return { does: command, ...common };
   const directory = given("directory");
   if (!directory) throw new UsageError(`${command}: the volume's directory is missing (--directory)`);
-  const transfer = { ...common, directory, name: nameOf(given("name")) };
+  const transfer = { ...common, directory, name: parseNameFlag(given("name")) };
   if (command === "download") {
-    return { does: command, ...transfer, owner: ownerOf(given("owner")), allowEmpty: values["allow-empty"] === true };
+    return {
+      does: command,
+      ...transfer,
+      owner: parseOwnerFlag(given("owner")),
+      allowEmpty: values["allow-empty"] === true,
+    };
   }
-  const [keep, days] = [countOf("keep", given("keep")), countOf("keep-days", given("keep-days"))];
-  const [noted, pinned] = [nonceOf("noted", given("noted")), nonceOf("pinned", given("pinned"))];
+  const [keep, days] = [parseCountFlag("keep", given("keep")), parseCountFlag("keep-days", given("keep-days"))];
+  const [noted, pinned] = [parseNonceFlag("noted", given("noted")), parseNonceFlag("pinned", given("pinned"))];
   const retention = {
     ...(keep !== undefined && { keep }),
     ...(days !== undefined && { days }),
     ...(noted !== undefined && { noted }),
     ...(pinned !== undefined && { pinned }),
   };
-  return { does: command, ...transfer, retention, bytesPerSecond: rateOf(given("bytes-per-second")) };
+  return { does: command, ...transfer, retention, bytesPerSecond: parseRateFlag(given("bytes-per-second")) };
 }
 
-function parsed(argv: readonly string[], options: NonNullable<Parameters<typeof parseArgs>[0]>["options"]) {
+function parseFlags(argv: readonly string[], options: NonNullable<Parameters<typeof parseArgs>[0]>["options"]) {
   try {
     return parseArgs({ args: [...argv], options: options ?? {}, allowPositionals: true });
   } catch (error) {
@@ -124,13 +140,13 @@ function parsed(argv: readonly string[], options: NonNullable<Parameters<typeof 
   }
 }
 
-function locationOf(given = ""): StorageLocation {
+function parseLocationArgument(given = ""): StorageLocation {
   const location = parseLocation(given);
   if (!location) throw new UsageError(`location "${given}": s3://bucket/prefix is accepted`);
   return location;
 }
 
-function accessOf(given: (name: string) => string | undefined): StorageAccess {
+function parseAccessFlags(given: (name: string) => string | undefined): StorageAccess {
   const [endpoint, region] = [given("endpoint"), given("region")];
   const [authorities, credentials] = [given("ca"), given("credentials")];
   if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) {
@@ -144,14 +160,14 @@ function accessOf(given: (name: string) => string | undefined): StorageAccess {
   };
 }
 
-function nameOf(given: string | undefined): string | undefined {
+function parseNameFlag(given: string | undefined): string | undefined {
   if (given === undefined) return undefined;
   const [, name] = /^(?:generation-)?([1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given) ?? [];
   if (name !== undefined) return name;
   throw new UsageError(`--name "${given}": a number as \`archive list\` shows it, or a directory's name, is accepted`);
 }
 
-function nonceOf(flag: string, given: string | undefined): string | undefined {
+function parseNonceFlag(flag: string, given: string | undefined): string | undefined {
   if (given === undefined || /^[0-9a-f]{16}$/.test(given)) return given;
   throw new UsageError(
     `--${flag} "${given}": the 16 hexadecimal digits at the end of a generation's name are accepted`,
@@ -159,18 +175,18 @@ function nonceOf(flag: string, given: string | undefined): string | undefined {
 }
 
 /** Enforces a minimum rate, because one 8 MiB part would take minutes at a lower one. */
-function rateOf(given: string | undefined): number | undefined {
+function parseRateFlag(given: string | undefined): number | undefined {
   if (given === undefined || /^[1-9]\d{5,8}$/.test(given)) return given === undefined ? undefined : Number(given);
   throw new UsageError(`--bytes-per-second "${given}": 100000 to 999999999 is accepted`);
 }
 
-function countOf(name: string, given: string | undefined): number | undefined {
+function parseCountFlag(name: string, given: string | undefined): number | undefined {
   if (given === undefined) return undefined;
   if (/^[1-9]\d{0,4}$/.test(given)) return Number(given);
   throw new UsageError(`--${name} "${given}": 1 to 99999 is accepted`);
 }
 
-function ownerOf(given: string | undefined): VolumeOwner | undefined {
+function parseOwnerFlag(given: string | undefined): VolumeOwner | undefined {
   if (given === undefined) return undefined;
   const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(given) ?? [];
   if (namespace !== undefined && name !== undefined) return { namespace, name };

@@ -17,8 +17,8 @@ import {
   type S3Client,
   UploadPartCommand,
 } from "@aws-sdk/client-s3";
-import type { Pace } from "../pace.ts";
-import { usualSilenceMillis } from "./patience.ts";
+import type { Throttle } from "../save/throttle.ts";
+import { defaultIdleTimeoutMillis } from "./retry-policy.ts";
 import { StorageError, storageError } from "./storage-error.ts";
 
 export interface StoredObject {
@@ -37,10 +37,10 @@ export interface UnfinishedUpload {
 }
 
 /** A download fails after this many consecutive connection losses without any new bytes. */
-const mostLosses = 5;
-const lossPauseMillis = 500;
+const maxConnectionLosses = 5;
+const reconnectDelayMillis = 500;
 /** The timeout for aborting a multipart upload after a failure or a signal. */
-const abortMillis = 5_000;
+const abortTimeoutMillis = 5_000;
 
 /**
  * Wraps all S3 operations. The SDK retries transient failures. Errors that remain name the object's key and never
@@ -49,11 +49,11 @@ const abortMillis = 5_000;
 export class Bucket {
   readonly name: string;
   readonly #client: S3Client;
-  readonly #pace: Pace | undefined;
+  readonly #pace: Throttle | undefined;
   readonly #silenceMillis: number;
 
   /** @param pace limits the upload rate */
-  constructor(name: string, client: S3Client, pace?: Pace, silenceMillis = usualSilenceMillis) {
+  constructor(name: string, client: S3Client, pace?: Throttle, silenceMillis = defaultIdleTimeoutMillis) {
     this.name = name;
     this.#client = client;
     this.#pace = pace;
@@ -71,9 +71,9 @@ export class Bucket {
   async *objects(prefix: string, signal: AbortSignal): AsyncGenerator<StoredObject, void, void> {
     let token: string | undefined;
     do {
-      const wanted = { Bucket: this.name, Prefix: prefix, ...(token !== undefined && { ContinuationToken: token }) };
+      const input = { Bucket: this.name, Prefix: prefix, ...(token !== undefined && { ContinuationToken: token }) };
       const page = await this.#ask(prefix, signal, (options) =>
-        this.#client.send(new ListObjectsV2Command(wanted), options),
+        this.#client.send(new ListObjectsV2Command(input), options),
       );
       requireListing(page, this.placeOf(prefix));
       for (const { Key: key = "", Size: bytes = 0, LastModified: changedAt = new Date(0) } of page.Contents ?? []) {
@@ -90,9 +90,9 @@ export class Bucket {
   async *unfinishedUploads(prefix: string, signal: AbortSignal): AsyncGenerator<UnfinishedUpload, void, void> {
     let after: Pick<ListMultipartUploadsCommandInput, "KeyMarker" | "UploadIdMarker"> | undefined = {};
     while (after) {
-      const wanted: ListMultipartUploadsCommandInput = { Bucket: this.name, Prefix: prefix, ...after };
+      const input: ListMultipartUploadsCommandInput = { Bucket: this.name, Prefix: prefix, ...after };
       const page: ListMultipartUploadsCommandOutput = await this.#ask(prefix, signal, (options) =>
-        this.#client.send(new ListMultipartUploadsCommand(wanted), options),
+        this.#client.send(new ListMultipartUploadsCommand(input), options),
       );
       for (const { Key: key = "", UploadId: id = "", Initiated: begunAt = new Date(0) } of page.Uploads ?? []) {
         yield { key, id, begunAt };
@@ -133,7 +133,7 @@ export class Bucket {
       await this.#complete(key, id, done, signal);
     } catch (error) {
       // If this abort fails, a later upload cleans up the parts.
-      await this.abort({ key, id }, AbortSignal.timeout(abortMillis)).catch(() => {});
+      await this.abort({ key, id }, AbortSignal.timeout(abortTimeoutMillis)).catch(() => {});
       throw error;
     }
   }
@@ -156,13 +156,13 @@ export class Bucket {
     let whole: { readonly bytes: number; readonly tag: string | undefined } | undefined;
     while (!whole || received < whole.bytes) {
       const rest = received === 0 ? {} : { Range: `bytes=${received}-`, ...(whole?.tag && { IfMatch: whole.tag }) };
-      const wanted = { Bucket: this.name, Key: key, ...rest };
-      const answer = await this.#ask(key, signal, (options) =>
-        this.#client.send(new GetObjectCommand(wanted), options),
+      const input = { Bucket: this.name, Key: key, ...rest };
+      const response = await this.#ask(key, signal, (options) =>
+        this.#client.send(new GetObjectCommand(input), options),
       );
-      whole ??= { bytes: answer.ContentLength ?? 0, tag: answer.ETag };
+      whole ??= { bytes: response.ContentLength ?? 0, tag: response.ETag };
       try {
-        for await (const bytes of untilSilent(answer.Body as Readable, this.#silenceMillis)) {
+        for await (const bytes of withIdleTimeout(response.Body as Readable, this.#silenceMillis)) {
           received += bytes.length;
           losses = 0;
           yield bytes;
@@ -171,8 +171,8 @@ export class Bucket {
       } catch (error) {
         signal.throwIfAborted();
         losses += 1;
-        if (losses === mostLosses) throw await this.#errorOf(key, error);
-        await pause(lossPauseMillis * losses, undefined, { signal });
+        if (losses === maxConnectionLosses) throw await this.#errorOf(key, error);
+        await pause(reconnectDelayMillis * losses, undefined, { signal });
       }
     }
   }
@@ -250,14 +250,14 @@ function requireListing({ Name, KeyCount, IsTruncated, Contents }: ListObjectsV2
  * Yields a response body and fails if it is idle for too long. The SDK's own timeout does not cover the body of a
  * response that started promptly.
  */
-async function* untilSilent(body: Readable, millis: number): AsyncGenerator<Buffer, void, void> {
-  const silence = setTimeout(() => body.destroy(new Error(`nothing came for ${millis / 1_000} s`)), millis);
+async function* withIdleTimeout(body: Readable, millis: number): AsyncGenerator<Buffer, void, void> {
+  const idleTimer = setTimeout(() => body.destroy(new Error(`nothing came for ${millis / 1_000} s`)), millis);
   try {
     for await (const bytes of body) {
       yield bytes;
-      silence.refresh();
+      idleTimer.refresh();
     }
   } finally {
-    clearTimeout(silence);
+    clearTimeout(idleTimer);
   }
 }

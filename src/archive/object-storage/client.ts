@@ -3,9 +3,9 @@ import { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
 import { join } from "node:path";
 import { S3Client } from "@aws-sdk/client-s3";
-import { ioError } from "../errors.ts";
-import { type Patience, retriesOf, usualPatience, usualSilenceMillis } from "./patience.ts";
+import { ioError } from "../format/errors.ts";
 import { proxyVariables } from "./proxy.ts";
+import { createRetryStrategy, defaultIdleTimeoutMillis, defaultRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 
 export interface StorageAccess {
   /** Defaults to the Amazon S3 endpoint for the region. */
@@ -23,7 +23,7 @@ export interface StorageAccess {
   readonly credentials?: string;
   /** Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those variables into every pod. */
   readonly envProxy?: boolean;
-  readonly patience?: Patience;
+  readonly patience?: RetryPolicy;
 }
 
 const connectionTimeout = 10_000;
@@ -31,7 +31,7 @@ const connectionTimeout = 10_000;
  * The SDK refreshes credentials five minutes before they expire, so this lifetime makes it reread them for every
  * request. That is needed because the old credentials of a rotated Secret may be revoked.
  */
-const credentialsMillis = 60_000;
+const credentialsLifetimeMillis = 60_000;
 
 /**
  * Creates the S3 client. Backups must work with common stores and bucket settings without tuning. The client therefore
@@ -40,16 +40,16 @@ const credentialsMillis = 60_000;
  * @throws ArchiveError if the CA file cannot be read, UsageError for an invalid proxy URL
  */
 export async function openClient(access: StorageAccess): Promise<S3Client> {
-  const { endpoint, pathStyle = false, credentials: directory, patience = usualPatience } = access;
+  const { endpoint, pathStyle = false, credentials: directory, patience = defaultRetryPolicy } = access;
   // Every signature names a region, even for stores that have none.
   const region = { current: access.region ?? (process.env["AWS_REGION"] || "us-east-1") };
   const client = new S3Client({
     ...(endpoint !== undefined && { endpoint }),
-    ...(directory !== undefined && { credentials: () => credentialsIn(directory) }),
+    ...(directory !== undefined && { credentials: () => readCredentials(directory) }),
     region: async () => region.current,
     forcePathStyle: pathStyle,
     maxAttempts: patience.attempts,
-    retryStrategy: retriesOf(patience),
+    retryStrategy: createRetryStrategy(patience),
     // Many stores reject the SDK's x-amz-checksum headers. `Bucket` sends Content-MD5 instead.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",
@@ -57,8 +57,8 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
     expectContinueHeader: false,
     requestHandler: {
       connectionTimeout,
-      socketTimeout: patience.silenceMillis ?? usualSilenceMillis,
-      ...(await agentsFor(access)),
+      socketTimeout: patience.silenceMillis ?? defaultIdleTimeoutMillis,
+      ...(await createAgents(access)),
     },
   });
   if (access.region === undefined) followBucketRegion(client, region);
@@ -66,9 +66,9 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
 }
 
 /** These must be instances. Given plain options, the SDK sends some requests on a new agent without our CA and proxy. */
-async function agentsFor({ authorities, envProxy }: StorageAccess) {
+async function createAgents({ authorities, envProxy }: StorageAccess) {
   const options = { keepAlive: true, ...(envProxy && { proxyEnv: proxyVariables(process.env) }) };
-  const ca = authorities === undefined ? undefined : await textOf(authorities);
+  const ca = authorities === undefined ? undefined : await readTrimmedFile(authorities);
   return {
     httpAgent: new HttpAgent(options),
     httpsAgent: new HttpsAgent({ ...options, ...(ca !== undefined && { ca }) }),
@@ -100,20 +100,20 @@ function followBucketRegion(client: S3Client, region: { current: string }): void
   );
 }
 
-async function credentialsIn(directory: string) {
-  const read = (name: string) => textOf(join(directory, name));
+async function readCredentials(directory: string) {
+  const read = (name: string) => readTrimmedFile(join(directory, name));
   for (;;) {
     const accessKeyId = await read("AWS_ACCESS_KEY_ID");
     const secretAccessKey = await read("AWS_SECRET_ACCESS_KEY");
     const sessionToken = await read("AWS_SESSION_TOKEN").catch(() => undefined);
     // The kubelet replaces all files at once, which may be between two of these reads.
     if (accessKeyId !== (await read("AWS_ACCESS_KEY_ID"))) continue;
-    const expiration = new Date(Date.now() + credentialsMillis);
+    const expiration = new Date(Date.now() + credentialsLifetimeMillis);
     return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }), expiration };
   }
 }
 
-async function textOf(file: string): Promise<string> {
+async function readTrimmedFile(file: string): Promise<string> {
   try {
     return (await readFile(file, "utf8")).trim();
   } catch (error) {

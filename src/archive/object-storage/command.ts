@@ -1,33 +1,33 @@
 import { printableName } from "../../terminal/printable.ts";
 import { sizeText } from "../../terminal/size.ts";
 import { UsageError } from "../command/arguments.ts";
-import { named, newestComplete } from "../command/choice.ts";
 import type { Output } from "../command/command.ts";
-import { factsOf } from "../command/facts.ts";
+import { summarizeGeneration } from "../command/generation-summary.ts";
 import { backupInventory, inventoryLine } from "../command/inventory.ts";
 import { jsonText } from "../command/json.ts";
-import { listText } from "../command/list.ts";
-import { ArchiveError } from "../errors.ts";
-import { generationDirectory, listGenerations } from "../generations.ts";
-import type { ArchiveName } from "../keep-generation.ts";
-import type { Manifest } from "../manifest.ts";
-import { paceOf } from "../pace.ts";
-import { claimDirectory, identityName, volumeOwner } from "../volume.ts";
-import { lastWordsOf, speak } from "../work/last-words.ts";
-import { resultOf, type Saved } from "../work/result.ts";
+import { formatGenerationList } from "../command/list.ts";
+import { newestComplete, selectGeneration } from "../command/select-generation.ts";
+import { ArchiveError } from "../format/errors.ts";
+import type { Manifest } from "../format/manifest.ts";
+import { type ArchiveJobResult, buildJobResult } from "../job/result.ts";
+import { formatTerminationMessage, writeTerminationMessage } from "../job/termination-message.ts";
+import { createThrottle } from "../save/throttle.ts";
+import type { ArchiveName } from "../volume/generation-lifecycle.ts";
+import { generationDirectory, listGenerations } from "../volume/generations.ts";
+import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
 import { Bucket } from "./bucket.ts";
 import { openClient } from "./client.ts";
 import { download } from "./download.ts";
 import { withFieldNames } from "./field-names.ts";
 import { listStored, type Storage, storageOwner } from "./stored-generations.ts";
-import { problemIn, removeSuperseded, upload } from "./upload.ts";
+import { removeSuperseded, tryCleanup, upload } from "./upload.ts";
 
 /**
  * The result of a transfer. It extends the result of a save, so that the Job's creator can parse both in the same way.
  * A restore needs the generation, nonce and digest.
  */
-interface Transferred extends Saved {
+interface TransferResult extends ArchiveJobResult {
   /** `s3://bucket/prefix/generation-<number>-<nonce>` */
   readonly location: string;
   /** The number of older generations that were removed from the bucket. */
@@ -39,7 +39,7 @@ interface Transferred extends Saved {
   readonly notRemoved?: string;
 }
 
-/** The result of a download from an empty prefix. `reportsNoBackup` in src/core/evidence/archive.ts parses it. */
+/** The result of a download from an empty prefix. `reportsNoBackup` in src/jetcluster/core/model/archive/archive.ts parses it. */
 interface NoBackup {
   readonly noBackup: true;
   readonly location: string;
@@ -62,8 +62,8 @@ export interface StorageOptions {
  */
 export async function runStorageCommand(argv: readonly string[], options: StorageOptions): Promise<number> {
   const { output, signal, lastWords } = options;
-  const say = async (text: string) => {
-    if (lastWords !== undefined) await speak(lastWords, text, output);
+  const reportTermination = async (text: string) => {
+    if (lastWords !== undefined) await writeTerminationMessage(lastWords, text, output);
   };
   if (argv.includes("--help")) {
     output.print(storageUsage);
@@ -72,29 +72,32 @@ export async function runStorageCommand(argv: readonly string[], options: Storag
   let task: StorageTask | undefined;
   try {
     task = parseStorageTask(argv);
-    const result = await perform(task, output, signal);
-    if (result) await say(JSON.stringify(result));
+    const result = await runStorageTask(task, output, signal);
+    if (result) await reportTermination(JSON.stringify(result));
     return 0;
   } catch (error) {
     const isUsage = error instanceof UsageError;
-    const problem = task?.specField ? withFieldNames(lastWordsOf(error), task.specField) : lastWordsOf(error);
+    const problem = task?.specField
+      ? withFieldNames(formatTerminationMessage(error), task.specField)
+      : formatTerminationMessage(error);
     output.complain(isUsage ? `${problem}\n\n${storageUsage}` : `${problem}\n`);
-    await say(problem);
+    await reportTermination(problem);
     if (signal.aborted) return interruptedExitCode;
     return isUsage ? 2 : 1;
   }
 }
 
 /** @returns undefined for a list or an inventory. */
-async function perform(
+async function runStorageTask(
   task: StorageTask,
   output: Output,
   signal: AbortSignal,
-): Promise<Transferred | NoBackup | undefined> {
+): Promise<TransferResult | NoBackup | undefined> {
   const { location, json } = task;
   const client = await openClient(task.access);
   try {
-    const pace = task.does === "upload" && task.bytesPerSecond !== undefined ? paceOf(task.bytesPerSecond) : undefined;
+    const pace =
+      task.does === "upload" && task.bytesPerSecond !== undefined ? createThrottle(task.bytesPerSecond) : undefined;
     const storage = { bucket: new Bucket(location.bucket, client, pace), prefix: location.prefix };
     if (task.does === "list") {
       await list(storage, json, output, signal);
@@ -107,7 +110,7 @@ async function perform(
     const result = await (task.does === "upload"
       ? uploadFrom(storage, task, signal)
       : downloadTo(storage, task, signal));
-    output.print(json ? jsonText(result) : textOf(task.does, result));
+    output.print(json ? jsonText(result) : formatTransferResult(task.does, result));
     return result;
   } finally {
     client.destroy();
@@ -116,39 +119,41 @@ async function perform(
 
 async function list(storage: Storage, json: boolean, { print }: Output, signal: AbortSignal): Promise<void> {
   const owner = await storageOwner(storage, signal);
-  const generations = (await listStored(storage, signal)).map(factsOf);
-  print(json ? jsonText({ owner, generations }) : listText(owner, generations));
+  const generations = (await listStored(storage, signal)).map(summarizeGeneration);
+  print(json ? jsonText({ owner, generations }) : formatGenerationList(owner, generations));
 }
 
 async function uploadFrom(storage: Storage, task: StorageTask & { does: "upload" }, signal: AbortSignal) {
-  const began = performance.now();
+  const startedAt = performance.now();
   const { directory, name, retention } = task;
   const owner = await volumeOwner(directory);
-  if (!owner) throw new ArchiveError(directory, `has no ${identityName}: nothing was ever archived here`);
+  if (!owner) throw new ArchiveError(directory, `has no ${ownerFileName}: nothing was ever archived here`);
   const found = await listGenerations(directory);
   const newest = found.find(({ content }) => content.kind === "complete" && content.verified);
   const chosen =
-    name === undefined ? (newest ?? newestComplete(directory, found)) : named(directory, found, name, "--name");
+    name === undefined
+      ? (newest ?? newestComplete(directory, found))
+      : selectGeneration(directory, found, name, "--name");
   const { notAborted, ...uploaded } = await upload(storage, owner, chosen, signal);
   let removed = 0;
-  const notRemoved = await problemIn(async () => {
+  const notRemoved = await tryCleanup(async () => {
     removed = (await removeSuperseded(storage, retention, signal, chosen.nonce)).length;
   });
   const problem = notRemoved ?? notAborted;
-  return { ...transferred(storage, uploaded, began), removed, ...(problem && { notRemoved: problem.message }) };
+  return { ...transferResult(storage, uploaded, startedAt), removed, ...(problem && { notRemoved: problem.message }) };
 }
 
 async function downloadTo(storage: Storage, task: StorageTask & { does: "download" }, signal: AbortSignal) {
-  const began = performance.now();
+  const startedAt = performance.now();
   const { directory, name } = task;
   const place = storage.bucket.placeOf(storage.prefix);
   const found = await listStored(storage, signal);
   if (task.allowEmpty && name === undefined && found.length === 0) return confirmEmpty(storage, signal);
-  const chosen = name === undefined ? newestComplete(place, found) : named(place, found, name, "--name");
+  const chosen = name === undefined ? newestComplete(place, found) : selectGeneration(place, found, name, "--name");
   const owner = task.owner ?? (await storageOwner(storage, signal));
-  if (!owner) throw new ArchiveError(place, `has no ${identityName}: name the volume's JetCluster (--owner)`);
+  if (!owner) throw new ArchiveError(place, `has no ${ownerFileName}: name the volume's JetCluster (--owner)`);
   await claimDirectory(directory, owner);
-  return transferred(storage, await download(storage, chosen, directory, signal), began);
+  return transferResult(storage, await download(storage, chosen, directory, signal), startedAt);
 }
 
 /**
@@ -167,17 +172,17 @@ async function confirmEmpty({ bucket, prefix }: Storage, signal: AbortSignal): P
   return { noBackup: true, location };
 }
 
-function transferred(
+function transferResult(
   storage: Storage,
   { digest, manifest }: Pick<ArchiveName, "digest"> & { readonly manifest: Manifest },
-  began: number,
-): Transferred {
+  startedAt: number,
+): TransferResult {
   const name = { ...manifest.generation, digest };
   const location = storage.bucket.placeOf(`${storage.prefix}${generationDirectory(name)}`);
-  return { ...resultOf({ ...name, manifest }, began), location };
+  return { ...buildJobResult({ ...name, manifest }, startedAt), location };
 }
 
-function textOf(does: "upload" | "download", result: Transferred | NoBackup): string {
+function formatTransferResult(does: "upload" | "download", result: TransferResult | NoBackup): string {
   if ("noBackup" in result) return `There is no backup in ${result.location} yet.\n`;
   const { generation, entries, storedBytes, location, removed = 0, notRemoved } = result;
   const what = `Generation ${generation}: ${entries} entries, ${sizeText(storedBytes)}`;

@@ -1,21 +1,21 @@
 import { join } from "node:path";
-import { ArchiveError } from "../errors.ts";
+import { inParallel } from "../async/parallel.ts";
+import { ArchiveError } from "../format/errors.ts";
+import { archivedCollections } from "../format/manifest.ts";
 import {
+  createNamedGeneration,
   type FoundGeneration,
   type Generation,
   listGenerations,
-  makeGeneration,
   markVerified,
   type ReadManifest,
   removeGeneration,
   writeManifest,
-} from "../generations.ts";
-import { archivedIn } from "../manifest.ts";
-import { inParallel } from "../parallel.ts";
-import { requireVerified, verifyGeneration } from "../verify.ts";
-import { getFile } from "./get-file.ts";
-import { keyOf, manifestText, type Storage, type StoredGeneration } from "./stored-generations.ts";
-import { filesAtOnce } from "./upload.ts";
+} from "../volume/generations.ts";
+import { requireVerified, verifyGeneration } from "../volume/verify.ts";
+import { downloadFile } from "./download-file.ts";
+import { downloadManifestText, objectKey, type Storage, type StoredGeneration } from "./stored-generations.ts";
+import { concurrentTransfers } from "./upload.ts";
 
 /**
  * Downloads a generation to a volume under its original number and nonce, and verifies it there. An existing copy is
@@ -29,17 +29,17 @@ export async function download(
   signal: AbortSignal,
 ): Promise<ReadManifest> {
   const { content } = stored;
-  const place = storage.bucket.placeOf(keyOf(storage, stored, ""));
+  const place = storage.bucket.placeOf(objectKey(storage, stored, ""));
   if (content.kind === "unreadable") throw content.error;
   if (content.kind === "interrupted") throw new ArchiveError(place, "has no manifest: its upload did not end");
   const { manifest, digest } = content;
-  const there = (await listGenerations(volume)).find(({ nonce }) => nonce === stored.nonce);
-  if (there && (await isIntact(there, content, signal))) return content;
-  if (there) await removeGeneration(there);
-  const generation = await makeGeneration(volume, stored);
+  const existing = (await listGenerations(volume)).find(({ nonce }) => nonce === stored.nonce);
+  if (existing && (await isIntact(existing, content, signal))) return content;
+  if (existing) await removeGeneration(existing);
+  const generation = await createNamedGeneration(volume, stored);
   try {
-    await getFiles(storage, generation, content, signal);
-    const written = await writeManifest(generation, await manifestText(storage, stored, signal));
+    await downloadFiles(storage, generation, content, signal);
+    const written = await writeManifest(generation, await downloadManifestText(storage, stored, signal));
     if (written !== digest) throw new ArchiveError(place, "its manifest changed during the download");
     // Comparing digests is enough, because all blocks were decompressed and checked when the archive was saved.
     await requireVerified(generation, manifest, { signal, wasVerified: true });
@@ -58,11 +58,11 @@ async function isIntact(copy: FoundGeneration, { manifest, digest }: ReadManifes
   return files.every(({ problem }) => problem === undefined);
 }
 
-function getFiles(storage: Storage, generation: Generation, { manifest }: ReadManifest, signal: AbortSignal) {
-  const files = archivedIn(manifest).flatMap((each) => each.files);
+function downloadFiles(storage: Storage, generation: Generation, { manifest }: ReadManifest, signal: AbortSignal) {
+  const files = archivedCollections(manifest).flatMap((each) => each.files);
   const tasks = files.map(({ path, storedBytes }) => (stop: AbortSignal) => {
-    const key = keyOf(storage, generation, path);
-    return getFile(storage.bucket, key, join(generation.directory, path), storedBytes, stop);
+    const key = objectKey(storage, generation, path);
+    return downloadFile(storage.bucket, key, join(generation.directory, path), storedBytes, stop);
   });
-  return inParallel(tasks, filesAtOnce, signal);
+  return inParallel(tasks, concurrentTransfers, signal);
 }

@@ -16,7 +16,7 @@ export interface Retention {
 
 const dayMillis = 24 * 60 * 60 * 1_000;
 /** An unfinished upload counts as abandoned after this time. A more recent one may still be in progress. */
-export const abandonedMillis = dayMillis;
+export const abandonedAfterMillis = dayMillis;
 
 /**
  * Returns the generations to remove, all of which are older than every retained one. Only complete generations count
@@ -30,31 +30,31 @@ export const abandonedMillis = dayMillis;
  * @param uploaded the nonce of the generation that was just uploaded. It is always kept, because the clock that dated
  * the others may be ahead.
  */
-export function superseded(
+export function supersededGenerations(
   all: readonly StoredGeneration[],
   { keep, days, noted, pinned }: Retention,
   now: number,
   uploaded?: string,
 ): StoredGeneration[] {
-  const own = uidOf(all.find(({ nonce }) => nonce === uploaded));
-  const generations = all.filter((each) => own === undefined || (uidOf(each) ?? own) === own);
+  const currentUid = clusterUid(all.find(({ nonce }) => nonce === uploaded));
+  const generations = all.filter((each) => currentUid === undefined || (clusterUid(each) ?? currentUid) === currentUid);
   const isBounded = keep !== undefined || days !== undefined;
-  const ageOf = ({ madeAt }: StoredGeneration) => now - madeAt.getTime();
-  const stays = (generation: StoredGeneration, index: number) =>
-    index === 0 || (index < (keep ?? Infinity) && ageOf(generation) <= (days ?? Infinity) * dayMillis);
+  const ageMillis = ({ madeAt }: StoredGeneration) => now - madeAt.getTime();
+  const isRetained = (generation: StoredGeneration, index: number) =>
+    index === 0 || (index < (keep ?? Infinity) && ageMillis(generation) <= (days ?? Infinity) * dayMillis);
   const oldest = generations
     .filter(({ content }) => content.kind === "complete")
-    .filter(stays)
+    .filter(isRetained)
     .at(-1);
   if (!oldest) return [];
-  const goes = (generation: StoredGeneration) =>
-    generation.content.kind === "interrupted" ? ageOf(generation) > abandonedMillis : isBounded;
+  const isRemovable = (generation: StoredGeneration) =>
+    generation.content.kind === "interrupted" ? ageMillis(generation) > abandonedAfterMillis : isBounded;
   return generations
     .slice(generations.indexOf(oldest) + 1)
     .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && nonce !== pinned)
-    .filter(goes);
+    .filter(isRemovable);
 }
 
-function uidOf(generation: StoredGeneration | undefined): string | undefined {
+function clusterUid(generation: StoredGeneration | undefined): string | undefined {
   return generation?.content.kind === "complete" ? generation.content.manifest.cluster.uid : undefined;
 }

@@ -1,4 +1,4 @@
-import { ArchiveError } from "../errors.ts";
+import { ArchiveError } from "../format/errors.ts";
 
 /** The store rejected a request, was unreachable, or kept failing after retries. */
 export class StorageError extends ArchiveError {
@@ -19,28 +19,28 @@ export class StorageError extends ArchiveError {
   }
 }
 
-const rights =
+const grantPermissions =
   "the credentials need s3:ListBucket and s3:ListBucketMultipartUploads for the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload for what is below the prefix";
-const renew = "the credentials are not valid any more: renew them";
-const correct = "correct the credentials (--credentials)";
-const region = "set --region to the bucket's region";
-const later = "the store went on refusing when it was asked again: try later, or with fewer uploads at once";
-const reach =
+const renewCredentials = "the credentials are not valid any more: renew them";
+const correctCredentials = "correct the credentials (--credentials)";
+const setRegion = "set --region to the bucket's region";
+const retryLater = "the store went on refusing when it was asked again: try later, or with fewer uploads at once";
+const checkConnectivity =
   "check --endpoint, and whether a NetworkPolicy or firewall blocks this pod or a proxy is required (--env-proxy)";
-const full = "the store is full: give it room, or remove backups that are not needed and keep fewer";
-const trust = "set --ca to the CA that signed the store's certificate";
-const bucketInHost = "check --endpoint, and set --path-style if the store does not have a host name for each bucket";
+const freeUpStorage = "the store is full: give it room, or remove backups that are not needed and keep fewer";
+const setCa = "set --ca to the CA that signed the store's certificate";
+const checkPathStyle = "check --endpoint, and set --path-style if the store does not have a host name for each bucket";
 
 /** Remedies by S3 or operating system error code. */
 const remedies: Readonly<Record<string, string>> = {
-  AccessDenied: rights,
-  Forbidden: rights,
-  ExpiredToken: renew,
-  ExpiredTokenException: renew,
-  TokenRefreshRequired: renew,
-  InvalidToken: renew,
-  InvalidAccessKeyId: correct,
-  SignatureDoesNotMatch: correct,
+  AccessDenied: grantPermissions,
+  Forbidden: grantPermissions,
+  ExpiredToken: renewCredentials,
+  ExpiredTokenException: renewCredentials,
+  TokenRefreshRequired: renewCredentials,
+  InvalidToken: renewCredentials,
+  InvalidAccessKeyId: correctCredentials,
+  SignatureDoesNotMatch: correctCredentials,
   CredentialsProviderError:
     "no credentials were found: provide AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY with --credentials, or give the pod's ServiceAccount a cloud identity",
   // The only files that a request reads are the credentials.
@@ -48,31 +48,31 @@ const remedies: Readonly<Record<string, string>> = {
   InvalidObjectState:
     "a lifecycle rule of the bucket has put the object away: restore it there, and let the rule spare what is below the prefix",
   NoSuchBucket: "create the bucket, or correct its name",
-  PermanentRedirect: region,
-  AuthorizationHeaderMalformed: region,
-  IllegalLocationConstraintException: region,
+  PermanentRedirect: setRegion,
+  AuthorizationHeaderMalformed: setRegion,
+  IllegalLocationConstraintException: setRegion,
   RequestTimeTooSkewed: "the clock of this node is wrong: correct it",
-  QuotaExceeded: full,
-  InsufficientStorage: full,
-  XMinioStorageFull: full,
-  XMinioAdminBucketQuotaExceeded: full,
-  SlowDown: later,
-  ServiceUnavailable: later,
-  InternalError: later,
-  RequestTimeout: later,
-  TimeoutError: reach,
-  ECONNREFUSED: reach,
-  ECONNRESET: reach,
-  ENOTFOUND: bucketInHost,
-  ERR_TLS_CERT_ALTNAME_INVALID: bucketInHost,
+  QuotaExceeded: freeUpStorage,
+  InsufficientStorage: freeUpStorage,
+  XMinioStorageFull: freeUpStorage,
+  XMinioAdminBucketQuotaExceeded: freeUpStorage,
+  SlowDown: retryLater,
+  ServiceUnavailable: retryLater,
+  InternalError: retryLater,
+  RequestTimeout: retryLater,
+  TimeoutError: checkConnectivity,
+  ECONNREFUSED: checkConnectivity,
+  ECONNRESET: checkConnectivity,
+  ENOTFOUND: checkPathStyle,
+  ERR_TLS_CERT_ALTNAME_INVALID: checkPathStyle,
   ERR_PROXY_TUNNEL: "check the proxy's URL, credentials and access rules (--env-proxy)",
-  EAI_AGAIN: reach,
-  EHOSTUNREACH: reach,
-  ENETUNREACH: reach,
-  DEPTH_ZERO_SELF_SIGNED_CERT: trust,
-  SELF_SIGNED_CERT_IN_CHAIN: trust,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: trust,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: trust,
+  EAI_AGAIN: checkConnectivity,
+  EHOSTUNREACH: checkConnectivity,
+  ENETUNREACH: checkConnectivity,
+  DEPTH_ZERO_SELF_SIGNED_CERT: setCa,
+  SELF_SIGNED_CERT_IN_CHAIN: setCa,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: setCa,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: setCa,
 };
 
 interface Failure {
@@ -94,10 +94,10 @@ export function storageError(place: string, error: unknown, secrets: readonly st
     $metadata: { httpStatusCode: status, attempts = 1 } = {},
   } = error as Failure;
   const code = typeof given === "string" && status === undefined ? given : name;
-  const says = secrets.reduce((text, secret) => text.replaceAll(secret, "…"), message).slice(0, 300);
-  const answer = status === undefined ? code : `${code}, HTTP ${status}`;
-  const asked = attempts > 1 ? `, asked ${attempts} times` : "";
+  const redactedMessage = secrets.reduce((text, secret) => text.replaceAll(secret, "…"), message).slice(0, 300);
+  const codeAndStatus = status === undefined ? code : `${code}, HTTP ${status}`;
+  const attemptsNote = attempts > 1 ? `, asked ${attempts} times` : "";
   const remedy = remedies[code];
-  const problem = `${says === "" ? "no reason given" : says} (${answer}${asked})${remedy === undefined ? "" : `; ${remedy}`}`;
+  const problem = `${redactedMessage === "" ? "no reason given" : redactedMessage} (${codeAndStatus}${attemptsNote})${remedy === undefined ? "" : `; ${remedy}`}`;
   return new StorageError(place, code, problem, { status });
 }

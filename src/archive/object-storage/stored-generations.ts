@@ -1,16 +1,16 @@
-import { ArchiveError } from "../errors.ts";
+import { ArchiveError } from "../format/errors.ts";
+import { archivedCollections, type Manifest } from "../format/manifest.ts";
 import {
-  type Content,
+  type GenerationContent,
   type GenerationName,
   generationDirectory,
   manifestName,
   maxManifestBytes,
   parseGenerationDirectory,
+  parseGenerationManifest,
   type ReadManifest,
-  readManifestOf,
-} from "../generations.ts";
-import { archivedIn, type Manifest } from "../manifest.ts";
-import { decodeIdentity, encodeIdentity, identityName, type VolumeOwner } from "../volume.ts";
+} from "../volume/generations.ts";
+import { decodeOwnerFile, encodeOwnerFile, ownerFileName, type VolumeOwner } from "../volume/volume.ts";
 import type { Bucket, StoredObject } from "./bucket.ts";
 import type { StorageLocation } from "./location.ts";
 import { StorageError } from "./storage-error.ts";
@@ -25,26 +25,26 @@ export interface Storage extends Pick<StorageLocation, "prefix"> {
  * during the upload and the manifest was uploaded last.
  */
 export interface StoredGeneration extends GenerationName {
-  readonly content: Content;
+  readonly content: GenerationContent;
   readonly objects: readonly StoredObject[];
   /** The time of the save or, if there is no manifest, the time at which the last object was uploaded. */
   readonly madeAt: Date;
 }
 
 /** Error codes that affect only one object: a lifecycle rule has archived it, or it was just deleted. */
-const ofOneObject = ["InvalidObjectState", "NoSuchKey"];
+const singleObjectErrorCodes = ["InvalidObjectState", "NoSuchKey"];
 /** A size limit for the owner file. A valid one is tiny, but the bucket may contain anything under that key. */
 const maxIdentityBytes = 64 * 1024;
 
 /** @returns undefined if the owner file was never written, or if a lifecycle rule has expired or archived it. @throws ArchiveError */
 export async function storageOwner({ bucket, prefix }: Storage, signal: AbortSignal): Promise<VolumeOwner | undefined> {
-  const key = `${prefix}${identityName}`;
+  const key = `${prefix}${ownerFileName}`;
   for await (const object of bucket.objects(key, signal)) {
     if (object.key !== key) continue;
     try {
-      return decodeIdentity(bucket.placeOf(key), await textOf(bucket, key, maxIdentityBytes, signal));
+      return decodeOwnerFile(bucket.placeOf(key), await downloadText(bucket, key, maxIdentityBytes, signal));
     } catch (error) {
-      if (!(error instanceof StorageError && ofOneObject.includes(error.code))) throw error;
+      if (!(error instanceof StorageError && singleObjectErrorCodes.includes(error.code))) throw error;
     }
   }
   return undefined;
@@ -63,11 +63,11 @@ export async function checkOwner(
   cluster: Manifest["cluster"],
   signal: AbortSignal,
 ): Promise<boolean> {
-  const place = storage.bucket.placeOf(`${storage.prefix}${identityName}`);
+  const place = storage.bucket.placeOf(`${storage.prefix}${ownerFileName}`);
   const remedy = "give each JetCluster a prefix of its own";
   const found = await storageOwner(storage, signal);
   if (found) {
-    if (encodeIdentity(found) === encodeIdentity(owner)) return true;
+    if (encodeOwnerFile(found) === encodeOwnerFile(owner)) return true;
     const [theirs, ours] = [found, owner].map(({ namespace, name }) => `${namespace}/${name}`);
     throw new ArchiveError(place, `the archives here are of ${theirs}, not of ${ours}: ${remedy}`);
   }
@@ -81,7 +81,7 @@ export async function checkOwner(
 
 /** @throws StorageError */
 export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, signal: AbortSignal): Promise<void> {
-  return bucket.put(`${prefix}${identityName}`, encodeIdentity(owner), signal);
+  return bucket.put(`${prefix}${ownerFileName}`, encodeOwnerFile(owner), signal);
 }
 
 /**
@@ -93,10 +93,10 @@ export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, sign
 export async function listStored(
   { bucket, prefix }: Storage,
   signal: AbortSignal,
-  only = "generation-",
+  directoryPrefix = "generation-",
 ): Promise<StoredGeneration[]> {
   const found = new Map<string, StoredObject[]>();
-  for await (const object of bucket.objects(`${prefix}${only}`, signal)) {
+  for await (const object of bucket.objects(`${prefix}${directoryPrefix}`, signal)) {
     const [directory = "", file = ""] = object.key.slice(prefix.length).split("/");
     if (file === "" || !parseGenerationDirectory(directory)) continue;
     found.set(directory, [...(found.get(directory) ?? []), object]);
@@ -105,7 +105,7 @@ export async function listStored(
   for (const [directory, objects] of found) {
     const name = parseGenerationDirectory(directory);
     if (!name) continue;
-    const content = await contentOf({ bucket, prefix }, name, objects, signal);
+    const content = await readStoredContent({ bucket, prefix }, name, objects, signal);
     const changed = Math.max(...objects.map(({ changedAt }) => changedAt.getTime()));
     const madeAt = new Date(content.kind === "complete" ? content.manifest.createdAt : changed);
     generations.push({ ...name, content, objects, madeAt });
@@ -114,7 +114,7 @@ export async function listStored(
 }
 
 /** Returns the object key for a file of a generation. */
-export function keyOf({ prefix }: Pick<Storage, "prefix">, generation: GenerationName, file: string): string {
+export function objectKey({ prefix }: Pick<Storage, "prefix">, generation: GenerationName, file: string): string {
   return `${prefix}${generationDirectory(generation)}/${file}`;
 }
 
@@ -122,15 +122,23 @@ export function keyOf({ prefix }: Pick<Storage, "prefix">, generation: Generatio
  * Downloads the manifest's text unchanged.
  * @throws ArchiveError
  */
-export function manifestText({ bucket, prefix }: Storage, name: GenerationName, signal: AbortSignal): Promise<string> {
-  return textOf(bucket, keyOf({ prefix }, name, manifestName), maxManifestBytes, signal);
+export function downloadManifestText(
+  { bucket, prefix }: Storage,
+  name: GenerationName,
+  signal: AbortSignal,
+): Promise<string> {
+  return downloadText(bucket, objectKey({ prefix }, name, manifestName), maxManifestBytes, signal);
 }
 
 /** Returns the key of the first file in the manifest that is missing from the bucket or has a different size. */
-export function missingIn(storage: Storage, manifest: Manifest, objects: readonly StoredObject[]): string | undefined {
+export function findMissingObject(
+  storage: Storage,
+  manifest: Manifest,
+  objects: readonly StoredObject[],
+): string | undefined {
   const bytes = new Map(objects.map((object) => [object.key, object.bytes]));
-  for (const { path, storedBytes } of archivedIn(manifest).flatMap(({ files }) => files)) {
-    const key = keyOf(storage, manifest.generation, path);
+  for (const { path, storedBytes } of archivedCollections(manifest).flatMap(({ files }) => files)) {
+    const key = objectKey(storage, manifest.generation, path);
     if (bytes.get(key) !== storedBytes) return key;
   }
   return undefined;
@@ -141,42 +149,42 @@ export function missingIn(storage: Storage, manifest: Manifest, objects: readonl
  * @throws StorageError
  */
 export async function removeStored(storage: Storage, generation: StoredGeneration, signal: AbortSignal): Promise<void> {
-  const manifest = keyOf(storage, generation, manifestName);
+  const manifest = objectKey(storage, generation, manifestName);
   await storage.bucket.remove(manifest, signal);
   for (const { key } of generation.objects) if (key !== manifest) await storage.bucket.remove(key, signal);
 }
 
-async function contentOf(
+async function readStoredContent(
   storage: Storage,
   name: GenerationName,
   objects: readonly StoredObject[],
   signal: AbortSignal,
-): Promise<Content> {
-  const key = keyOf(storage, name, manifestName);
+): Promise<GenerationContent> {
+  const key = objectKey(storage, name, manifestName);
   if (!objects.some((object) => object.key === key)) return { kind: "interrupted" };
   const place = storage.bucket.placeOf(key);
   let read: ReadManifest;
   try {
-    read = readManifestOf(name, place, await manifestText(storage, name, signal));
+    read = parseGenerationManifest(name, place, await downloadManifestText(storage, name, signal));
   } catch (error) {
     if (!(error instanceof ArchiveError)) throw error;
     // Any other storage error affects more than this generation.
-    if (error instanceof StorageError && !ofOneObject.includes(error.code)) throw error;
+    if (error instanceof StorageError && !singleObjectErrorCodes.includes(error.code)) throw error;
     return { kind: "unreadable", error };
   }
-  const missing = missingIn(storage, read.manifest, objects);
+  const missing = findMissingObject(storage, read.manifest, objects);
   if (missing === undefined) return { kind: "complete", verified: true, ...read };
   const problem = "missing, or not as large as the manifest says";
   return { kind: "unreadable", error: new ArchiveError(storage.bucket.placeOf(missing), problem) };
 }
 
-async function textOf(bucket: Bucket, key: string, most: number, signal: AbortSignal): Promise<string> {
+async function downloadText(bucket: Bucket, key: string, maxBytes: number, signal: AbortSignal): Promise<string> {
   const all: Buffer[] = [];
   let bytes = 0;
-  for await (const some of bucket.read(key, signal)) {
-    bytes += some.length;
-    if (bytes > most) throw new ArchiveError(bucket.placeOf(key), `has more than ${most} bytes`);
-    all.push(some);
+  for await (const chunk of bucket.read(key, signal)) {
+    bytes += chunk.length;
+    if (bytes > maxBytes) throw new ArchiveError(bucket.placeOf(key), `has more than ${maxBytes} bytes`);
+    all.push(chunk);
   }
   return Buffer.concat(all).toString("utf8");
 }

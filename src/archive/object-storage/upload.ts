@@ -1,31 +1,31 @@
 import { join } from "node:path";
-import { ArchiveError } from "../errors.ts";
+import { inParallel } from "../async/parallel.ts";
+import { ArchiveError } from "../format/errors.ts";
+import { archivedCollections, manifestDigest } from "../format/manifest.ts";
 import {
   type FoundGeneration,
   generationDirectory,
   manifestName,
   type ReadManifest,
   readText,
-} from "../generations.ts";
-import { archivedIn, manifestDigest } from "../manifest.ts";
-import { inParallel } from "../parallel.ts";
-import type { VolumeOwner } from "../volume.ts";
+} from "../volume/generations.ts";
+import type { VolumeOwner } from "../volume/volume.ts";
 import type { StoredObject } from "./bucket.ts";
-import { putFile } from "./put-file.ts";
-import { abandonedMillis, type Retention, superseded } from "./retention.ts";
+import { abandonedAfterMillis, type Retention, supersededGenerations } from "./retention.ts";
 import { StorageError } from "./storage-error.ts";
 import {
   checkOwner,
-  keyOf,
+  findMissingObject,
   listStored,
-  missingIn,
+  objectKey,
   removeStored,
   type Storage,
   writeOwner,
 } from "./stored-generations.ts";
+import { uploadFile } from "./upload-file.ts";
 
 /** The number of files that are transferred concurrently. Each holds one part in memory. */
-export const filesAtOnce = 4;
+export const concurrentTransfers = 4;
 
 export interface Uploaded extends ReadManifest {
   /** The reason why unfinished uploads could not be aborted. The archive is still valid. */
@@ -51,24 +51,24 @@ export async function upload(
   const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
   if (!hasOwnerFile) await writeOwner(storage, owner, signal);
   // These are independent, because some stores cannot list multipart uploads.
-  const abortProblem = await problemIn(() => abortUnfinished(storage, generation, signal));
-  const removalProblem = await problemIn(() => removeAbandoned(storage, signal));
+  const abortProblem = await tryCleanup(() => abortUnfinished(storage, generation, signal));
+  const removalProblem = await tryCleanup(() => removeAbandoned(storage, signal));
   const notAborted = abortProblem ?? removalProblem;
   const uploaded = { manifest, digest, ...(notAborted && { notAborted }) };
-  if (await isThere(storage, generation, digest, signal)) return uploaded;
-  const files = archivedIn(manifest).flatMap((each) => each.files);
+  if (await isAlreadyUploaded(storage, generation, digest, signal)) return uploaded;
+  const files = archivedCollections(manifest).flatMap((each) => each.files);
   const tasks = files.map((file) => (stop: AbortSignal) => {
-    const key = keyOf(storage, generation, file.path);
-    return putFile(storage.bucket, key, join(directory, file.path), file, stop);
+    const key = objectKey(storage, generation, file.path);
+    return uploadFile(storage.bucket, key, join(directory, file.path), file, stop);
   });
-  await inParallel(tasks, filesAtOnce, signal);
-  await requireAll(storage, generation, content, signal);
+  await inParallel(tasks, concurrentTransfers, signal);
+  await requireAllUploaded(storage, generation, content, signal);
   const file = join(directory, manifestName);
   const text = await readText(file);
   if (manifestDigest(text) !== digest) throw new ArchiveError(file, "has changed since the upload began");
-  await storage.bucket.put(keyOf(storage, generation, manifestName), text, signal);
+  await storage.bucket.put(objectKey(storage, generation, manifestName), text, signal);
   // Rewriting the owner file makes it expire after the newest backup. A bucket that forbids overwrites may refuse that.
-  if (hasOwnerFile) await problemIn(() => writeOwner(storage, owner, signal));
+  if (hasOwnerFile) await tryCleanup(() => writeOwner(storage, owner, signal));
   return uploaded;
 }
 
@@ -79,9 +79,9 @@ export async function upload(
  * @throws StorageError
  */
 async function abortUnfinished(storage: Storage, generation: FoundGeneration, signal: AbortSignal): Promise<void> {
-  const own = keyOf(storage, generation, "");
+  const own = objectKey(storage, generation, "");
   for await (const unfinished of storage.bucket.unfinishedUploads(`${storage.prefix}generation-`, signal)) {
-    const isOld = Date.now() - unfinished.begunAt.getTime() > abandonedMillis;
+    const isOld = Date.now() - unfinished.begunAt.getTime() > abandonedAfterMillis;
     if (isOld || unfinished.key.startsWith(own)) await storage.bucket.abort(unfinished, signal);
   }
 }
@@ -93,7 +93,7 @@ async function abortUnfinished(storage: Storage, generation: FoundGeneration, si
  */
 async function removeAbandoned(storage: Storage, signal: AbortSignal): Promise<void> {
   for (const generation of await listStored(storage, signal)) {
-    const isOld = Date.now() - generation.madeAt.getTime() > abandonedMillis;
+    const isOld = Date.now() - generation.madeAt.getTime() > abandonedAfterMillis;
     if (isOld && generation.content.kind === "interrupted") await removeStored(storage, generation, signal);
   }
 }
@@ -115,12 +115,12 @@ export async function removeSuperseded(
   for (const { content } of stored) {
     if (content.kind === "unreadable" && content.error instanceof StorageError) throw content.error;
   }
-  const old = superseded(stored, retention, Date.now(), uploaded);
+  const old = supersededGenerations(stored, retention, Date.now(), uploaded);
   for (const generation of old) await removeStored(storage, generation, signal);
   return old.map(({ number }) => number);
 }
 
-async function isThere(storage: Storage, generation: FoundGeneration, digest: string, signal: AbortSignal) {
+async function isAlreadyUploaded(storage: Storage, generation: FoundGeneration, digest: string, signal: AbortSignal) {
   const [stored] = await listStored(storage, signal, `${generationDirectory(generation)}/`);
   return stored?.content.kind === "complete" && stored.content.digest === digest;
 }
@@ -129,7 +129,7 @@ async function isThere(storage: Storage, generation: FoundGeneration, digest: st
  * Runs a cleanup step and returns its ArchiveError, if any, because a failed cleanup does not fail the upload.
  * @throws any other error
  */
-export async function problemIn(work: () => Promise<void>): Promise<ArchiveError | undefined> {
+export async function tryCleanup(work: () => Promise<void>): Promise<ArchiveError | undefined> {
   try {
     await work();
     return undefined;
@@ -142,15 +142,15 @@ export async function problemIn(work: () => Promise<void>): Promise<ArchiveError
 /**
  * Checks that the store lists all files. A lost response may have been a rejection, so only the listing is reliable.
  */
-async function requireAll(
+async function requireAllUploaded(
   storage: Storage,
   generation: FoundGeneration,
   { manifest }: ReadManifest,
   signal: AbortSignal,
 ): Promise<void> {
   const objects: StoredObject[] = [];
-  for await (const object of storage.bucket.objects(keyOf(storage, generation, ""), signal)) objects.push(object);
-  const missing = missingIn(storage, manifest, objects);
+  for await (const object of storage.bucket.objects(objectKey(storage, generation, ""), signal)) objects.push(object);
+  const missing = findMissingObject(storage, manifest, objects);
   if (missing === undefined) return;
   throw new ArchiveError(storage.bucket.placeOf(missing), "is not there, or not whole, although the store took it");
 }

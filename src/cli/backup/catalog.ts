@@ -1,10 +1,10 @@
 import {
   type BackupName,
-  type BackupPlace,
-  backupPlaces,
   fullBackupId,
   type RestoreRequest,
-} from "../../core/evidence/restore-request.ts";
+  type RestoreSourceKind,
+  restoreSourceKinds,
+} from "../../jetcluster/core/model/archive/restore-request.ts";
 import { groupBy } from "../../lib/group-by.ts";
 import type { Option } from "../command.ts";
 import { Refused, UsageError } from "../errors.ts";
@@ -25,26 +25,26 @@ export const fromOption = {
 } as const satisfies Option;
 
 /** @throws UsageError */
-export function parsePlace(given: string | undefined): BackupPlace | undefined {
-  const place = backupPlaces.find((each) => each === given);
+export function parsePlace(given: string | undefined): RestoreSourceKind | undefined {
+  const place = restoreSourceKinds.find((each) => each === given);
   if (given === undefined || place) return place;
-  throw new UsageError(`--from "${given}": accepted are ${backupPlaces.join(", ")}`);
+  throw new UsageError(`--from "${given}": accepted are ${restoreSourceKinds.join(", ")}`);
 }
 
 /** Sorted from newest to oldest. Entries without a readable manifest come last. */
-export function catalogOf(found: readonly FoundCopy[]): CatalogEntry[] {
+export function buildCatalog(found: readonly FoundCopy[]): CatalogEntry[] {
   const groups = [...groupBy(found, ({ number, nonce }) => `${number}-${nonce}`).values()];
   const entries = groups.flatMap((copies) => {
     const best = copies.find(({ content }) => content) ?? copies[0];
     return best ? [{ kind: best.kind, number: best.number, nonce: best.nonce, content: best.content, copies }] : [];
   });
-  const timeOf = ({ content }: Pick<CatalogEntry, "content">) => Date.parse(content?.time ?? "") || 0;
+  const createdAt = ({ content }: Pick<CatalogEntry, "content">) => Date.parse(content?.time ?? "") || 0;
   return entries
     .map((entry) => {
-      const namesakes = entries.filter(({ kind, number }) => kind === entry.kind && number === entry.number);
-      return { ...entry, shortId: namesakes.length > 1 ? fullBackupId(entry) : `${entry.kind}-${entry.number}` };
+      const sameNumber = entries.filter(({ kind, number }) => kind === entry.kind && number === entry.number);
+      return { ...entry, shortId: sameNumber.length > 1 ? fullBackupId(entry) : `${entry.kind}-${entry.number}` };
     })
-    .sort((a, b) => timeOf(b) - timeOf(a) || b.number - a.number);
+    .sort((a, b) => createdAt(b) - createdAt(a) || b.number - a.number);
 }
 
 /** @throws UsageError */
@@ -61,12 +61,12 @@ export function hasId(name: BackupName, id: string): boolean {
 export function resolveId(catalog: readonly CatalogEntry[], id: string): RestoreRequest {
   const matches = catalog.filter((each) => hasId(each, id));
   const [entry] = matches;
-  const idsOf = (entries: readonly CatalogEntry[]) => entries.map(({ shortId }) => shortId).join(", ");
+  const formatIds = (entries: readonly CatalogEntry[]) => entries.map(({ shortId }) => shortId).join(", ");
   if (!entry)
     throw new Refused(
-      `"${id}" was not found; ${catalog.length > 0 ? `accepted are ${idsOf(catalog)}` : "there are no backups or archives"}`,
+      `"${id}" was not found; ${catalog.length > 0 ? `accepted are ${formatIds(catalog)}` : "there are no backups or archives"}`,
     );
-  if (matches.length > 1) throw new Refused(`"${id}" is ambiguous; accepted are ${idsOf(matches)}`);
+  if (matches.length > 1) throw new Refused(`"${id}" is ambiguous; accepted are ${formatIds(matches)}`);
   const verified = entry.copies.filter(({ state }) => state === "verified");
   const copy = verified.find(({ place }) => place === "volume") ?? verified[0];
   if (!copy?.content) {

@@ -1,11 +1,11 @@
 import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
-import type { JetCluster } from "../../api/jet-cluster.ts";
-import { childNames } from "../../api/names.ts";
-import { belongsTo } from "../../core/evidence/belongs-to.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../api/jetcluster/names.ts";
+import { belongsTo } from "../../jetcluster/core/model/pods/ownership.ts";
+import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { NotFoundError } from "../../kube/errors.ts";
 import { resources } from "../../kube/objects.ts";
-import type { LogQuery } from "../../kube/pod-logs.ts";
-import { conditionOf, namespacedName } from "../clusters.ts";
+import { findCondition, namespacedName } from "../clusters.ts";
 import { Refused } from "../errors.ts";
 import type { Session } from "../session.ts";
 
@@ -25,14 +25,14 @@ export async function readBackupCronJob(session: Session, cluster: JetCluster): 
     );
   }
   const ref = { resource: resources.cronJobs, namespace, name: childNames(name).backupCronJob };
-  const cronJob = await unlessMissing(session.client.get<V1CronJob>(ref));
+  const cronJob = await ignoreNotFound(session.client.get<V1CronJob>(ref));
   if (cronJob && belongsTo(cluster.metadata, cronJob)) return cronJob;
-  const backedUp = conditionOf(cluster, "BackedUp");
+  const backedUp = findCondition(cluster, "BackedUp");
   const cause = backedUp?.status === "False" ? backedUp.message : "The operator has not created it yet.";
   throw new Refused(`${namespacedName(cluster)} has no CronJob ${ref.name}. ${cause}`);
 }
 
-export async function unlessMissing<T>(request: Promise<T>): Promise<T | undefined> {
+export async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {
@@ -57,7 +57,7 @@ export async function createJob({ client, namespace }: Session, job: V1Job): Pro
 
 /** @returns undefined if the Job has been deleted */
 export async function readJob({ client }: Session, ref: JobRef): Promise<{ job: V1Job; pods: V1Pod[] } | undefined> {
-  const job = await unlessMissing(client.get<V1Job>(ref));
+  const job = await ignoreNotFound(client.get<V1Job>(ref));
   if (!job || job.metadata?.deletionTimestamp !== undefined) return undefined;
   const labelSelector = `batch.kubernetes.io/controller-uid=${ref.uid}`;
   const { items } = await client.list<V1Pod>(resources.pods, { namespace: ref.namespace, labelSelector });

@@ -1,12 +1,16 @@
 import type { V1Container, V1CronJob, V1Job, V1Pod, V1PodSpec } from "@kubernetes/client-node";
-import { type InventoryItem, readInventory } from "../../api/inventory.ts";
-import type { JetCluster } from "../../api/jet-cluster.ts";
-import { archiveContainerName, label } from "../../api/names.ts";
-import type { ObjectStorage } from "../../api/object-storage.ts";
-import { archiveDirectory } from "../../core/desired/archive-pod.ts";
-import { storageArguments, storageFiles, withStorageEnv } from "../../core/desired/object-storage.ts";
-import { archiveWorkFacts } from "../../core/evidence/archive-objects.ts";
-import type { BackupPlace } from "../../core/evidence/restore-request.ts";
+import { type InventoryItem, readInventory } from "../../api/jetcluster/archive-inventory.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { archiveContainerName, label } from "../../api/jetcluster/names.ts";
+import type { ObjectStorage } from "../../api/jetcluster/spec/object-storage.ts";
+import { archiveDirectory } from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import {
+  storageArguments,
+  storageFiles,
+  withStorageEnv,
+} from "../../jetcluster/core/desired/archive/object-storage.ts";
+import { archiveJobFacts } from "../../jetcluster/core/model/archive/kubernetes-objects.ts";
+import type { RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request.ts";
 import { namespacedName } from "../clusters.ts";
 import { Refused } from "../errors.ts";
 import type { Session } from "../session.ts";
@@ -22,7 +26,7 @@ import {
 import { poll } from "./polling.ts";
 
 export interface FoundCopy extends InventoryItem {
-  readonly place: BackupPlace;
+  readonly place: RestoreSourceKind;
 }
 
 /** Includes the one to two minutes for which the archive program retries an unreachable bucket. */
@@ -36,7 +40,7 @@ const deadlineMillis = podStartMillis + 180_000;
 export async function findCopies(
   session: Session,
   cluster: JetCluster,
-  only: BackupPlace | undefined,
+  only: RestoreSourceKind | undefined,
 ): Promise<FoundCopy[]> {
   const cronJob = await readBackupCronJob(session, cluster);
   const storage = only === "volume" ? undefined : cluster.spec.backup?.to?.s3;
@@ -44,8 +48,8 @@ export async function findCopies(
   const places = [...(only === "bucket" ? [] : ["volume" as const]), ...(storage ? ["bucket" as const] : [])];
   const job = await createJob(session, inventoryJob(cluster, cronJob, places, storage));
   try {
-    const pod = await finishedPod(session, job, places);
-    return (await Promise.all(places.map((place) => copiesIn(session, pod, place)))).flat();
+    const pod = await waitForFinishedPod(session, job, places);
+    return (await Promise.all(places.map((place) => readCopies(session, pod, place)))).flat();
   } finally {
     // If the deletion fails, the Job is removed when its time to live expires.
     await session.client.delete(job, { uid: job.uid, propagationPolicy: "Background" }).catch(() => {});
@@ -59,7 +63,7 @@ export async function findCopies(
 function inventoryJob(
   cluster: JetCluster,
   cronJob: V1CronJob,
-  places: readonly BackupPlace[],
+  places: readonly RestoreSourceKind[],
   storage: ObjectStorage | undefined,
 ): V1Job {
   const { metadata, spec } = cronJob.spec?.jobTemplate ?? {};
@@ -85,7 +89,7 @@ function inventoryJob(
 function inventoryPod(
   cluster: JetCluster,
   { initContainers = [], containers, volumes = [], serviceAccountName, ...pod }: V1PodSpec,
-  places: readonly BackupPlace[],
+  places: readonly RestoreSourceKind[],
   storage: ObjectStorage | undefined,
 ): V1PodSpec {
   const backup = [...initContainers, ...containers].find(({ name }) => name === archiveContainerName);
@@ -95,8 +99,10 @@ function inventoryPod(
     place === "bucket" && storage ? bucketContainer(cluster, base, storage) : volumeContainer(base),
   );
   const mounted = steps.flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name));
-  const ofBucket = storage ? storageFiles(storage).volumes : [];
-  const others = volumes.filter(({ name }) => mounted.includes(name) && !ofBucket.some((each) => each.name === name));
+  const bucketVolumes = storage ? storageFiles(storage).volumes : [];
+  const others = volumes.filter(
+    ({ name }) => mounted.includes(name) && !bucketVolumes.some((each) => each.name === name),
+  );
   // Without a Secret, the ServiceAccount is the bucket's credential, even if it is the namespace's default one.
   const account =
     storage?.serviceAccountName ?? (storage && !storage.credentialsSecretRef ? undefined : serviceAccountName);
@@ -105,7 +111,7 @@ function inventoryPod(
     ...(account !== undefined && { serviceAccountName: account }),
     initContainers: steps.slice(0, -1),
     containers: steps.slice(-1),
-    volumes: [...others, ...ofBucket],
+    volumes: [...others, ...bucketVolumes],
   };
 }
 
@@ -130,17 +136,18 @@ function bucketContainer(cluster: JetCluster, base: V1Container, storage: Object
 }
 
 /** Watches the containers instead of the Job, which never completes if a sidecar was injected into its pod. */
-function finishedPod(session: Session, ref: JobRef, places: readonly BackupPlace[]): Promise<V1Pod> {
+function waitForFinishedPod(session: Session, ref: JobRef, places: readonly RestoreSourceKind[]): Promise<V1Pod> {
   return poll(session, async (waitedMillis) => {
     const found = await readJob(session, ref);
     if (!found) throw new Refused(`the Job ${ref.name} was deleted before it had listed the backups`);
     const [pod] = found.pods;
     const states = places.map((place) => ({ place, ...containerState(pod, place) }));
     for (const { place, terminated } of states) {
-      if (terminated && terminated.exitCode !== 0) throw unreadable(place, terminated.message ?? terminated.reason);
+      if (terminated && terminated.exitCode !== 0)
+        throw unreadablePlaceError(place, terminated.message ?? terminated.reason);
     }
     if (pod && states.every(({ terminated }) => terminated)) return pod;
-    const { phase, trouble } = archiveWorkFacts(found.job, found.pods);
+    const { phase, trouble } = archiveJobFacts(found.job, found.pods);
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
     if (phase !== "Failed" && waitedMillis < (hasStarted ? deadlineMillis : podStartMillis)) return undefined;
     const cause = trouble ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
@@ -149,14 +156,14 @@ function finishedPod(session: Session, ref: JobRef, places: readonly BackupPlace
   });
 }
 
-function unreadable(place: BackupPlace, cause = "the container failed"): Refused {
+function unreadablePlaceError(place: RestoreSourceKind, cause = "the container failed"): Refused {
   if (cause.includes('command "inventory"')) return new Refused("the operator is too old for this command; upgrade it");
   const other = place === "bucket" ? ". To use only the volume, add --from=volume" : "";
   return new Refused(`the ${place} cannot be read: ${cause.trim()}${other}`);
 }
 
-async function copiesIn(session: Session, pod: V1Pod, place: BackupPlace): Promise<FoundCopy[]> {
+async function readCopies(session: Session, pod: V1Pod, place: RestoreSourceKind): Promise<FoundCopy[]> {
   const [found] = (await readLog(session, pod, { container: place })).flatMap((line) => readInventory(line) ?? []);
-  if (!found) throw unreadable(place, "the pod's log does not contain the listing");
+  if (!found) throw unreadablePlaceError(place, "the pod's log does not contain the listing");
   return found.inventory.map((item) => ({ ...item, place }));
 }

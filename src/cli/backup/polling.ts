@@ -16,7 +16,7 @@ export async function poll<T>(session: Session, check: (waitedMillis: number) =>
 export type ShowProgress = (line: string | undefined) => void;
 
 /** Writes each line to standard error unless it repeats the previous one. Standard output is reserved for the result. */
-export function progressOn(terminal: Terminal): ShowProgress {
+export function createProgressPrinter(terminal: Terminal): ShowProgress {
   let previous: string | undefined;
   return (line) => {
     if (line === undefined || line === previous) return;

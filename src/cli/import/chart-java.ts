@@ -1,8 +1,8 @@
-import { ownedEnvironment, ownedJvmOptions } from "../../api/owned.ts";
-import { isOwnedEnv, isOwnedProperty } from "../../core/desired/owned-config.ts";
+import { ownedEnvironment, ownedJvmOptions } from "../../api/jetcluster/owned-settings.ts";
+import { isOwnedEnv, isOwnedProperty } from "../../jetcluster/core/desired/engine-config/owned-config.ts";
 import type { Draft } from "./draft.ts";
-import { moveLicense, moveProperty, reasonOf } from "./managed-keys.ts";
-import { listOf, treeOf } from "./tree.ts";
+import { dropReason, moveLicense, moveProperty } from "./managed-keys.ts";
+import { asList, asTree } from "./tree.ts";
 
 /** Converts the JVM options and environment variables of the chart. Both can override the engine's configuration. */
 
@@ -35,9 +35,9 @@ function importJavaOption(parent: string, option: string, draft: Draft): void {
   else if (property.startsWith("hz.")) draft.note("warning", key, overrideWarning);
   else if (property === "hazelcast.partition.count" || isOwnedProperty(property))
     moveProperty(key, property, value, draft);
-  else if (instead !== undefined) draft.note("dropped", key, reasonOf(instead));
+  else if (instead !== undefined) draft.note("dropped", key, dropReason(instead));
   else {
-    draft.set("jvm.options", [...new Set([...listOf(draft.get("jvm.options")), option])]);
+    draft.set("jvm.options", [...new Set([...asList(draft.get("jvm.options")), option])]);
     draft.note("moved", key, "to spec.jvm.options");
   }
 }
@@ -46,18 +46,19 @@ export function importEnvironment(variables: unknown, draft: Draft): void {
   if (variables === undefined) return;
   if (!Array.isArray(variables)) draft.note("error", "env", "must be a list of variables with name and value");
   // As in a pod, the last definition of a name wins.
-  const byName = new Map(listOf(variables).map((variable) => [String(treeOf(variable)["name"]), variable]));
+  const byName = new Map(asList(variables).map((variable) => [String(asTree(variable)["name"]), variable]));
   for (const [name, variable] of byName) {
     const key = `env ${name}`;
-    const { value, valueFrom } = treeOf(variable);
-    const secret = treeOf(valueFrom)["secretKeyRef"];
+    const { value, valueFrom } = asTree(variable);
+    const secret = asTree(valueFrom)["secretKeyRef"];
     const isLicense = /^(HZ|JET|HAZELCAST)_LICEN[SC]E_?KEY$/.test(name);
     if (isLicense && secret !== undefined) draft.move(key, "licenseKeySecretRef", secret);
     else if (isLicense) moveLicense(key, draft);
     else if (name === "HZ_CLUSTERNAME" && value !== undefined) draft.move(key, "clusterName", value);
     else if (/JAVA_\w*OPT/.test(name) && isOwnedEnv(name) && value !== undefined) importJavaOptions(key, value, draft);
     else if (name.startsWith("HZ_")) draft.note("warning", key, overrideWarning);
-    else if (Object.hasOwn(ownedEnvironment, name)) draft.note("dropped", key, reasonOf(ownedEnvironment[name] ?? ""));
+    else if (Object.hasOwn(ownedEnvironment, name))
+      draft.note("dropped", key, dropReason(ownedEnvironment[name] ?? ""));
     else {
       draft.append("env", variable);
       draft.note("moved", key, "to spec.env");

@@ -1,6 +1,6 @@
-import { engineContainerName } from "../../api/names.ts";
+import { engineContainerName } from "../../api/jetcluster/names.ts";
 import type { Draft } from "./draft.ts";
-import { booleanOf, listOf, type Tree, take, treeOf, valueAt } from "./tree.ts";
+import { asList, asTree, parseBoolean, type Tree, take, valueAt } from "./tree.ts";
 
 /** Converts the chart's pod-related values that have a different shape in the spec. */
 export function importPod(values: Tree, draft: Draft): void {
@@ -14,20 +14,20 @@ export function importPod(values: Tree, draft: Draft): void {
 
 function importMetadata(values: Tree, keys: readonly string[], field: string, draft: Draft): void {
   for (const key of keys) {
-    const entries = Object.entries(treeOf(take(values, key)));
+    const entries = Object.entries(asTree(take(values, key)));
     const isReserved = (name: string) => name === "app.kubernetes.io/managed-by" || name.startsWith("jet-operator.io/");
     for (const [name] of entries.filter(([name]) => isReserved(name))) {
       draft.note("dropped", `${key}.${name}`, "the operator manages it");
     }
     const free = entries.filter(([name]) => !isReserved(name));
     if (free.length === 0) continue;
-    draft.set(field, { ...treeOf(draft.get(field)), ...Object.fromEntries(free) });
+    draft.set(field, { ...asTree(draft.get(field)), ...Object.fromEntries(free) });
     draft.note("moved", key, `to spec.${field}`);
   }
 }
 
 function importSecurityContext(values: Tree, draft: Draft): void {
-  if (booleanOf(take(values, "securityContext.enabled")) === false) {
+  if (parseBoolean(take(values, "securityContext.enabled")) === false) {
     take(values, "securityContext");
     draft.note("dropped", "securityContext", "it is not enabled; members run as user 1000 by default");
   }
@@ -42,7 +42,7 @@ function importSecurityContext(values: Tree, draft: Draft): void {
 
 /** A ServiceAccount that the chart created is deleted with its release, so only a pre-existing one is used. */
 function importServiceAccount(values: Tree, draft: Draft): void {
-  if (booleanOf(valueAt(values, ["serviceAccount", "create"])) !== false) return;
+  if (parseBoolean(valueAt(values, ["serviceAccount", "create"])) !== false) return;
   const name = take(values, "serviceAccount.name");
   if (name !== undefined) draft.move("serviceAccount.name", "podTemplate.spec.serviceAccountName", name);
 }
@@ -58,7 +58,7 @@ function importVolumes(values: Tree, draft: Draft): void {
   const volumeMounts = volumes.flatMap(({ key, name, mountPath }) => {
     const value = take(values, key);
     if (value === undefined) return [];
-    const source = key === "secretsMountName" ? { secret: { secretName: value } } : treeOf(value);
+    const source = key === "secretsMountName" ? { secret: { secretName: value } } : asTree(value);
     draft.append("podTemplate.spec.volumes", { ...source, name });
     draft.note("moved", key, `to spec.podTemplate, mounted at ${mountPath}`);
     if (key === "customVolume") addToClassPath(mountPath, draft);
@@ -68,14 +68,14 @@ function importVolumes(values: Tree, draft: Draft): void {
 }
 
 function addToClassPath(directory: string, draft: Draft): void {
-  if (listOf(draft.get("env")).some((variable) => treeOf(variable)["name"] === "CLASSPATH")) return;
+  if (asList(draft.get("env")).some((variable) => asTree(variable)["name"] === "CLASSPATH")) return;
   draft.append("env", { name: "CLASSPATH", value: `${directory}:${directory}/*` });
 }
 
 /** The new pods do not have the chart's labels, so selectors that were written for them would match nothing. */
 function adjustScheduling(draft: Draft): void {
-  for (const constraint of listOf(draft.get("scheduling.topologySpreadConstraints"))) {
-    if (take(treeOf(constraint), "labelSelector") === undefined) continue;
+  for (const constraint of asList(draft.get("scheduling.topologySpreadConstraints"))) {
+    if (take(asTree(constraint), "labelSelector") === undefined) continue;
     draft.note("dropped", "topologySpreadConstraints.labelSelector", "the operator selects this cluster's members");
   }
   if (draft.get("scheduling.affinity.podAntiAffinity") !== undefined) {
@@ -84,7 +84,7 @@ function adjustScheduling(draft: Draft): void {
     draft.note("warning", "affinity.podAntiAffinity", advice);
   }
   // Kubernetes treats an empty string as an absent field, but the CRD rejects it.
-  for (const toleration of listOf(draft.get("scheduling.tolerations")).map(treeOf)) {
+  for (const toleration of asList(draft.get("scheduling.tolerations")).map(asTree)) {
     for (const key of Object.keys(toleration)) if (toleration[key] === "") delete toleration[key];
   }
 }

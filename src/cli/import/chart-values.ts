@@ -1,14 +1,14 @@
-import { maxReplicas, versionPattern } from "../../api/limits.ts";
+import { maxReplicas, versionPattern } from "../../api/common/limits.ts";
 import { importEnvironment, importJavaOptions } from "./chart-java.ts";
 import { importPod } from "./chart-pod.ts";
 import type { Draft } from "./draft.ts";
 import { moveLicense, persistenceWarning } from "./managed-keys.ts";
-import { booleanOf, isTree, listOf, removeNulls, type Tree, take, treeOf, valueAt } from "./tree.ts";
+import { asList, asTree, isTree, parseBoolean, removeNulls, type Tree, take, valueAt } from "./tree.ts";
 
 /** Converts the values of the charts `hazelcast`, `hazelcast-enterprise` and `hazelcast-jet`, except for the engine files in them. */
 
 /** Values that have a field of the same shape in the spec. */
-const fieldOfValue: Readonly<Record<string, string>> = {
+const specFieldByValueKey: Readonly<Record<string, string>> = {
   "image.pullPolicy": "image.pullPolicy",
   resources: "resources",
   nodeSelector: "scheduling.nodeSelector",
@@ -29,7 +29,7 @@ const managementCenter = "the operator does not run Management Center; see examp
 const naming = "objects are named after the JetCluster";
 const ports = "members always listen on port 5701; for outside clients use spec.externalAccess";
 
-const reasonOfValue: Readonly<Record<string, string>> = {
+const dropReasonByValueKey: Readonly<Record<string, string>> = {
   mancenter: managementCenter,
   managementcenter: managementCenter,
   livenessProbe: probes,
@@ -50,7 +50,9 @@ const reasonOfValue: Readonly<Record<string, string>> = {
 
 /** `metrics`, `jet` and `persistence` are also keys of hazelcast.yaml, so only their content can identify a chart. */
 const chartOnlyKeys = [
-  ...[...Object.keys(fieldOfValue), ...Object.keys(reasonOfValue)].filter((key) => key !== "metrics" && key !== "jet"),
+  ...[...Object.keys(specFieldByValueKey), ...Object.keys(dropReasonByValueKey)].filter(
+    (key) => key !== "metrics" && key !== "jet",
+  ),
   ...["image", "cluster.memberCount", "securityContext", "env", "podLabels", "customVolume", "externalAccess"],
   ...["metrics.service", "metrics.serviceMonitor", "persistence.size", "persistence.storageClass"],
   ...["hazelcast", "jet"].flatMap((section) =>
@@ -73,7 +75,7 @@ export function importChartValues(values: Tree, draft: Draft): void {
   const isEnterprise = String(valueAt(values, ["image", "repository"])).endsWith("-enterprise");
   importImage(values, draft);
   importMemberCount(take(values, "cluster.memberCount"), draft);
-  for (const [key, field] of Object.entries(fieldOfValue)) {
+  for (const [key, field] of Object.entries(specFieldByValueKey)) {
     const value = take(values, key);
     if (value !== undefined) draft.move(key, field, value);
   }
@@ -81,7 +83,7 @@ export function importChartValues(values: Tree, draft: Draft): void {
   importEnvironment(take(values, "env"), draft);
   importPod(values, draft);
   importFeatures(values, draft);
-  explainRest(values, draft);
+  noteDroppedValues(values, draft);
   if (isEnterprise && draft.get("licenseKeySecretRef") === undefined) {
     draft.note("warning", "image.repository", "is an Enterprise image, but no license is set. Pass --license-secret");
   }
@@ -94,7 +96,7 @@ export function importChartValues(values: Tree, draft: Draft): void {
 function removeEmpty(values: Tree): void {
   const isEmpty = (value: unknown) =>
     value === "" || (typeof value === "object" && Object.keys({ ...value }).length === 0);
-  const sections = ["image", "service", "serviceAccount", "hazelcast", "jet"].map((key) => treeOf(values[key]));
+  const sections = ["image", "service", "serviceAccount", "hazelcast", "jet"].map((key) => asTree(values[key]));
   for (const section of [...sections, values]) {
     for (const key of Object.keys(section)) if (isEmpty(section[key])) delete section[key];
   }
@@ -162,7 +164,7 @@ function importEngineSection(values: Tree, section: string, draft: Draft): void 
   handle("licenseKey", (key) => moveLicense(key, draft));
   handle("javaOpts", (key, options) => importJavaOptions(key, options, draft));
   handle("loggingLevel", (key, value) => {
-    values["env"] = [...listOf(values["env"]), { name: "LOGGING_LEVEL", value }];
+    values["env"] = [...asList(values["env"]), { name: "LOGGING_LEVEL", value }];
     draft.note("moved", key, "to the variable LOGGING_LEVEL in spec.env");
   });
   handle("existingConfigMap", (key) =>
@@ -181,16 +183,16 @@ function importFeatures(values: Tree, draft: Draft): void {
   for (const key of ["persistence", "hotRestart", "externalAccess"]) {
     const section = take(values, key);
     if (section === undefined) continue;
-    const { enabled, service } = treeOf(section);
-    if (!booleanOf(enabled)) draft.note("dropped", key, "it is not enabled");
-    else if (key === "externalAccess") draft.move(key, key, { type: treeOf(service)["type"] ?? "LoadBalancer" });
+    const { enabled, service } = asTree(section);
+    if (!parseBoolean(enabled)) draft.note("dropped", key, "it is not enabled");
+    else if (key === "externalAccess") draft.move(key, key, { type: asTree(service)["type"] ?? "LoadBalancer" });
     else draft.note("warning", key, persistenceWarning);
   }
 }
 
-function explainRest(values: Tree, draft: Draft): void {
+function noteDroppedValues(values: Tree, draft: Draft): void {
   for (const [key, value] of Object.entries(values)) {
-    const reason = Object.hasOwn(reasonOfValue, key) ? reasonOfValue[key] : undefined;
+    const reason = Object.hasOwn(dropReasonByValueKey, key) ? dropReasonByValueKey[key] : undefined;
     const isPartlyMoved = ["service", "serviceAccount", "metrics", "jet"].includes(key) || reason === undefined;
     const keys = isPartlyMoved && isTree(value) ? Object.keys(value).map((inner) => `${key}.${inner}`) : [key];
     for (const each of keys) draft.note("dropped", each, reason ?? "a JetCluster has no equivalent");

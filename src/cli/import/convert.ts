@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
-import { hazelcastKeys } from "../../api/engine-keys/hazelcast.ts";
-import { apiVersion, kind } from "../../api/names.ts";
-import { newestVersion } from "../../core/evidence/capabilities.ts";
+import { hazelcastKeys } from "../../api/jetcluster/engine-keys/hazelcast.ts";
+import { apiVersion, kind } from "../../api/jetcluster/names.ts";
+import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import { UsageError } from "../errors.ts";
 import type { Input } from "../input.ts";
 import { importChartValues, isChartValues } from "./chart-values.ts";
@@ -9,7 +9,7 @@ import { Draft, type Note } from "./draft.ts";
 import { importHazelcast, importHazelcastJet } from "./engine-files.ts";
 import { parseTree } from "./parse.ts";
 import { checkSpec } from "./spec-check.ts";
-import { isTree, normalForm, type Tree, take, treeOf } from "./tree.ts";
+import { asTree, isTree, normalForm, type Tree, take } from "./tree.ts";
 
 export interface ImportOptions {
   readonly name: string;
@@ -38,7 +38,7 @@ export function convert(input: Input, { name, version, licenseSecret }: ImportOp
   const draft = new Draft();
   if (version !== undefined) draft.set("version", version);
   if (licenseSecret !== undefined) draft.set("licenseKeySecretRef", { name: licenseSecret, key: "key" });
-  refuseOtherFiles(tree, input.source);
+  rejectUnsupportedFile(tree, input.source);
   if (isChartValues(tree)) importChart(tree, draft);
   else importEngineFiles(withRootKey(tree, input.source), draft);
   checkSpec(draft);
@@ -55,7 +55,7 @@ export function convert(input: Input, { name, version, licenseSecret }: ImportOp
   };
 }
 
-function refuseOtherFiles(tree: Tree, source: string): void {
+function rejectUnsupportedFile(tree: Tree, source: string): void {
   if (typeof tree["kind"] === "string" && tree["apiVersion"] !== undefined) {
     const advice =
       "for a ConfigMap, extract the file with kubectl get configmap NAME -o jsonpath='{.data.hazelcast\\.yaml}'";
@@ -86,15 +86,15 @@ function withRootKey(tree: Tree, source: string): Roots {
 }
 
 function importChart(values: Tree, draft: Draft): void {
-  const section = treeOf(values["jet"])["yaml"] === undefined ? "hazelcast" : "jet";
-  const isJetChart = section === "jet" || /hazelcast-jet/.test(String(treeOf(values["image"])["repository"]));
+  const section = asTree(values["jet"])["yaml"] === undefined ? "hazelcast" : "jet";
+  const isJetChart = section === "jet" || /hazelcast-jet/.test(String(asTree(values["image"])["repository"]));
   const files = take(values, `${section}.yaml`) ?? {};
   if (!isTree(files))
     draft.note("error", `${section}.yaml`, "must be a section with the key hazelcast, not a text or a list");
   // JVM options and environment variables override the engine's files, so they come first.
   importChartValues(values, draft);
   if (isJetChart && draft.get("version") === undefined) draft.set("version", newestJetVersion);
-  importEngineFiles({ files: treeOf(files), keyOf: (root) => `${section}.yaml.${root}` }, draft);
+  importEngineFiles({ files: asTree(files), keyOf: (root) => `${section}.yaml.${root}` }, draft);
 }
 
 function importEngineFiles({ files, keyOf }: Roots, draft: Draft): void {
@@ -108,7 +108,7 @@ function importEngineFiles({ files, keyOf }: Roots, draft: Draft): void {
       draft.note("error", keyOf(key), "is next to the root key hazelcast; indent it below that key");
     else draft.note("dropped", keyOf(key), "it is not part of a member's configuration");
   }
-  if (Object.keys(treeOf(draft.get("config.properties"))).length === 0) take(draft.spec, "config.properties");
+  if (Object.keys(asTree(draft.get("config.properties"))).length === 0) take(draft.spec, "config.properties");
   keepClientsWorking(version, draft);
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isTree, listOf, type Tree, valueAt } from "./tree.ts";
+import { asList, isTree, type Tree, valueAt } from "./tree.ts";
 
 /** One line on standard error. A warning needs the user's attention; an error prevents the conversion. */
 export interface Note {
@@ -35,7 +35,7 @@ export class Draft {
   }
 
   append(field: string, item: unknown): void {
-    this.set(field, [...listOf(this.get(field)), item]);
+    this.set(field, [...asList(this.get(field)), item]);
   }
 
   /** Sets a field from a key of the input. The first key wins, so callers handle the sources with the highest precedence first. */

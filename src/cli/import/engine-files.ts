@@ -1,14 +1,14 @@
-import { hazelcastKeys } from "../../api/engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../../api/engine-keys/hazelcast-jet.ts";
-import { hasUntoldGroups } from "../../api/engine-keys/refusals.ts";
-import { ownedHazelcastJetKeys, ownedHazelcastKeys } from "../../api/owned.ts";
-import { isEngineMap } from "../../core/desired/owned-config.ts";
+import { hazelcastKeys } from "../../api/jetcluster/engine-keys/hazelcast.ts";
+import { hazelcastJetKeys } from "../../api/jetcluster/engine-keys/hazelcast-jet.ts";
+import { hasUnresolvablePartitionGroups } from "../../api/jetcluster/engine-keys/unsupported-settings.ts";
+import { ownedHazelcastJetKeys, ownedHazelcastKeys } from "../../api/jetcluster/owned-settings.ts";
+import { isEngineMap } from "../../jetcluster/core/desired/engine-config/owned-config.ts";
 import type { Draft } from "./draft.ts";
 import { checkRequirements } from "./engine-requirements.ts";
 import { engineSchema, isQuotedLong, keyTableSchema } from "./engine-schema.ts";
 import { takeManagedKeys } from "./managed-keys.ts";
 import { checkAgainstSchema, compile } from "./schema-check.ts";
-import { isTree, removeNulls, type Tree, take, treeOf } from "./tree.ts";
+import { asTree, isTree, removeNulls, type Tree, take } from "./tree.ts";
 
 /** The content of an engine configuration file below its root key. */
 export interface EngineFile {
@@ -18,7 +18,7 @@ export interface EngineFile {
 }
 
 export function importHazelcast(file: EngineFile, version: string, draft: Draft): void {
-  const { config, prefix, describe } = open(file, draft);
+  const { config, prefix, describe } = prepareEngineFile(file, draft);
   if (version.startsWith("4.") && take(config, "jet") !== undefined) {
     draft.note("dropped", `${prefix}jet`, "Jet 4.5 reads these settings from spec.config.hazelcastJet");
   }
@@ -39,7 +39,7 @@ export function importHazelcast(file: EngineFile, version: string, draft: Draft)
   dropInternalMaps(config, prefix, draft);
   movePartitionGroup(config, prefix, draft);
   checkRequirements(config, { prefix, version }, draft);
-  store(config, "hazelcast", describe(""), draft);
+  storeConfig(config, "hazelcast", describe(""), draft);
 }
 
 export function importHazelcastJet(file: EngineFile, version: string, draft: Draft): void {
@@ -51,22 +51,22 @@ export function importHazelcastJet(file: EngineFile, version: string, draft: Dra
     );
     return;
   }
-  const { config, prefix, describe } = open(file, draft);
+  const { config, prefix, describe } = prepareEngineFile(file, draft);
   takeManagedKeys(config, ownedHazelcastJetKeys, prefix, draft);
   const validate = compile(keyTableSchema(hazelcastJetKeys, { type: "integer" }));
   checkAgainstSchema(config, { validate, owner: `Jet ${version}`, describe }, draft);
-  store(config, "hazelcastJet", file.key, draft);
+  storeConfig(config, "hazelcastJet", file.key, draft);
 }
 
-function open({ config, key }: EngineFile, draft: Draft) {
+function prepareEngineFile({ config, key }: EngineFile, draft: Draft) {
   if (config !== null && !isTree(config)) draft.note("error", key, "must be a section with keys");
   for (const path of removeNulls(config, key)) draft.note("dropped", path, "it has no value");
   const prefix = key === "" ? "" : `${key}.`;
   const describe = (path: string) => (path === "" ? key || "the configuration" : `${prefix}${path}`);
-  return { config: treeOf(config), prefix, describe };
+  return { config: asTree(config), prefix, describe };
 }
 
-function store(config: Tree, field: string, key: string, draft: Draft): void {
+function storeConfig(config: Tree, field: string, key: string, draft: Draft): void {
   if (Object.keys(config).length === 0) return;
   draft.set(`config.${field}`, config);
   draft.note("moved", key, `all other keys are unchanged in spec.config.${field}`);
@@ -76,7 +76,7 @@ function flattenJetInstance(config: Tree, prefix: string, draft: Draft): void {
   const instance = take(config, "jet.instance");
   if (instance === undefined) return;
   if (!isTree(instance)) draft.note("error", `${prefix}jet.instance`, "must be a section with keys");
-  config["jet"] = { ...treeOf(instance), ...treeOf(config["jet"]) };
+  config["jet"] = { ...asTree(instance), ...asTree(config["jet"]) };
   draft.note(
     "moved",
     `${prefix}jet.instance`,
@@ -85,7 +85,7 @@ function flattenJetInstance(config: Tree, prefix: string, draft: Draft): void {
 }
 
 function dropInternalMaps(config: Tree, prefix: string, draft: Draft): void {
-  const maps = treeOf(config["map"]);
+  const maps = asTree(config["map"]);
   for (const name of Object.keys(maps).filter(isEngineMap)) {
     delete maps[name];
     const reason =
@@ -95,8 +95,8 @@ function dropInternalMaps(config: Tree, prefix: string, draft: Draft): void {
 }
 
 function movePartitionGroup(config: Tree, prefix: string, draft: Draft): void {
-  if (!hasUntoldGroups({ config: { hazelcast: config } })) return;
-  const type = String(treeOf(take(config, "partition-group"))["group-type"]).toUpperCase();
+  if (!hasUnresolvablePartitionGroups({ config: { hazelcast: config } })) return;
+  const type = String(asTree(take(config, "partition-group"))["group-type"]).toUpperCase();
   const key = `${prefix}partition-group`;
   if (type === "ZONE_AWARE") draft.move(key, "zoneAware", true);
   else

@@ -1,15 +1,15 @@
-import { isSecretName } from "../../text/secrets.ts";
+import { isSecretName } from "../../lib/secrets.ts";
 import type { Draft } from "./draft.ts";
-import { booleanOf, type Tree, valueAt } from "./tree.ts";
+import { parseBoolean, type Tree, valueAt } from "./tree.ts";
 
 /** Reports valid settings that need something beyond the configuration: a license, classes, variables or a Secret. */
 
-interface Place {
+interface RequirementsContext {
   readonly prefix: string;
   readonly version: string;
 }
 
-export function checkRequirements(config: Tree, { prefix, version }: Place, draft: Draft): void {
+export function checkRequirements(config: Tree, { prefix, version }: RequirementsContext, draft: Draft): void {
   if (draft.get("licenseKeySecretRef") === undefined) {
     for (const path of enterpriseSettings(config, version)) {
       draft.note("error", `${prefix}${path}`, "needs Hazelcast Enterprise; remove it, or pass --license-secret");
@@ -28,7 +28,7 @@ function enterpriseSettings(config: Tree, version: string): string[] {
   const hasFreeCp = /^(4|5\.[2-4])\./.test(version);
   const cpMembers = "cp-subsystem.cp-member-count";
   return [
-    ...switches.filter((path) => booleanOf(at(path))),
+    ...switches.filter((path) => parseBoolean(at(path))),
     ...(!hasFreeCp && Number(at(cpMembers) ?? 0) !== 0 ? [cpMembers] : []),
   ];
 }

@@ -1,5 +1,5 @@
 import type { ErrorObject, SchemaObject } from "ajv";
-import type { Keys } from "../../api/engine-keys/decision.ts";
+import type { KeyTable } from "../../api/jetcluster/engine-keys/key-policy.ts";
 import definitionsByLine from "./engine-schemas.json" with { type: "json" };
 
 /**
@@ -7,15 +7,15 @@ import definitionsByLine from "./engine-schemas.json" with { type: "json" };
  * and in full; each older version has only the definitions that differ from the one before it in the file.
  * test/integration/api/import-schemas.test.ts compares the file with the jar and can rewrite it.
  */
-const lines: readonly (readonly [string, object])[] = Object.entries(definitionsByLine);
+const minorVersions: readonly (readonly [string, object])[] = Object.entries(definitionsByLine);
 
 /** The schema of everything below the root key `hazelcast`. Undefined for a version that is newer than this plugin. */
 export function engineSchema(version: string): SchemaObject | undefined {
   // Jet 4.5 has no schema for YAML. The schema of 5.0 is the closest, and 4.5 ignores the keys that 5.0 added.
-  const line = version.startsWith("4.") ? "5.0" : version.split(".", 2).join(".");
-  const index = lines.findIndex(([name]) => name === line);
+  const minorVersion = version.startsWith("4.") ? "5.0" : version.split(".", 2).join(".");
+  const index = minorVersions.findIndex(([name]) => name === minorVersion);
   if (index < 0) return undefined;
-  const definitions = Object.assign({}, ...lines.slice(0, index + 1).map(([, each]) => each));
+  const definitions = Object.assign({}, ...minorVersions.slice(0, index + 1).map(([, each]) => each));
   return { $ref: "#/definitions/hazelcast", definitions };
 }
 
@@ -23,7 +23,7 @@ export function engineSchema(version: string): SchemaObject | undefined {
  * Builds a schema from the keys that the CRD accepts on the first two levels.
  * @param value the schema of the values within sections
  */
-export function keyTableSchema(keys: Keys, value: SchemaObject = {}): SchemaObject {
+export function keyTableSchema(keys: KeyTable, value: SchemaObject = {}): SchemaObject {
   const properties = Object.entries(keys).map(([key, decision]) => {
     if (decision.kind !== "Section") return [key, {}];
     const inner = Object.fromEntries(Object.keys(decision.keys).map((name) => [name, value]));

@@ -1,11 +1,11 @@
-import { agrees } from "../../api/engine-keys/agreement.ts";
-import { type OwnedKey, ownedProperties } from "../../api/owned.ts";
+import { agrees } from "../../api/jetcluster/engine-keys/agreement.ts";
+import { type OwnedKey, ownedProperties } from "../../api/jetcluster/owned-settings.ts";
 import type { Draft } from "./draft.ts";
-import { booleanOf, isTree, type Tree, take, treeOf } from "./tree.ts";
+import { asTree, isTree, parseBoolean, type Tree, take } from "./tree.ts";
 
 /** Moves the engine keys that the operator manages to their fields of the spec, or drops them with an explanation. */
 
-const fieldOfKey: Readonly<Record<string, string>> = {
+const specFieldByKey: Readonly<Record<string, string>> = {
   "cluster-name": "clusterName",
   "jet.backup-count": "backupCount",
   "instance.backup-count": "backupCount",
@@ -17,7 +17,7 @@ export const persistenceWarning =
 const encryptionWarning = "was dropped. Traffic is not encrypted unless you add a service mesh";
 
 /** Keys that make the cluster safer, so dropping them must not go unnoticed. */
-const warningOfKey: Readonly<Record<string, string>> = {
+const warningByKey: Readonly<Record<string, string>> = {
   "network.ssl": encryptionWarning,
   "network.symmetric-encryption": encryptionWarning,
   "network.socket-interceptor": "was dropped. Restrict access with spec.network.clients instead",
@@ -41,8 +41,8 @@ export function takeManagedKeys(config: Tree, managed: readonly OwnedKey[], pref
 
 function handleKey(key: string, value: unknown, { path, accepts, instead }: OwnedKey, draft: Draft): void {
   const name = path.join(".");
-  const [field, warning] = [fieldOfKey[name], warningOfKey[name]];
-  const isOff = booleanOf(isTree(value) ? value["enabled"] : value) === false;
+  const [field, warning] = [specFieldByKey[name], warningByKey[name]];
+  const isOff = parseBoolean(isTree(value) ? value["enabled"] : value) === false;
   if (field !== undefined) draft.move(key, field, value);
   else if (name === "license-key") moveLicense(key, draft);
   else if (name === "properties" && isTree(value)) moveProperties(key, value, draft);
@@ -51,18 +51,18 @@ function handleKey(key: string, value: unknown, { path, accepts, instead }: Owne
   else if ((accepts && agrees(accepts, value)) || (warning && isOff)) {
     draft.note("dropped", key, "it agrees with what the operator sets");
   } else if (warning) draft.note("warning", key, warning);
-  else draft.note("dropped", key, reasonOf(instead));
+  else draft.note("dropped", key, dropReason(instead));
 }
 
 /** Turns the CRD's advice to remove a key into the reason why the key was dropped. */
-export const reasonOf = (instead: string) =>
+export const dropReason = (instead: string) =>
   instead.startsWith("remove it, because ")
     ? instead.slice("remove it, because ".length)
     : `the operator manages it; ${instead}`;
 
 /** The license key itself is never printed. */
 export function moveLicense(key: string, draft: Draft): void {
-  const secret = treeOf(draft.get("licenseKeySecretRef"))["name"] ?? "hazelcast-license";
+  const secret = asTree(draft.get("licenseKeySecretRef"))["name"] ?? "hazelcast-license";
   if (draft.get("licenseKeySecretRef") === undefined) draft.set("licenseKeySecretRef", { name: secret, key: "key" });
   draft.note(
     "warning",
@@ -77,9 +77,9 @@ function moveProperties(key: string, properties: Tree, draft: Draft): void {
 
 export function moveProperty(key: string, name: string, value: unknown, draft: Draft): void {
   if (draft.get("config.properties") === undefined) draft.set("config.properties", {});
-  const properties = treeOf(draft.get("config.properties"));
+  const properties = asTree(draft.get("config.properties"));
   if (name === "hazelcast.enterprise.license.key") moveLicense(key, draft);
-  else if (Object.hasOwn(ownedProperties, name)) draft.note("dropped", key, reasonOf(ownedProperties[name] ?? ""));
+  else if (Object.hasOwn(ownedProperties, name)) draft.note("dropped", key, dropReason(ownedProperties[name] ?? ""));
   else if (Object.hasOwn(properties, name))
     draft.note("dropped", key, "another setting of this property takes precedence");
   else if (typeof value === "object")

@@ -1,15 +1,15 @@
 import { Ajv, type ErrorObject, type SchemaObject, type ValidateFunction } from "ajv";
 import { closest, distance } from "fastest-levenshtein";
-import { isSecretName, redacted, withoutSecrets } from "../../text/secrets.ts";
+import { isSecretName, redacted, withoutSecrets } from "../../lib/secrets.ts";
 import type { Draft } from "./draft.ts";
-import { booleanOf, listOf, normalForm, type Tree, treeOf, valueAt } from "./tree.ts";
+import { asList, asTree, normalForm, parseBoolean, type Tree, valueAt } from "./tree.ts";
 
 /**
  * Validates a tree against a JSON schema. It corrects what has only one possible meaning (the spelling of a key, a quoted number), drops
  * unknown keys, and reports everything else as an error.
  */
 
-export interface Check {
+export interface SchemaCheck {
   readonly validate: ValidateFunction;
   /** The name of the product that defines the schema, such as "Hazelcast 5.7". */
   readonly owner: string;
@@ -33,13 +33,13 @@ export function compile(schema: SchemaObject): ValidateFunction {
 }
 
 /** Changes `tree` in place. Afterwards it is valid, or the draft has an error. */
-export function checkAgainstSchema(tree: Tree, check: Check, draft: Draft): void {
-  let errors = errorsOf(tree, check);
+export function checkAgainstSchema(tree: Tree, check: SchemaCheck, draft: Draft): void {
+  let errors = validationErrors(tree, check);
   // A renamed section is only validated in the next round.
-  while (errors.filter((error) => repair(tree, error, check, draft)).length > 0) errors = errorsOf(tree, check);
+  while (errors.filter((error) => repair(tree, error, check, draft)).length > 0) errors = validationErrors(tree, check);
   const lines = new Map(errors.map((error) => [error.instancePath, error]));
   for (const error of lines.values()) {
-    const path = pathOf(error);
+    const path = errorPath(error);
     draft.note("error", check.describe(path.join(".")), problemText(error, path.at(-1) ?? ""));
   }
 }
@@ -48,7 +48,7 @@ export function checkAgainstSchema(tree: Tree, check: Check, draft: Draft): void
  * Returns the validation errors. Omits the errors of individual anyOf and oneOf alternatives, because the error of the
  * combination covers them.
  */
-function errorsOf(tree: Tree, { validate, tolerates }: Check): ErrorObject[] {
+function validationErrors(tree: Tree, { validate, tolerates }: SchemaCheck): ErrorObject[] {
   validate(tree);
   const errors = (validate.errors ?? []).filter((error) => error.propertyName === undefined && !tolerates?.(error));
   const isCombination = ({ keyword }: ErrorObject) => keyword === "anyOf" || keyword === "oneOf";
@@ -58,33 +58,33 @@ function errorsOf(tree: Tree, { validate, tolerates }: Check): ErrorObject[] {
   return errors.filter((error) => isCombination(error) || !isWithinCombination(error));
 }
 
-const pathOf = ({ instancePath }: ErrorObject) =>
+const errorPath = ({ instancePath }: ErrorObject) =>
   instancePath
     .split("/")
     .slice(1)
     .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"));
 
 /** @returns whether the tree was changed */
-function repair(tree: Tree, error: ErrorObject, check: Check, draft: Draft): boolean {
-  const path = pathOf(error);
+function repair(tree: Tree, error: ErrorObject, check: SchemaCheck, draft: Draft): boolean {
+  const path = errorPath(error);
   if (valueAt(tree, path) !== error.data) return false;
   if (error.keyword === "additionalProperties" || error.keyword === "propertyNames") {
     return repairKey(error, check, draft);
   }
-  const value = corrected(error);
+  const value = coerceValue(error);
   if (value === undefined) return false;
   if (error.keyword === "enum") draft.note("changed", check.describe(path.join(".")), `is spelled ${value}`);
   (valueAt(tree, path.slice(0, -1)) as Tree)[path.at(-1) ?? ""] = value;
   return true;
 }
 
-function repairKey(error: ErrorObject, check: Check, draft: Draft): boolean {
-  const section = treeOf(error.data);
+function repairKey(error: ErrorObject, check: SchemaCheck, draft: Draft): boolean {
+  const section = asTree(error.data);
   const key = String(error.params["additionalProperty"] ?? error.params["propertyName"]);
   if (!Object.hasOwn(section, key)) return false;
-  const names = listOf(valueAt(error.schema, ["enum"])).map(String);
-  const known = names.length > 0 ? names : Object.keys(treeOf(error.parentSchema?.["properties"]));
-  const name = check.describe([...pathOf(error), key].join("."));
+  const names = asList(valueAt(error.schema, ["enum"])).map(String);
+  const known = names.length > 0 ? names : Object.keys(asTree(error.parentSchema?.["properties"]));
+  const name = check.describe([...errorPath(error), key].join("."));
   const respelled = known.find((each) => normalForm(each) === normalForm(key));
   const similar = respelled ?? similarKey(key, known);
   if (respelled !== undefined && !Object.hasOwn(section, respelled)) {
@@ -107,16 +107,16 @@ function similarKey(key: string, known: readonly string[]): string | undefined {
 }
 
 /** Returns the value in the type or spelling that the schema expects, or undefined if it cannot be converted. */
-function corrected({ keyword, data, schema }: ErrorObject): unknown {
+function coerceValue({ keyword, data, schema }: ErrorObject): unknown {
   if (typeof data === "object") return undefined;
   if (keyword === "enum") {
-    return listOf(schema).find((each) => each !== data && String(each).toUpperCase() === String(data).toUpperCase());
+    return asList(schema).find((each) => each !== data && String(each).toUpperCase() === String(data).toUpperCase());
   }
-  const alternatives = keyword === "anyOf" ? listOf(schema).map((each) => treeOf(each)["type"]) : [];
+  const alternatives = keyword === "anyOf" ? asList(schema).map((each) => asTree(each)["type"]) : [];
   const types = keyword === "type" ? [schema].flat() : alternatives;
   if (typeof data !== "string") return types.includes("string") ? String(data) : undefined;
   if (types.includes("string")) return undefined;
-  if (types.includes("boolean")) return booleanOf(data);
+  if (types.includes("boolean")) return parseBoolean(data);
   const isInteger = /^[+-]?\d+$/.test(data) && Number.isSafeInteger(Number(data));
   if (types.includes("integer") && isInteger) return Number(data);
   return types.includes("number") && /^[+-]?\d{1,15}(\.\d+)?$/.test(data) ? Number(data) : undefined;
@@ -137,7 +137,7 @@ function problemText(error: ErrorObject, key: string): string {
     return `${valueText(key, data)} has a variable that cannot be checked; replace it with its value`;
   }
   const subject = valueText(key, data);
-  if (keyword === "enum") return `${subject} must be one of ${listOf(schema).join(", ")}`;
+  if (keyword === "enum") return `${subject} must be one of ${asList(schema).join(", ")}`;
   if (keyword === "type")
     return `${subject} must be ${[schema]
       .flat()

@@ -1,10 +1,10 @@
 import { toJSONSchema } from "zod";
-import { labelKey } from "../../api/fields.ts";
-import { jetClusterSpec } from "../../api/jet-cluster.ts";
-import { engineContainerName, ownPrefix, port } from "../../api/names.ts";
+import { labelKey } from "../../api/common/fields.ts";
+import { jetClusterSpec } from "../../api/jetcluster/jet-cluster.ts";
+import { engineContainerName, operatorNamePrefix, port } from "../../api/jetcluster/names.ts";
 import type { Draft } from "./draft.ts";
 import { checkAgainstSchema, compile } from "./schema-check.ts";
-import { listOf, type Tree, treeOf } from "./tree.ts";
+import { asList, asTree, type Tree } from "./tree.ts";
 
 /** Checks the finished spec as the API server would: against the CRD's schema, and against those CEL rules that an import can break. */
 export function checkSpec(draft: Draft): void {
@@ -30,7 +30,7 @@ function specSchema() {
 /** `nullable` is OpenAPI, not JSON Schema, and the spec has no nulls at this point. */
 function removeNullable(node: Tree): void {
   delete node["nullable"];
-  for (const inner of Object.values(treeOf(node["properties"]))) removeNullable(treeOf(inner));
+  for (const inner of Object.values(asTree(node["properties"]))) removeNullable(asTree(inner));
 }
 
 type Problem = readonly [field: string, text: string];
@@ -41,7 +41,7 @@ const labelMaps = [
 ];
 
 function keyProblems(draft: Draft): Problem[] {
-  const keysOf = (field: string) => Object.keys(treeOf(draft.get(field)));
+  const keysOf = (field: string) => Object.keys(asTree(draft.get(field)));
   const label = labelKey();
   return [
     ...labelMaps.flatMap((field) =>
@@ -70,9 +70,9 @@ const isEnginePort = ({ name, containerPort }: Tree) =>
 const itemRules: readonly ItemRule[] = [
   {
     fields: containers,
-    text: `needs an image and a name that is not ${engineContainerName} and does not start with ${ownPrefix}`,
+    text: `needs an image and a name that is not ${engineContainerName} and does not start with ${operatorNamePrefix}`,
     isBroken: ({ name, image }) =>
-      String(name).startsWith(ownPrefix) || (name === engineContainerName) !== (image === undefined),
+      String(name).startsWith(operatorNamePrefix) || (name === engineContainerName) !== (image === undefined),
   },
   {
     fields: [...containers, "imagePullSecrets"],
@@ -82,7 +82,7 @@ const itemRules: readonly ItemRule[] = [
   {
     fields: ["podTemplate.spec.containers"],
     text: `uses port ${port.member} or the port name member or metrics, which are the engine's; choose another`,
-    isBroken: ({ ports }) => listOf(ports).map(treeOf).some(isEnginePort),
+    isBroken: ({ ports }) => asList(ports).map(asTree).some(isEnginePort),
   },
   {
     fields: ["scheduling.tolerations"],
@@ -99,7 +99,7 @@ const itemRules: readonly ItemRule[] = [
     fields: ["env"],
     text: "needs either a value, or a valueFrom with exactly one source",
     isBroken: ({ value, valueFrom }) =>
-      valueFrom !== undefined && (value !== undefined || Object.keys(treeOf(valueFrom)).length !== 1),
+      valueFrom !== undefined && (value !== undefined || Object.keys(asTree(valueFrom)).length !== 1),
   },
 ];
 
@@ -109,7 +109,7 @@ const maxItems = 64;
 function itemProblems(draft: Draft): Problem[] {
   return itemRules.flatMap(({ fields, text, isBroken }) =>
     fields.flatMap((field) => {
-      const items = listOf(draft.get(field)).slice(0, maxItems).map(treeOf);
+      const items = asList(draft.get(field)).slice(0, maxItems).map(asTree);
       return items.flatMap((item, index): Problem[] =>
         isBroken(item, items.slice(0, index)) ? [[`${field}.${index}`, text]] : [],
       );
@@ -119,7 +119,7 @@ function itemProblems(draft: Draft): Problem[] {
 
 function valueProblems(draft: Draft): Problem[] {
   const negative = ["resources.requests", "resources.limits"].flatMap((field) =>
-    Object.entries(treeOf(draft.get(field)))
+    Object.entries(asTree(draft.get(field)))
       .filter(([, amount]) => String(amount).startsWith("-"))
       .map(([name, amount]): Problem => [`${field}.${name}`, `${amount} must not be negative`]),
   );

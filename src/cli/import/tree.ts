@@ -8,9 +8,9 @@ export type Tree = Record<string, unknown>;
 export const isTree = (value: unknown): value is Tree =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-export const treeOf = (value: unknown): Tree => (isTree(value) ? value : {});
+export const asTree = (value: unknown): Tree => (isTree(value) ? value : {});
 
-export const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+export const asList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
 export function valueAt(tree: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>(
@@ -24,7 +24,7 @@ export function valueAt(tree: unknown, path: readonly string[]): unknown {
  * Parses a boolean. The engine and Helm both accept more spellings than YAML 1.2 does. Returns undefined for any other
  * value.
  */
-export function booleanOf(value: unknown): boolean | undefined {
+export function parseBoolean(value: unknown): boolean | undefined {
   if (typeof value !== "string") return typeof value === "boolean" ? value : undefined;
   if (/^(true|yes|on)$/i.test(value)) return true;
   return /^(false|no|off)$/i.test(value) ? false : undefined;

@@ -1,6 +1,6 @@
 import { type Document, parseAllDocuments, type Tags } from "yaml";
-import { apiVersion, kind } from "../../api/names.ts";
-import { clusterName } from "../arguments.ts";
+import { apiVersion, kind } from "../../api/jetcluster/names.ts";
+import { parseClusterName } from "../arguments.ts";
 import { UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
 import type { Terminal } from "../terminal.ts";
@@ -17,7 +17,7 @@ export interface Manifest {
 const maxMebibytes = 64;
 
 /** Parse as kubectl does: YAML 1.1, in which `on` and `yes` are true, but with times left as strings. */
-const dialect = {
+const yamlOptions = {
   version: "1.1",
   // Suppress the parser's warning about a non-string key, because such a manifest is rejected anyway.
   logLevel: "error",
@@ -32,41 +32,46 @@ const dialect = {
  */
 export async function readManifest(file: string, terminal: Terminal): Promise<Manifest> {
   const { source: place, text } = await readInput(file, terminal, maxMebibytes);
-  const objects = [parseAllDocuments(text, dialect)].flat().flatMap((document) => parsed(place, document) ?? []);
+  const objects = [parseAllDocuments(text, yamlOptions)]
+    .flat()
+    .flatMap((document) => documentToObject(place, document) ?? []);
   const kinds = objects.map((object) => (isObject(object) ? object["kind"] : undefined));
   const [wanted, another] = objects.filter((_, index) => kinds[index] === kind);
-  if (wanted !== undefined && another === undefined) return checked(place, wanted);
+  if (wanted !== undefined && another === undefined) return validateManifest(place, wanted);
   const given = kinds.map((each) => (typeof each === "string" ? each : "an object without a kind"));
   throw new UsageError(`${place} has ${given.join(", ") || "nothing in it"}; one ${kind} is accepted`);
 }
 
-function parsed(file: string, document: Document.Parsed): unknown {
-  const [broken] = document.errors;
+function documentToObject(file: string, document: Document.Parsed): unknown {
+  const [parseError] = document.errors;
   try {
-    if (broken) throw broken;
+    if (parseError) throw parseError;
     const content: unknown = document.toJS();
     // This throws if an anchor contains itself.
     JSON.stringify(content);
     return content;
   } catch (error) {
-    const says = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`${file}: no YAML: ${says.split("\n")[0]}`);
+    const errorMessage = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`${file}: no YAML: ${errorMessage.split("\n")[0]}`);
   }
 }
 
-function checked(file: string, object: unknown): Manifest {
+function validateManifest(file: string, object: unknown): Manifest {
   const { metadata, ...given }: Readonly<Record<string, unknown>> = isObject(object) ? object : {};
   if (given["apiVersion"] !== apiVersion)
-    throw new UsageError(`${file}: apiVersion is ${shown(given["apiVersion"])}; ${apiVersion} is accepted`);
+    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; ${apiVersion} is accepted`);
   const { name, namespace } = isObject(metadata) ? metadata : {};
-  if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${shown(name)}; a name is accepted`);
-  clusterName(name);
+  if (typeof name !== "string")
+    throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; a name is accepted`);
+  parseClusterName(name);
   if (namespace !== undefined && typeof namespace !== "string")
-    throw new UsageError(`${file}: metadata.namespace is ${shown(namespace)}; the name of a namespace is accepted`);
+    throw new UsageError(
+      `${file}: metadata.namespace is ${formatValue(namespace)}; the name of a namespace is accepted`,
+    );
   return object as Manifest;
 }
 
-const shown = (value: unknown) => (value === undefined ? "missing" : JSON.stringify(value));
+const formatValue = (value: unknown) => (value === undefined ? "missing" : JSON.stringify(value));
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);

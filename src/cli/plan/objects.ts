@@ -1,28 +1,28 @@
 import type { V1ConfigMap, V1Job, V1PersistentVolumeClaim, V1Pod, V1StatefulSet } from "@kubernetes/client-node";
-import type { JetCluster } from "../../api/jet-cluster.ts";
-import { childNames, engineContainerName, kind, label, managedBy } from "../../api/names.ts";
-import type { OperatorsPart } from "../../core/desired/context.ts";
-import { belongsTo } from "../../core/evidence/belongs-to.ts";
-import type { Objects } from "../../core/forecast/present.ts";
-import type { KubeClient } from "../../kube/client.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { childNames, engineContainerName, kind, label, managedBy } from "../../api/jetcluster/names.ts";
+import type { OperatorSettings } from "../../jetcluster/core/desired/context.ts";
+import type { ClusterObjects } from "../../jetcluster/core/forecast/initial-state.ts";
+import { belongsTo } from "../../jetcluster/core/model/pods/ownership.ts";
+import type { KubeClient } from "../../kube/client/client.ts";
 import { controllerOf, type KubeObject, type Resource, resources } from "../../kube/objects.ts";
-import { found } from "./edited.ts";
+import { getIfExists } from "./dry-run.ts";
 
 /** Reads the Kubernetes objects that belong to the JetCluster. */
-export async function objectsOf(client: KubeClient, cluster: JetCluster): Promise<Objects> {
+export async function readClusterObjects(client: KubeClient, cluster: JetCluster): Promise<ClusterObjects> {
   const { metadata, spec } = cluster;
   const { namespace, name } = metadata;
   const names = childNames(name);
   const namesTaken: string[] = [];
   const child = async <T>(resource: Resource, childName: string): Promise<(T & KubeObject) | undefined> => {
-    const object = await found(client.get<T & KubeObject>({ resource, namespace, name: childName }));
+    const object = await getIfExists(client.get<T & KubeObject>({ resource, namespace, name: childName }));
     if (!object || belongsTo(metadata, object)) return object;
     // Children of a deleted JetCluster with the same name are garbage-collected, so they are not a name conflict.
     const owner = controllerOf(object);
     if (owner?.kind !== kind || owner.name !== name) namesTaken.push(`${resource.kind}/${childName}`);
     return undefined;
   };
-  const podsOf = async (owner: KubeObject | undefined, key: string) => {
+  const listOwnedPods = async (owner: KubeObject | undefined, key: string) => {
     const selected = { namespace, labelSelector: `${key}=${name}` };
     const { items } = await client.list<V1Pod & KubeObject>(resources.pods, selected);
     // Pods that were orphaned when their StatefulSet was deleted have no controller until the next StatefulSet adopts
@@ -43,8 +43,8 @@ export async function objectsOf(client: KubeClient, cluster: JetCluster): Promis
     spec.network.policy === "Restricted" && child(resources.networkPolicies, names.networkPolicy),
   ]);
   const [pods, archivePods] = await Promise.all([
-    podsOf(statefulSet, label.cluster),
-    job ? podsOf(job, label.archiveOf) : [],
+    listOwnedPods(statefulSet, label.cluster),
+    job ? listOwnedPods(job, label.archiveOf) : [],
   ]);
   const archiveJob = job && { job, pods: archivePods };
   return { statefulSet, configMap, pods, claims: claims.items, archiveJob, namesTaken: namesTaken.sort() };
@@ -55,10 +55,10 @@ export async function objectsOf(client: KubeClient, cluster: JetCluster): Promis
  * member pods, so this uses the repository that the pods have now.
  * @param live the JetCluster that the pods were created from
  */
-export function operatorsPart(live: JetCluster | undefined, { statefulSet }: Objects): OperatorsPart {
+export function inferOperatorSettings(live: JetCluster | undefined, { statefulSet }: ClusterObjects): OperatorSettings {
   const image = statefulSet?.spec?.template.spec?.containers.find(({ name }) => name === engineContainerName)?.image;
-  const isOperators = live?.spec.image?.repository === undefined;
-  const repository = (isOperators && image?.replace(/@.*$/, "").replace(/:[^:/]*$/, "")) || "hazelcast";
+  const usesDefaultRepository = live?.spec.image?.repository === undefined;
+  const repository = (usesDefaultRepository && image?.replace(/@.*$/, "").replace(/:[^:/]*$/, "")) || "hazelcast";
   return {
     operator: { namespace: "", podLabels: {} },
     metricsClients: [],

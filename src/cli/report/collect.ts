@@ -1,21 +1,21 @@
 import { stringify } from "yaml";
-import type { JetCluster } from "../../api/jet-cluster.ts";
-import { label } from "../../api/names.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { label } from "../../api/jetcluster/names.ts";
+import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { type KubeObject, type Resource, resources } from "../../kube/objects.ts";
-import type { LogQuery } from "../../kube/pod-logs.ts";
-import { mainContainer, type Pod, podsOf, restartsOf } from "../pods.ts";
+import { containerRestartCount, listClusterPods, mainContainer, type Pod } from "../pods.ts";
 import type { Session } from "../session.ts";
-import { eventsText } from "./events.ts";
+import { formatEvents } from "./events.ts";
 import type { Mask } from "./mask.ts";
 
-export interface Collected {
+export interface ReportContents {
   /** File contents by their path in the report. */
   readonly files: Map<string, string>;
   /** The items that could not be collected, each with the reason. */
   readonly missing: string[];
 }
 
-export interface Wanted {
+export interface CollectOptions {
   readonly cluster: JetCluster;
   readonly mask: Mask;
   /** The number of lines to read from each log. */
@@ -40,30 +40,30 @@ const operatorSelector = "app.kubernetes.io/part-of=jet-operator";
  * Collects the files of a report. Anything that the user may not read is listed in `missing` and does not block the
  * rest.
  */
-export async function collect(session: Session, wanted: Wanted): Promise<Collected> {
-  const collected: Collected = { files: new Map(), missing: [] };
-  const { cluster, mask } = wanted;
+export async function collect(session: Session, options: CollectOptions): Promise<ReportContents> {
+  const collected: ReportContents = { files: new Map(), missing: [] };
+  const { cluster, mask } = options;
   const { namespace, name } = cluster.metadata;
   const add = (path: string, value: unknown) => collected.files.set(path, stringify(mask.object(value)));
-  const attempt = attempts(collected);
+  const attempt = createAttemptRunner(collected);
   add("jetcluster.yaml", cluster);
   for (const [path, resource] of Object.entries(children)) {
-    await attempt(path, async () => add(`${path}.yaml`, await childrenOf(session, resource, cluster)));
+    await attempt(path, async () => add(`${path}.yaml`, await listChildren(session, resource, cluster)));
   }
   await attempt("events", async () => {
     const { items } = await session.client.list<KubeObject>(resources.events, { namespace });
-    collected.files.set("events.txt", mask.text(eventsText(items, name)));
+    collected.files.set("events.txt", mask.text(formatEvents(items, name)));
   });
   await attempt("pods", async () => {
-    const pods = await podsOf(session, namespace, name);
+    const pods = await listClusterPods(session, namespace, name);
     add("pods.yaml", pods);
-    await addLogs(session, wanted, collected, { pods, directory: "logs" });
+    await addLogs(session, options, collected, { pods, directory: "logs" });
   });
-  await attempt("the operator", () => addOperator(session, wanted, collected));
+  await attempt("the operator", () => addOperator(session, options, collected));
   return collected;
 }
 
-function attempts({ missing }: Collected) {
+function createAttemptRunner({ missing }: ReportContents) {
   return async (what: string, work: () => Promise<unknown>) => {
     try {
       await work();
@@ -74,20 +74,20 @@ function attempts({ missing }: Collected) {
 }
 
 /** Lists the cluster's children of one resource. The Job that saves or restores an archive has a different label. */
-async function childrenOf({ client }: Session, resource: Resource, { metadata: { namespace, name } }: JetCluster) {
+async function listChildren({ client }: Session, resource: Resource, { metadata: { namespace, name } }: JetCluster) {
   const key = resource === resources.jobs ? label.archiveOf : label.cluster;
   return (await client.list<KubeObject>(resource, { namespace, labelSelector: `${key}=${name}` })).items;
 }
 
-async function addOperator(session: Session, wanted: Wanted, collected: Collected): Promise<void> {
-  const where = wanted.operatorNamespace === undefined ? {} : { namespace: wanted.operatorNamespace };
+async function addOperator(session: Session, options: CollectOptions, collected: ReportContents): Promise<void> {
+  const where = options.operatorNamespace === undefined ? {} : { namespace: options.operatorNamespace };
   const { items: pods } = await session.client.list<Pod>(resources.pods, { ...where, labelSelector: operatorSelector });
   if (pods.length === 0) throw new Error(`no pod with the label ${operatorSelector}`);
-  collected.files.set("operator/pods.yaml", stringify(wanted.mask.object(pods)));
-  await addLogs(session, wanted, collected, { pods, directory: "operator" });
+  collected.files.set("operator/pods.yaml", stringify(options.mask.object(pods)));
+  await addLogs(session, options, collected, { pods, directory: "operator" });
 }
 
-interface LogsOf {
+interface LogSource {
   readonly pods: readonly Pod[];
   readonly directory: string;
 }
@@ -98,23 +98,23 @@ interface LogsOf {
  */
 async function addLogs(
   session: Session,
-  wanted: Wanted,
-  collected: Collected,
-  { pods, directory }: LogsOf,
+  options: CollectOptions,
+  collected: ReportContents,
+  { pods, directory }: LogSource,
 ): Promise<void> {
-  const attempt = attempts(collected);
+  const attempt = createAttemptRunner(collected);
   for (const pod of pods) {
     const { namespace = "", name } = pod.metadata;
     const container = mainContainer(pod);
     const read = async (path: string, more: LogQuery) => {
-      const query = { container, tailLines: wanted.tailLines, timestamps: true, ...more };
+      const query = { container, tailLines: options.tailLines, timestamps: true, ...more };
       const lines: string[] = [];
       for await (const line of session.logs.lines({ namespace, name }, query, new AbortController().signal))
         lines.push(line);
-      collected.files.set(path, wanted.mask.text(lines.map((line) => `${line}\n`).join("")));
+      collected.files.set(path, options.mask.text(lines.map((line) => `${line}\n`).join("")));
     };
     await attempt(`log of ${name}`, () => read(`${directory}/${name}.log`, {}));
-    if (restartsOf(pod, container) > 0) {
+    if (containerRestartCount(pod, container) > 0) {
       await attempt(`previous log of ${name}`, () => read(`${directory}/${name}.previous.log`, { previous: true }));
     }
   }

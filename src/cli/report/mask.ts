@@ -1,6 +1,6 @@
-import type { JetCluster } from "../../api/jet-cluster.ts";
-import { withoutColourCodes } from "../../text/colour-codes.ts";
-import { isSecretName, redacted, withoutSecrets } from "../../text/secrets.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { withoutColorCodes } from "../../lib/color-codes.ts";
+import { isSecretName, redacted, withoutSecrets } from "../../lib/secrets.ts";
 
 /** Redacts secrets from a report, which users send to others. */
 export interface Mask {
@@ -10,40 +10,42 @@ export interface Mask {
 }
 
 /** These fields are omitted, because they repeat the applied manifest or list every field again. */
-const leftOut = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
+const omittedFields = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
 
 /**
  * Creates a mask that redacts the values of environment variables wherever they appear: in the spec, in pods, and in
  * logs, where a program may print its environment. It also redacts anything whose name or format identifies it as a
  * secret.
  */
-export function maskFor(clusters: readonly JetCluster[]): Mask {
+export function createMask(clusters: readonly JetCluster[]): Mask {
   const values = clusters.flatMap(({ spec }) =>
-    (spec.env ?? []).flatMap(({ name, value }) => (value !== undefined && isTelling(name, value) ? [value] : [])),
+    (spec.env ?? []).flatMap(({ name, value }) =>
+      value !== undefined && isLongEnoughToMask(name, value) ? [value] : [],
+    ),
   );
   // Replace the longest values first, because a shorter value may be a substring of a longer one.
   const known = [...new Set(values)].sort((a, b) => b.length - a.length);
   const text = (given: string) =>
-    withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColourCodes(given)));
-  return { text, object: (value) => maskedIn(value, [], text) };
+    withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColorCodes(given)));
+  return { text, object: (value) => maskValue(value, [], text) };
 }
 
 /** Short values such as `info` or `5701` appear in every log, so they are not masked. */
-function isTelling(name: string, value: string): boolean {
+function isLongEnoughToMask(name: string, value: string): boolean {
   return value.length >= (isSecretName(name) ? 4 : 8);
 }
 
 type Path = readonly string[];
 
-function maskedIn(value: unknown, path: Path, text: (given: string) => string): unknown {
+function maskValue(value: unknown, path: Path, text: (given: string) => string): unknown {
   if (typeof value === "string") return text(value);
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => maskedIn(item, path, text));
-  const entries = Object.entries(value).filter(([name]) => !leftOut.includes(name));
+  if (Array.isArray(value)) return value.map((item) => maskValue(item, path, text));
+  const entries = Object.entries(value).filter(([name]) => !omittedFields.includes(name));
   return Object.fromEntries(
     entries.map(([name, inner]) => [
       name,
-      isHidden(name, inner, path) ? redacted : maskedIn(inner, [...path, name], text),
+      isHidden(name, inner, path) ? redacted : maskValue(inner, [...path, name], text),
     ]),
   );
 }

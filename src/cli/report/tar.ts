@@ -4,15 +4,15 @@ const blockBytes = 512;
  * Creates a tar archive (POSIX.1-1988, ustar) of text files.
  * @throws RangeError if a path is too long for the format
  */
-export function tarOf(files: ReadonlyMap<string, string>, now: number): Buffer {
+export function createTar(files: ReadonlyMap<string, string>, now: number): Buffer {
   const parts = [...files].flatMap(([path, text]) => {
     const content = Buffer.from(text);
-    return [headerOf(path, content.length, now), content, Buffer.alloc(-content.length & (blockBytes - 1))];
+    return [tarHeader(path, content.length, now), content, Buffer.alloc(-content.length & (blockBytes - 1))];
   });
   return Buffer.concat([...parts, Buffer.alloc(2 * blockBytes)]);
 }
 
-function headerOf(path: string, size: number, now: number): Buffer {
+function tarHeader(path: string, size: number, now: number): Buffer {
   if (Buffer.byteLength(path) > 100) throw new RangeError(`path "${path}": at most 100 bytes are accepted`);
   const header = Buffer.alloc(blockBytes);
   const octal = (value: number, digits: number) => `${value.toString(8).padStart(digits, "0")}\0`;

@@ -1,6 +1,6 @@
-import { readMetricsBlob } from "../metrics-blob.ts";
+import { readMetricsBlob } from "../metrics/metrics-blob.ts";
 import type { Channel } from "../protocol/channel.ts";
-import { newestMetrics } from "../protocol/metrics-messages.ts";
+import { newestMetrics } from "../protocol/messages/metrics.ts";
 
 /** The entries that write-behind MapStores have not written yet. */
 export interface DirtyEntries {

@@ -1,11 +1,11 @@
 import { mapInBatches } from "../batches.ts";
 import type { Channel } from "../protocol/channel.ts";
-import { partitionOf } from "../protocol/data.ts";
 import { withLocation } from "../protocol/errors.ts";
-import { type EntryView, type Expiry, entryViews, fetchKeys, putExpiring } from "../protocol/expiry-messages.ts";
-import { firstPointers, type Pointers } from "../protocol/map-messages.ts";
 import type { Message } from "../protocol/message.ts";
+import { type EntryView, type Expiry, entryViews, fetchKeys, putExpiring } from "../protocol/messages/expiry.ts";
+import { firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
 import type { RawEntry } from "../protocol/raw-entries.ts";
+import { partitionForKey } from "../protocol/serialization.ts";
 import { releaseMemory } from "../release-memory.ts";
 
 export type ExpiringEntry = RawEntry & { readonly expiry: Expiry };
@@ -38,7 +38,7 @@ export interface MapExpiry {
    * Yields the entries of a partition in batches.
    * @param maxEntries the maximum number of entries per batch
    */
-  partition(index: number, most?: number): AsyncGenerator<EntriesByExpiry, void, void>;
+  partition(index: number, maxEntries?: number): AsyncGenerator<EntriesByExpiry, void, void>;
   put(entries: readonly ExpiringEntry[]): Promise<void>;
 }
 
@@ -61,28 +61,29 @@ export interface MapExpiryTarget extends ExpiryOptions {
   readonly batchBytes: number;
 }
 
-const mostKeys = 1_024;
+const maxKeysPerBatch = 1_024;
 /** Limits the entry requests in flight, because the engine may return more keys than were requested. */
-const viewsAtOnce = 256;
+const maxViewsInFlight = 256;
 
 export function mapExpiry(target: MapExpiryTarget): MapExpiry {
   const { name, partitionCount, channelOf, now, batchBytes, expiresByDefault = false, isRunning = false } = target;
-  const located = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
-  const ask = <T>(partition: number, message: Message<T>) => channelOf(partition).ask(message).catch(located);
-  const viewOf = entryViews(name);
+  const rejectWithLocation = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
+  const ask = <T>(partition: number, message: Message<T>) =>
+    channelOf(partition).ask(message).catch(rejectWithLocation);
+  const entryViewRequest = entryViews(name);
   const seen = { entries: 0, bytes: 0, largestBatch: 0 };
-  let stoodStillAt: Promise<number> | undefined;
+  let referenceTime: Promise<number> | undefined;
 
-  async function batch(partition: number, from: Pointers, count: number) {
-    if (isRunning || !stoodStillAt) stoodStillAt = now();
-    const at = await stoodStillAt;
+  async function batch(partition: number, from: IterationPointers, count: number) {
+    if (isRunning || !referenceTime) referenceTime = now();
+    const at = await referenceTime;
     const { keys, next } = await ask(partition, fetchKeys(name, partition, from, count));
     const views: (EntryView | undefined)[] = [];
-    for (let from = 0; from < keys.length; from += viewsAtOnce) {
-      const questions = keys.slice(from, from + viewsAtOnce).map((key) => viewOf(partition, key));
-      views.push(...(await channelOf(partition).askAll(questions).catch(located)));
+    for (let from = 0; from < keys.length; from += maxViewsInFlight) {
+      const requests = keys.slice(from, from + maxViewsInFlight).map((key) => entryViewRequest(partition, key));
+      views.push(...(await channelOf(partition).askAll(requests).catch(rejectWithLocation)));
     }
-    const entries = byExpiry(views, at, expiresByDefault);
+    const entries = groupByExpiry(views, at, expiresByDefault);
     const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
     seen.bytes += bytes;
@@ -95,33 +96,37 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
    * Chooses the size of the next batch. It is at most twice the number of entries read so far, so that thousands of
    * large values never arrive at once.
    */
-  const count = (most: number) => {
+  const count = (maxEntries: number) => {
     const fitting = Math.floor((batchBytes * seen.entries) / Math.max(1, seen.bytes));
-    return Math.max(1, Math.min(fitting, 2 * seen.entries, most));
+    return Math.max(1, Math.min(fitting, 2 * seen.entries, maxEntries));
   };
 
   return {
     get largestBatch() {
       return seen.largestBatch;
     },
-    async *partition(index, most = mostKeys) {
-      let pointers: Pointers | undefined = firstPointers;
+    async *partition(index, maxEntries = maxKeysPerBatch) {
+      let pointers: IterationPointers | undefined = firstPointers;
       while (pointers) {
-        const { entries, next }: Awaited<ReturnType<typeof batch>> = await batch(index, pointers, count(most));
+        const { entries, next }: Awaited<ReturnType<typeof batch>> = await batch(index, pointers, count(maxEntries));
         yield entries;
         pointers = next;
       }
     },
     async put(entries) {
       await mapInBatches(entries, async (entry) => {
-        const partition = partitionOf(entry.key, partitionCount);
+        const partition = partitionForKey(entry.key, partitionCount);
         await ask(partition, putExpiring(name, partition, entry, entry.expiry));
       });
     },
   };
 }
 
-function byExpiry(views: readonly (EntryView | undefined)[], now: number, expiresByDefault: boolean): EntriesByExpiry {
+function groupByExpiry(
+  views: readonly (EntryView | undefined)[],
+  now: number,
+  expiresByDefault: boolean,
+): EntriesByExpiry {
   const [permanent, expiring]: [RawEntry[], ExpiringEntry[]] = [[], []];
   for (const view of views) {
     if (!view || view.endsAt <= now) continue;

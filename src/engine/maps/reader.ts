@@ -1,6 +1,6 @@
 import type { Channel } from "../protocol/channel.ts";
 import { withLocation } from "../protocol/errors.ts";
-import { type Batch, fetchEntries, firstPointers, type Pointers } from "../protocol/map-messages.ts";
+import { type Batch, fetchEntries, firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
 import type { OwnedEntries } from "../protocol/raw-entries.ts";
 
 /** Reads one map, partition by partition. Several partitions may be read at once. */
@@ -20,7 +20,7 @@ export interface ReaderTarget {
   channelOf(partition: number): Channel;
 }
 
-const mostCount = 4_096;
+const maxEntriesPerBatch = 4_096;
 
 export function createMapReader(target: ReaderTarget, batchBytes: number): MapReader {
   const seen = { entries: 0, bytes: 0, largestBatch: 0 };
@@ -32,19 +32,21 @@ export function createMapReader(target: ReaderTarget, batchBytes: number): MapRe
    */
   const count = () => {
     const { entries, bytes } = seen;
-    return entries === 0 ? 1 : clamp(Math.floor((batchBytes * entries) / bytes), 1, Math.min(2 * entries, mostCount));
+    return entries === 0
+      ? 1
+      : clamp(Math.floor((batchBytes * entries) / bytes), 1, Math.min(2 * entries, maxEntriesPerBatch));
   };
   return {
     get largestBatch() {
       return seen.largestBatch;
     },
     async *partition(index) {
-      let pointers: Pointers | undefined = firstPointers;
+      let pointers: IterationPointers | undefined = firstPointers;
       while (pointers) {
-        const question = fetchEntries(target.name, index, pointers, count());
+        const request = fetchEntries(target.name, index, pointers, count());
         const batch: Batch = await target
           .channelOf(index)
-          .ask(question)
+          .ask(request)
           .catch((error: unknown) => Promise.reject(withLocation(`map ${target.name}`, error)));
         seen.entries += batch.entries.length;
         seen.bytes += batch.entries.frames.length;
@@ -56,6 +58,6 @@ export function createMapReader(target: ReaderTarget, batchBytes: number): MapRe
   };
 }
 
-function clamp(value: number, least: number, most: number): number {
-  return Math.min(most, Math.max(least, value));
+function clamp(value: number, min: number, max: number): number {
+  return Math.min(max, Math.max(min, value));
 }

@@ -4,7 +4,7 @@ import {
   indexDefinition,
   type StructureConfig,
 } from "../../hazelcast/structure-config.ts";
-import { plain } from "./member-config.ts";
+import { decodeXmlEntities } from "./member-config.ts";
 
 const sectionStart = new RegExp(`<(${dynamicSections.join("|")}) name="([^"]*)">`, "g");
 
@@ -12,32 +12,32 @@ const sectionStart = new RegExp(`<(${dynamicSections.join("|")}) name="([^"]*)">
  * Reads the configurations of data structures from a member's configuration. The member generates this XML itself, so it
  * has no comments, CDATA sections or namespaces, and every attribute is in double quotes.
  */
-export function structureConfigsIn(xml: string): StructureConfig[] {
+export function parseStructureConfigs(xml: string): StructureConfig[] {
   const configs: StructureConfig[] = [];
   const start = new RegExp(sectionStart);
   for (let found = start.exec(xml); found; found = start.exec(xml)) {
     const [, section = "", name = ""] = found;
     const end = xml.indexOf(`</${section}>`, start.lastIndex);
     if (end < 0) break;
-    configs.push({ section, name: plain(name), ...bodyOf(xml.slice(start.lastIndex, end)) });
+    configs.push({ section, name: decodeXmlEntities(name), ...parseConfigBody(xml.slice(start.lastIndex, end)) });
     start.lastIndex = end;
   }
   return configs;
 }
 
-function bodyOf(body: string): Pick<StructureConfig, "settings" | "indexes"> {
+function parseConfigBody(body: string): Pick<StructureConfig, "settings" | "indexes"> {
   // A query cache has indexes of its own.
-  const own = body.includes("<query-caches>") ? body.indexOf("<query-caches>") : body.length;
+  const ownSettingsEnd = body.includes("<query-caches>") ? body.indexOf("<query-caches>") : body.length;
   const [from, to] = [body.indexOf("<indexes>"), body.indexOf("</indexes>")];
-  if (from < 0 || from > own || to < from) return { settings: settingsIn(body), indexes: [] };
+  if (from < 0 || from > ownSettingsEnd || to < from) return { settings: parseSettings(body), indexes: [] };
   const rest = body.slice(0, from) + body.slice(to + "</indexes>".length);
-  return { settings: settingsIn(rest), indexes: body.slice(from, to).split("</index>").flatMap(indexIn) };
+  return { settings: parseSettings(rest), indexes: body.slice(from, to).split("</index>").flatMap(parseIndex) };
 }
 
 const tags = /<(\/?)([\w-]+)([^<>]*?)(\/?)>([^<]*)/g;
 const attributes = / ([\w-]+)="([^"]*)"/g;
 
-function settingsIn(body: string): Record<string, string> {
+function parseSettings(body: string): Record<string, string> {
   const settings: [path: string, value: string][] = [];
   const open: { readonly path: string; readonly isDisabled: boolean }[] = [];
   for (const [, closing, element = "", attributeText = "", selfClosing, text = ""] of body.matchAll(tags)) {
@@ -51,20 +51,20 @@ function settingsIn(body: string): Record<string, string> {
     if (!selfClosing) open.push({ path, isDisabled });
     if (isDisabled) continue;
     for (const [, name, value = ""] of attributeText.matchAll(attributes))
-      settings.push([`${path}@${name}`, plain(value)]);
-    if (!selfClosing && text.trim() !== "") settings.push([path, plain(text.trim())]);
+      settings.push([`${path}@${name}`, decodeXmlEntities(value)]);
+    if (!selfClosing && text.trim() !== "") settings.push([path, decodeXmlEntities(text.trim())]);
   }
   return Object.fromEntries(settings);
 }
 
-function indexIn(text: string): IndexDefinition[] {
-  const settings = settingsIn(text.replace("<indexes>", ""));
+function parseIndex(text: string): IndexDefinition[] {
+  const settings = parseSettings(text.replace("<indexes>", ""));
   const uniqueKey = settings["index/bitmap-index-options/unique-key"];
   const transformation = settings["index/bitmap-index-options/unique-key-transformation"];
   const parsed = indexDefinition.safeParse({
     ...(settings["index@name"] !== undefined && { name: settings["index@name"] }),
     type: settings["index@type"],
-    attributes: Array.from(text.matchAll(/<attribute>([^<]*)</g), ([, attribute = ""]) => plain(attribute)),
+    attributes: Array.from(text.matchAll(/<attribute>([^<]*)</g), ([, attribute = ""]) => decodeXmlEntities(attribute)),
     ...(uniqueKey !== undefined && { bitmap: { uniqueKey, transformation } }),
   });
   return parsed.success ? [parsed.data] : [];

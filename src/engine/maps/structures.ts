@@ -1,11 +1,9 @@
-import { lookupIn } from "../../hazelcast/structure-config.ts";
+import { createConfigLookup } from "../../hazelcast/structure-config.ts";
 import type { Channel } from "../protocol/channel.ts";
-import { partitionOf, textData } from "../protocol/data.ts";
 import { withLocation } from "../protocol/errors.ts";
 import { type ListRequest, streamList } from "../protocol/list-stream.ts";
-import { createProxy } from "../protocol/map-messages.ts";
 import type { Message } from "../protocol/message.ts";
-import { FramedEntries, type OwnedEntries, type RawEntries, type RawEntry } from "../protocol/raw-entries.ts";
+import { createProxy } from "../protocol/messages/maps.ts";
 import {
   appendItems,
   destroyProxy,
@@ -18,12 +16,14 @@ import {
   ringbufferTail,
   type StructureKind,
   type StructureTarget,
-  serviceOf,
   structureContent,
+  structureServiceName,
   structureSize,
-} from "../protocol/structure-messages.ts";
-import { type Configured, mayHaveStore, storesIn } from "./member-config.ts";
-import { structureConfigsIn } from "./structure-configs.ts";
+} from "../protocol/messages/structures.ts";
+import { FramedEntries, type OwnedEntries, type RawEntries, type RawEntry } from "../protocol/raw-entries.ts";
+import { partitionForKey, serializeString } from "../protocol/serialization.ts";
+import { type FlagByConfigName, findStoreConfigs, mayHaveStore } from "./member-config.ts";
+import { parseStructureConfigs } from "./structure-configs.ts";
 
 /** A data structure other than a map. */
 export interface NamedStructure {
@@ -50,7 +50,7 @@ export interface ClusterStructures {
    * Returns which of the members' configurations have a store. Empty if the members do not trust the caller's address.
    * Writes to a structure with a store also go to the store.
    */
-  stores(kind: StructureKind): Promise<Configured>;
+  stores(kind: StructureKind): Promise<FlagByConfigName>;
   /** Creates the structure on every member and removes any existing content. */
   makeEmpty(structure: NamedStructure): Promise<void>;
   /** Appends entries. The caller must await each call before making the next one. */
@@ -69,51 +69,55 @@ export interface StructuresTarget {
 
 export function clusterStructures(target: StructuresTarget): ClusterStructures {
   const { partitionCount, channels, channelOf, memberConfig, streaming, requestBytes } = target;
-  const placeOf = (structure: NamedStructure): StructureTarget => {
+  const locate = (structure: NamedStructure): StructureTarget => {
     const { kind, name } = structure;
     return {
       kind,
       name,
-      partition: hasKeys(kind) ? undefined : partitionOf(textData(partitionKeyOf(name)), partitionCount),
+      partition: hasKeys(kind) ? undefined : partitionForKey(serializeString(partitionKey(name)), partitionCount),
     };
   };
-  const named = <T>({ kind, name }: NamedStructure, answer: Promise<T>) =>
-    answer.catch((error: unknown) => Promise.reject(withLocation(`${kind} ${name}`, error)));
-  const ask = <T>(place: StructureTarget, message: Message<T>) =>
-    named(place, channelOf(place.partition ?? 0).ask(message));
+  const withStructureName = <T>({ kind, name }: NamedStructure, response: Promise<T>) =>
+    response.catch((error: unknown) => Promise.reject(withLocation(`${kind} ${name}`, error)));
+  const ask = <T>(location: StructureTarget, message: Message<T>) =>
+    withStructureName(location, channelOf(location.partition ?? 0).ask(message));
   /**
    * Every member has a full copy of a replicated map, but some lag slightly. Read from the member with the most
    * entries.
    */
-  const fullest = async (structure: NamedStructure) => {
-    if (structure.kind !== "replicated map") return placeOf(structure);
+  const locateFullestCopy = async (structure: NamedStructure) => {
+    if (structure.kind !== "replicated map") return locate(structure);
     const partitions = Array.from({ length: partitionCount }, (_, partition) => partition);
-    const places = channels.flatMap((channel) => {
+    const locations = channels.flatMap((channel) => {
       const partition = partitions.find((each) => channelOf(each) === channel);
-      return partition === undefined ? [] : [{ ...placeOf(structure), partition }];
+      return partition === undefined ? [] : [{ ...locate(structure), partition }];
     });
-    const sizes = await Promise.all(places.map((place) => ask(place, structureSize(place))));
-    return places[sizes.indexOf(Math.max(...sizes))] ?? placeOf(structure);
+    const sizes = await Promise.all(locations.map((location) => ask(location, structureSize(location))));
+    return locations[sizes.indexOf(Math.max(...sizes))] ?? locate(structure);
   };
   const size = async (structure: NamedStructure) => {
-    const place = await fullest(structure);
-    return ask(place, structureSize(place));
+    const location = await locateFullestCopy(structure);
+    return ask(location, structureSize(location));
   };
-  const contentOf = async (place: StructureTarget) => {
-    if (place.kind !== "ringbuffer") return structureContent(place);
-    return ringbufferContent(place, await ask(place, ringbufferHead(place)), await ask(place, structureSize(place)));
+  const contentRequest = async (location: StructureTarget) => {
+    if (location.kind !== "ringbuffer") return structureContent(location);
+    return ringbufferContent(
+      location,
+      await ask(location, ringbufferHead(location)),
+      await ask(location, structureSize(location)),
+    );
   };
   return {
     size,
     async *read(structure) {
-      const place = await fullest(structure);
-      const { address } = channelOf(place.partition ?? 0);
+      const location = await locateFullestCopy(structure);
+      const { address } = channelOf(location.partition ?? 0);
       const together = hasKeys(structure.kind) ? 2 : 1;
       try {
         if (structure.kind === "multimap" && holdsLists(await memberConfig(), structure.name)) {
           return yield* readByKey(target, structure.name);
         }
-        const question = await contentOf(place);
+        const question = await contentRequest(location);
         for await (const list of streamList({ ...streaming, address, question, together })) {
           const entries = new FramedEntries(list, hasKeys(structure.kind));
           if (entries.length > 0) yield entries;
@@ -123,32 +127,34 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
       }
     },
     async ringbufferWrites(name) {
-      const place = placeOf({ kind: "ringbuffer", name });
-      return Number(await ask(place, ringbufferTail(place))) + 1;
+      const location = locate({ kind: "ringbuffer", name });
+      return Number(await ask(location, ringbufferTail(location))) + 1;
     },
     async stores(kind) {
       if (!mayHaveStore(kind)) return {};
-      return storesIn(await memberConfig(), kind);
+      return findStoreConfigs(await memberConfig(), kind);
     },
     async makeEmpty(structure) {
-      const proxy = { service: serviceOf(structure.kind), name: structure.name };
-      if ((await size(structure)) > 0) await named(structure, channelOf(0).ask(destroyProxy(proxy)));
-      await Promise.all(channels.map((channel) => named(structure, channel.ask(createProxy(proxy)))));
+      const proxy = { service: structureServiceName(structure.kind), name: structure.name };
+      if ((await size(structure)) > 0) await withStructureName(structure, channelOf(0).ask(destroyProxy(proxy)));
+      await Promise.all(channels.map((channel) => withStructureName(structure, channel.ask(createProxy(proxy)))));
     },
     async append(structure, entries) {
-      const place = placeOf(structure);
-      for (const request of requestsOf(entries, requestBytes)) {
+      const location = locate(structure);
+      for (const request of splitIntoRequests(entries, requestBytes)) {
         if (structure.kind === "multimap") {
-          const parts = [...byPartition(request, partitionCount)];
+          const parts = [...groupByPartition(request, partitionCount)];
           await Promise.all(
-            parts.map(([partition, its]) => ask({ ...place, partition }, putEntries({ ...place, partition }, its))),
+            parts.map(([partition, partitionEntries]) =>
+              ask({ ...location, partition }, putEntries({ ...location, partition }, partitionEntries)),
+            ),
           );
-        } else if (hasKeys(structure.kind)) await ask(place, putEntries(place, request));
+        } else if (hasKeys(structure.kind)) await ask(location, putEntries(location, request));
         else
           await ask(
-            place,
+            location,
             appendItems(
-              place,
+              location,
               request.map(({ value }) => value),
             ),
           );
@@ -158,7 +164,10 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
 }
 
 function holdsLists(config: string, multimap: string): boolean {
-  return lookupIn(structureConfigsIn(config))("multimap", multimap)?.settings["value-collection-type"] === "LIST";
+  return (
+    createConfigLookup(parseStructureConfigs(config))("multimap", multimap)?.settings["value-collection-type"] ===
+    "LIST"
+  );
 }
 
 /** The values of this many keys are in memory at once. */
@@ -167,26 +176,26 @@ const keysAtOnce = 64;
 /** A member returns all entries of a multimap as a set, which loses the order and the duplicates of a key's list. */
 async function* readByKey(target: StructuresTarget, name: string): AsyncGenerator<OwnedEntries, void, void> {
   const { streaming, channelOf, partitionCount } = target;
-  const entriesOf = async (key: Buffer) => {
-    const partition = partitionOf(key, partitionCount);
+  const readKeyEntries = async (key: Buffer) => {
+    const partition = partitionForKey(key, partitionCount);
     return (await channelOf(partition).ask(multimapValues(name, key, partition))).map((value) => ({ key, value }));
   };
   const request = { ...streaming, address: channelOf(0).address, question: multimapKeys(name), together: 1 } as const;
   for await (const list of streamList(request)) {
     const keys = Array.from(new FramedEntries(list, false), ({ value }) => value);
     for (let from = 0; from < keys.length; from += keysAtOnce) {
-      const entries = (await Promise.all(keys.slice(from, from + keysAtOnce).map(entriesOf))).flat();
+      const entries = (await Promise.all(keys.slice(from, from + keysAtOnce).map(readKeyEntries))).flat();
       if (entries.length > 0) yield Object.assign(entries, { [Symbol.dispose]: () => {} });
     }
   }
 }
 
 /** A structure named `orders@eu` is stored in the partition of the key `eu`. */
-function partitionKeyOf(name: string): string {
+function partitionKey(name: string): string {
   return name.slice(name.indexOf("@") + 1);
 }
 
-function* requestsOf(entries: RawEntries, requestBytes: number): Generator<readonly RawEntry[], void, void> {
+function* splitIntoRequests(entries: RawEntries, requestBytes: number): Generator<readonly RawEntry[], void, void> {
   let [request, bytes]: [RawEntry[], number] = [[], 0];
   for (const entry of entries) {
     request.push(entry);
@@ -199,10 +208,13 @@ function* requestsOf(entries: RawEntries, requestBytes: number): Generator<reado
 }
 
 /** Groups entries by partition. Entries with the same key keep their order. */
-function byPartition(entries: readonly RawEntry[], partitionCount: number): ReadonlyMap<number, readonly RawEntry[]> {
+function groupByPartition(
+  entries: readonly RawEntry[],
+  partitionCount: number,
+): ReadonlyMap<number, readonly RawEntry[]> {
   const parts = new Map<number, RawEntry[]>();
   for (const entry of entries) {
-    const partition = partitionOf(entry.key, partitionCount);
+    const partition = partitionForKey(entry.key, partitionCount);
     const part = parts.get(partition);
     if (part) part.push(entry);
     else parts.set(partition, [entry]);

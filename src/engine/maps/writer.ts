@@ -1,9 +1,9 @@
 import type { Channel } from "../protocol/channel.ts";
-import { partitionOf } from "../protocol/data.ts";
 import { withLocation } from "../protocol/errors.ts";
-import { EntryList, putAll } from "../protocol/map-messages.ts";
+import { EntryList, putAll } from "../protocol/messages/maps.ts";
 import type { RawEntries, RawEntry } from "../protocol/raw-entries.ts";
-import { Slots } from "../slots.ts";
+import { partitionForKey } from "../protocol/serialization.ts";
+import { Semaphore } from "../semaphore.ts";
 
 export interface WriterLimits {
   /** A request is sent when it reaches this size. A single larger entry makes the request larger. */
@@ -36,7 +36,7 @@ export interface WriterTarget {
   channelOf(partition: number): Channel;
 }
 
-const firstBytes = 4_096;
+const initialListBytes = 4_096;
 
 export function createMapWriter(target: WriterTarget, limits: WriterLimits): MapWriter {
   return new Writer(target, limits);
@@ -48,7 +48,7 @@ class Writer implements MapWriter {
   readonly #limits: WriterLimits;
   readonly partitions = new Set<number>();
   readonly #lists = new Map<number, EntryList>();
-  readonly #slots: Slots;
+  readonly #slots: Semaphore;
   readonly #onTheWay = new Set<Promise<void>>();
   #heldBytes = 0;
   #failure: unknown;
@@ -57,12 +57,12 @@ class Writer implements MapWriter {
   constructor(target: WriterTarget, limits: WriterLimits) {
     this.#target = target;
     this.#limits = limits;
-    this.#slots = new Slots(limits.requestsInFlight);
+    this.#slots = new Semaphore(limits.requestsInFlight);
   }
 
   async add(entries: RawEntries): Promise<void> {
     for (const entry of entries) {
-      const partition = partitionOf(entry.key, this.#target.partitionCount);
+      const partition = partitionForKey(entry.key, this.#target.partitionCount);
       if (this.#collect(partition, entry) >= this.#limits.requestBytes) await this.#send(partition);
     }
     while (this.#heldBytes > this.#limits.bufferBytes) await this.#makeRoom();
@@ -79,7 +79,7 @@ class Writer implements MapWriter {
   #collect(partition: number, entry: RawEntry): number {
     let list = this.#lists.get(partition);
     if (!list) {
-      list = new EntryList(firstBytes);
+      list = new EntryList(initialListBytes);
       this.partitions.add(partition);
       this.#lists.set(partition, list);
       this.#heldBytes += list.capacity;

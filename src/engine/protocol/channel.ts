@@ -1,9 +1,9 @@
 import type { MemberAddress } from "../addresses.ts";
 import { NoAnswerError, withLocation } from "./errors.ts";
 import { MessageReader } from "./frames.ts";
-import { Line } from "./line.ts";
 import type { Message } from "./message.ts";
-import { type Authenticated, authenticate, ping } from "./messages.ts";
+import { type Authenticated, authenticate, ping } from "./messages/cluster-and-jobs.ts";
+import { ProtocolSocket } from "./socket.ts";
 
 /** The limits of a channel. There is no overall deadline: a channel stays open as long as data flows. */
 export interface ChannelLimits {
@@ -45,40 +45,43 @@ export interface ChannelRequest {
  */
 export async function openChannel({ address, clusterName, limits, signal }: ChannelRequest): Promise<Channel> {
   const where = `member ${address.host}:${address.port}`;
-  const named = <T>(question: Promise<T>) =>
-    question.catch((error: unknown) => Promise.reject(withLocation(where, error)));
+  const withMemberName = <T>(response: Promise<T>) =>
+    response.catch((error: unknown) => Promise.reject(withLocation(where, error)));
   if (signal.aborted) throw withLocation(where, new NoAnswerError("given up by the asker"));
-  const line = new Line(
+  const connection = new ProtocolSocket(
     address,
     new MessageReader(limits.answerBytes, "Message", limits.valueBytes),
     Buffer.allocUnsafeSlow(readBytes),
   );
-  const abandon = () => line.fail(new NoAnswerError("given up by the asker"));
+  const onAbort = () => connection.fail(new NoAnswerError("given up by the asker"));
   const connectTimer = setTimeout(
-    () => line.fail(new NoAnswerError(`no connection within ${limits.connectMillis} ms`)),
+    () => connection.fail(new NoAnswerError(`no connection within ${limits.connectMillis} ms`)),
     limits.connectMillis,
   );
-  const pings = setInterval(() => line.awaited === 0 && line.ask(ping).catch(() => {}), limits.idleMillis / 2).unref();
+  const pings = setInterval(
+    () => connection.awaited === 0 && connection.ask(ping).catch(() => {}),
+    limits.idleMillis / 2,
+  ).unref();
   const close = () => {
     clearTimeout(connectTimer);
     clearInterval(pings);
-    signal.removeEventListener("abort", abandon);
-    line.fail(new NoAnswerError("the connection was closed by this side"));
+    signal.removeEventListener("abort", onAbort);
+    connection.fail(new NoAnswerError("the connection was closed by this side"));
   };
-  signal.addEventListener("abort", abandon, { once: true });
-  line.socket.once("close", close);
-  line.socket.setTimeout(limits.idleMillis, () => {
-    if (line.awaited > 0) line.fail(new NoAnswerError(`not a byte for ${limits.idleMillis} ms`));
+  signal.addEventListener("abort", onAbort, { once: true });
+  connection.socket.once("close", close);
+  connection.socket.setTimeout(limits.idleMillis, () => {
+    if (connection.awaited > 0) connection.fail(new NoAnswerError(`not a byte for ${limits.idleMillis} ms`));
   });
   try {
-    await named(line.connected());
+    await withMemberName(connection.connected());
     clearTimeout(connectTimer);
-    const peer = await named(line.ask(authenticate(clusterName)));
+    const peer = await withMemberName(connection.ask(authenticate(clusterName)));
     return {
       address,
       peer,
-      ask: (message) => named(line.ask(message)),
-      askAll: (messages) => named(line.askAll(messages)),
+      ask: (message) => withMemberName(connection.ask(message)),
+      askAll: (messages) => withMemberName(connection.askAll(messages)),
       close,
     };
   } catch (error) {

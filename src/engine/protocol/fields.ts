@@ -11,17 +11,17 @@ const depthLimit = 16;
  * arrays, so fields that a later version appends are harmless.
  * @throws MalformedError
  */
-export function fieldsOf(frames: readonly Frame[]): readonly Field[] {
+export function parseFields(frames: readonly Frame[]): readonly Field[] {
   const root: Field[] = [];
   const open: Field[][] = [root];
   for (const { flags, content } of frames) {
-    const here = open.at(-1);
+    const current = open.at(-1);
     if ((flags & flag.structEnd) !== 0) open.pop();
     else if ((flags & flag.structBegin) !== 0) {
       const inner: Field[] = [];
-      here?.push(inner);
+      current?.push(inner);
       open.push(inner);
-    } else here?.push((flags & flag.null) === 0 ? content : null);
+    } else current?.push((flags & flag.null) === 0 ? content : null);
     if (open.length === 0 || open.length > depthLimit) throw new MalformedError("structures that do not nest");
   }
   if (open.length !== 1) throw new MalformedError("a structure without an end");
@@ -29,10 +29,10 @@ export function fieldsOf(frames: readonly Frame[]): readonly Field[] {
 }
 
 /** @throws MalformedError if the field is not a frame of at least `minBytes` bytes */
-export function bytesAt(fields: readonly Field[], index: number, leastBytes = 0): Buffer {
+export function bytesAt(fields: readonly Field[], index: number, minBytes = 0): Buffer {
   const field = fields[index];
-  if (!Buffer.isBuffer(field) || field.length < leastBytes) {
-    throw new MalformedError(`field ${index}: ${leastBytes} bytes or more expected`);
+  if (!Buffer.isBuffer(field) || field.length < minBytes) {
+    throw new MalformedError(`field ${index}: ${minBytes} bytes or more expected`);
   }
   return field;
 }

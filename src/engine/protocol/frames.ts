@@ -1,5 +1,5 @@
-import { Assembly } from "./assembly.ts";
 import { MalformedError } from "./errors.ts";
+import { MessageBuffer } from "./message-buffer.ts";
 
 /** The flags and content of one frame, without the six-byte header. */
 export interface Frame {
@@ -64,7 +64,7 @@ export class MessageReader {
   readonly #bounds: "Conversation" | "Message";
   #received = 0;
   #framesSeen = 0;
-  readonly #next = new Assembly();
+  readonly #next = new MessageBuffer();
   /** A frame header that has been partially received. */
   #header = Buffer.alloc(0);
   /** The number of bytes that remain of the current frame. Undefined between frames. */
@@ -73,10 +73,10 @@ export class MessageReader {
   readonly #fragments = new Map<bigint, Buffer[]>();
 
   /** @param frameBytes the maximum size of one frame, such as a key or a value */
-  constructor(limitBytes: number, bounds: "Conversation" | "Message" = "Conversation", frameBytes = limitBytes) {
+  constructor(limitBytes: number, limitScope: "Conversation" | "Message" = "Conversation", frameBytes = limitBytes) {
     this.#limitBytes = limitBytes;
     this.#frameBytes = frameBytes;
-    this.#bounds = bounds;
+    this.#bounds = limitScope;
   }
 
   /** Releases buffer memory when no message is expected for a while. */
@@ -181,20 +181,20 @@ export class MessageReader {
     const idEnd = message.readInt32LE(0);
     if (idEnd < headerBytes + 8) throw new MalformedError("a fragment without an id");
     const id = message.readBigInt64LE(headerBytes);
-    const together = (flags & flag.begin) === 0 ? this.#fragments.get(id) : [];
-    if (!together) throw new MalformedError("a fragment without its beginning");
-    together.push(message.subarray(idEnd));
+    const fragments = (flags & flag.begin) === 0 ? this.#fragments.get(id) : [];
+    if (!fragments) throw new MalformedError("a fragment without its beginning");
+    fragments.push(message.subarray(idEnd));
     if ((flags & flag.end) === 0) {
-      this.#fragments.set(id, together);
+      this.#fragments.set(id, fragments);
       return undefined;
     }
     this.#fragments.delete(id);
-    return Buffer.concat(together);
+    return Buffer.concat(fragments);
   }
 }
 
 /** Splits a message from `MessageReader`, or the tail of one, into frames. */
-export function framesIn(message: Buffer): Frame[] {
+export function splitFrames(message: Buffer): Frame[] {
   const frames: Frame[] = [];
   for (let at = 0; at < message.length; ) {
     const end = at + message.readInt32LE(at);

@@ -1,10 +1,10 @@
 import type { ChannelRequest } from "./channel.ts";
 import { EngineError, MalformedError, NoAnswerError, withLocation } from "./errors.ts";
 import { MessageReader } from "./frames.ts";
-import { Line, type Receiver } from "./line.ts";
-import { LongList } from "./long-list.ts";
+import { ListSplitter } from "./list-splitter.ts";
 import type { Message } from "./message.ts";
-import { authenticate, ping } from "./messages.ts";
+import { authenticate, ping } from "./messages/cluster-and-jobs.ts";
+import { ProtocolSocket, type Receiver } from "./socket.ts";
 
 export interface ListRequest extends ChannelRequest {
   /** A request whose response is a single list. */
@@ -15,10 +15,10 @@ export interface ListRequest extends ChannelRequest {
 }
 
 /** Reading from the member pauses while this many lists are waiting to be consumed. */
-const mostWaiting = 2;
+const maxQueuedLists = 2;
 const readBytes = 256 * 1024;
 /** The size limit for the authentication response. */
-const greetingBytes = 1024 * 1024;
+const authenticationBytes = 1024 * 1024;
 
 /**
  * Streams a response that is a single list and may not fit in memory, as several short lists. It uses a connection of
@@ -27,50 +27,56 @@ const greetingBytes = 1024 * 1024;
  */
 export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {
   const { address, clusterName, limits, signal, question } = request;
-  const line = new Line(address, new MessageReader(greetingBytes), Buffer.allocUnsafeSlow(readBytes));
-  const abandon = () => line.fail(new NoAnswerError("given up by the asker"));
-  signal.addEventListener("abort", abandon, { once: true });
-  const lists = new Lists(new LongList(question, { ...limits, batchBytes: request.batchBytes }, request.together));
-  line.socket.setTimeout(limits.idleMillis, () => {
-    if (lists.hasRoom) line.fail(new NoAnswerError(`not a byte for ${limits.idleMillis} ms`));
+  const connection = new ProtocolSocket(
+    address,
+    new MessageReader(authenticationBytes),
+    Buffer.allocUnsafeSlow(readBytes),
+  );
+  const onAbort = () => connection.fail(new NoAnswerError("given up by the asker"));
+  signal.addEventListener("abort", onAbort, { once: true });
+  const lists = new ListQueue(
+    new ListSplitter(question, { ...limits, batchBytes: request.batchBytes }, request.together),
+  );
+  connection.socket.setTimeout(limits.idleMillis, () => {
+    if (lists.hasRoom) connection.fail(new NoAnswerError(`not a byte for ${limits.idleMillis} ms`));
   });
   let pings: NodeJS.Timeout | undefined;
   try {
-    if (signal.aborted) abandon();
-    await line.connected();
-    await line.ask(authenticate(clusterName));
-    line.askLast(question, lists);
+    if (signal.aborted) onAbort();
+    await connection.connected();
+    await connection.ask(authenticate(clusterName));
+    connection.askLast(question, lists);
     for (;;) {
       const list = await lists.next();
       if (!list) return;
-      if (lists.hasRoom) line.socket.resume();
+      if (lists.hasRoom) connection.socket.resume();
       // The engine closes the connection of a client that is silent for five minutes, even while the client is still
       // reading.
-      pings ??= setInterval(() => line.ask(ping).catch(() => {}), limits.idleMillis / 2).unref();
+      pings ??= setInterval(() => connection.ask(ping).catch(() => {}), limits.idleMillis / 2).unref();
       yield list;
     }
   } catch (error) {
     throw withLocation(`member ${address.host}:${address.port}`, error);
   } finally {
     clearInterval(pings);
-    signal.removeEventListener("abort", abandon);
-    line.fail(new NoAnswerError("the connection was closed by this side"));
+    signal.removeEventListener("abort", onAbort);
+    connection.fail(new NoAnswerError("the connection was closed by this side"));
   }
 }
 
 /** A bounded queue of lists between the socket and the consumer. */
-class Lists implements Receiver {
-  readonly #answer: LongList;
+class ListQueue implements Receiver {
+  readonly #answer: ListSplitter;
   readonly #waiting: Buffer[] = [];
   #failure: Error | undefined;
   #wake: (() => void) | undefined;
 
-  constructor(answer: LongList) {
-    this.#answer = answer;
+  constructor(parser: ListSplitter) {
+    this.#answer = parser;
   }
 
   get hasRoom(): boolean {
-    return this.#waiting.length < mostWaiting;
+    return this.#waiting.length < maxQueuedLists;
   }
 
   push(chunk: Buffer): boolean {

@@ -1,11 +1,11 @@
 import { EngineError, MalformedError } from "./errors.ts";
-import { type Field, fieldsOf, optionalTextAt, structListAt, textAt } from "./fields.ts";
-import { flag, framesIn, headerBytes, offset } from "./frames.ts";
+import { type Field, optionalTextAt, parseFields, structListAt, textAt } from "./fields.ts";
+import { flag, headerBytes, offset, splitFrames } from "./frames.ts";
 
 /** A request to a member, and the function that parses its response. */
-export type Message<T> = Question & (ReadsFields<T> | ReadsFrames<T>);
+export type Message<T> = RequestMessage & (ReadsFields<T> | ReadsFrames<T>);
 
-interface Question {
+interface RequestMessage {
   /** The service and method, such as `0xFE0300`. The response type is this number plus one. */
   readonly type: number;
   /**
@@ -49,7 +49,7 @@ export function encodeMessage(message: Message<unknown>, correlation: bigint): B
  * included. No intermediate buffers are allocated, because there may be thousands of messages.
  */
 export function encodeMessages(messages: readonly Message<unknown>[], first: bigint): Buffer {
-  const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + sizeOf(message), 0));
+  const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + encodedSize(message), 0));
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let [at, last, correlation] = [0, 0, first];
   const begin = (flags: number, contentBytes: number) => {
@@ -86,17 +86,19 @@ export function encodeMessages(messages: readonly Message<unknown>[], first: big
   return bytes;
 }
 
-function sizeOf({ fixed = [], fields = [] }: Question): number {
-  return fields.reduce(withField, headerBytes + fixedBytes(fixed));
+function encodedSize({ fixed = [], fields = [] }: RequestMessage): number {
+  return fields.reduce(addFieldSize, headerBytes + fixedBytes(fixed));
 }
 
 function fixedBytes(fixed: readonly Buffer[]): number {
   return fixed.reduce<number>((sum, { length }) => sum + length, offset.requestFixed);
 }
 
-function withField(bytes: number, field: Field): number {
+function addFieldSize(bytes: number, field: Field): number {
   if (field === null) return bytes + headerBytes;
-  return Buffer.isBuffer(field) ? bytes + headerBytes + field.length : field.reduce(withField, bytes + 2 * headerBytes);
+  return Buffer.isBuffer(field)
+    ? bytes + headerBytes + field.length
+    : field.reduce(addFieldSize, bytes + 2 * headerBytes);
 }
 
 export interface Incoming {
@@ -119,11 +121,11 @@ export interface Incoming {
  * @throws MalformedError
  */
 export function readIncoming(message: Buffer): Incoming {
-  return new Received(message);
+  return new ReceivedMessage(message);
 }
 
 /** Creates the view of each part lazily. */
-class Received implements Incoming {
+class ReceivedMessage implements Incoming {
   readonly type: number;
   readonly correlation: bigint;
   readonly event: boolean;
@@ -149,7 +151,7 @@ class Received implements Incoming {
   }
 
   get fields(): readonly Field[] {
-    return fieldsOf(framesIn(this.frames));
+    return parseFields(splitFrames(this.frames));
   }
 }
 
@@ -158,26 +160,26 @@ class Received implements Incoming {
  * @throws EngineError if the engine responded with an exception
  * @throws MalformedError
  */
-export function readAnswer<T>(message: Message<T>, incoming: Incoming): T {
-  if (incoming.type === 0) throw errorOf(incoming.fields);
+export function readResponse<T>(message: Message<T>, incoming: Incoming): T {
+  if (incoming.type === 0) throw parseEngineError(incoming.fields);
   if (incoming.type !== message.type + 1) throw new MalformedError(`an answer of type ${incoming.type}`);
   return "read" in message ? message.read(incoming.fixed, incoming.fields) : message.readFrames(incoming.frames);
 }
 
 /** An error response lists the exception and its causes. The last cause has the most specific message. */
-function errorOf(fields: readonly Field[]): EngineError {
+function parseEngineError(fields: readonly Field[]): EngineError {
   const causes = structListAt(fields, 0).map((holder) => ({
-    kind: kindOf(textAt(holder, 1)),
+    kind: simpleClassName(textAt(holder, 1)),
     message: optionalTextAt(holder, 2) ?? "",
   }));
   const [outer] = causes;
   if (!outer) throw new MalformedError("an error without a cause");
-  const told = causes.map((cause) => cause.message).findLast((message) => message !== "");
-  return new EngineError(outer.kind, told ?? "");
+  const rootMessage = causes.map((cause) => cause.message).findLast((message) => message !== "");
+  return new EngineError(outer.kind, rootMessage ?? "");
 }
 
 /** Returns the simple class name, such as `IllegalStateException` for `java.lang.IllegalStateException`. */
-function kindOf(className: string): string {
+function simpleClassName(className: string): string {
   const simple = className.split(/[.$]/).at(-1) ?? "";
   return /^\w{1,100}$/.test(simple) ? simple : "Exception";
 }

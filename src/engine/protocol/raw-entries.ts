@@ -17,14 +17,14 @@ export interface RawEntries extends Iterable<RawEntry> {
   /** For entries as a member sent them: one buffer that contains all entries, separated by a few header bytes. */
   readonly frames?: Buffer;
   /** Returns a cursor over the positions of the entries in `frames`. */
-  places?(): EntryPlaces;
+  places?(): EntryCursor;
 }
 
 /**
  * Iterates over entries without allocating. For small entries, creating an object and two buffer views each would be
  * most of the cost.
  */
-export interface EntryPlaces {
+export interface EntryCursor {
   readonly keyStart: number;
   readonly keyEnd: number;
   readonly valueStart: number;
@@ -53,14 +53,14 @@ export class FramedEntries implements OwnedEntries {
    * @throws MalformedError if the list does not consist of pairs, or has no end
    */
   constructor(list: Buffer, haveKeys = true) {
-    if (list.length === 0 || (list.readUInt16LE(4) & flag.structBegin) === 0) throw notPairs();
+    if (list.length === 0 || (list.readUInt16LE(4) & flag.structBegin) === 0) throw invalidListError();
     const headers = new DataView(list.buffer, list.byteOffset, list.length);
-    const framesOfEach = haveKeys ? 2 : 1;
+    const framesPerEntry = haveKeys ? 2 : 1;
     let at = headerBytes;
     let frames = 0;
     for (const end = list.length; !isEnd(headers, at, end); frames++) at += headers.getInt32(at, true);
-    if (frames % framesOfEach !== 0) throw notPairs();
-    this.length = frames / framesOfEach;
+    if (frames % framesPerEntry !== 0) throw invalidListError();
+    this.length = frames / framesPerEntry;
     this.frames = list.subarray(headerBytes, at);
     this.#haveKeys = haveKeys;
   }
@@ -69,8 +69,8 @@ export class FramedEntries implements OwnedEntries {
     releaseMemory(this.frames);
   }
 
-  places(): EntryPlaces {
-    return new FramePlaces(this.frames, this.length, this.#haveKeys);
+  places(): EntryCursor {
+    return new FrameCursor(this.frames, this.length, this.#haveKeys);
   }
 
   *[Symbol.iterator](): Generator<RawEntry, void, void> {
@@ -83,7 +83,7 @@ export class FramedEntries implements OwnedEntries {
   }
 }
 
-class FramePlaces implements EntryPlaces {
+class FrameCursor implements EntryCursor {
   keyStart = 0;
   keyEnd = 0;
   valueStart = 0;
@@ -116,12 +116,12 @@ class FramePlaces implements EntryPlaces {
 
 /** Returns true if the list ends at `at`. Otherwise there must be a content frame at that position. */
 function isEnd(headers: DataView, at: number, end: number): boolean {
-  if (at >= end) throw notPairs();
+  if (at >= end) throw invalidListError();
   const flags = headers.getUint16(at + 4, true);
   if ((flags & flag.structEnd) !== 0) return true;
-  if ((flags & notContent) !== 0) throw notPairs();
+  if ((flags & notContent) !== 0) throw invalidListError();
   return false;
 }
 
 const notContent = flag.structBegin | flag.null;
-const notPairs = () => new MalformedError("a list of keys and values expected");
+const invalidListError = () => new MalformedError("a list of keys and values expected");

@@ -9,8 +9,8 @@ beforeAll(async () => {
 });
 afterAll(() => api?.stop());
 
-interface Bound {
-  /** Field below spec, `[]` for the items of a list. */
+interface FieldBounds {
+  /** The path of the field under `spec`. `[]` stands for the items of a list. */
   readonly field: string;
   readonly accepted: readonly unknown[];
   readonly refused: readonly unknown[];
@@ -25,8 +25,8 @@ const secretVariable = (name: unknown, key: unknown) => ({
   env: [{ name: "A", valueFrom: { secretKeyRef: { name, key } } }],
 });
 
-/** Texts that must not get into names, logs, headers or manifests. */
-const hostile = [
+/** Strings that must never reach names, logs, headers or manifests. */
+const unsafeStrings = [
   "",
   " ",
   "a b",
@@ -43,45 +43,45 @@ const hostile = [
   "`a`",
 ];
 
-const texts: readonly Bound[] = [
+const stringFields: readonly FieldBounds[] = [
   {
     field: "version",
     accepted: ["4.5.4", "5.2.0", "5.7.0", "5.10.12"],
-    refused: [...hostile, "5", "5.7", "5.1.7", "4.4.0", "6.0.0", "5.7.0-SNAPSHOT", "v5.7.0", "latest", 5.7],
+    refused: [...unsafeStrings, "5", "5.7", "5.1.7", "4.4.0", "6.0.0", "5.7.0-SNAPSHOT", "v5.7.0", "latest", 5.7],
   },
   {
     field: "clusterName",
     accepted: ["a", "dev", "My_Cluster.1", "a".repeat(63)],
-    refused: [...hostile, "-a", "a-", "a&b", "a".repeat(64)],
+    refused: [...unsafeStrings, "-a", "a-", "a&b", "a".repeat(64)],
   },
   {
     field: "image.repository",
     accepted: ["engine", "hazelcast/hazelcast", "localhost:5000/a/b__c", "my.registry.io/x"],
-    refused: [...hostile, "x:latest", "a@b", "UPPER/case/", "a//b", `a/${"b".repeat(512)}`],
+    refused: [...unsafeStrings, "x:latest", "a@b", "UPPER/case/", "a//b", `a/${"b".repeat(512)}`],
   },
   {
     field: "image.tag",
     accepted: ["5.7.0", "5.7.0-slim_jdk21", "A"].map(String),
-    refused: [...hostile, ".a", "-a", "a:b", "a".repeat(129)],
+    refused: [...unsafeStrings, ".a", "-a", "a:b", "a".repeat(129)],
     within: (tag) => ({ version: "5.7.0", image: { tag } }),
   },
   {
     field: "image.digest",
     accepted: [digest],
-    refused: [...hostile, "sha256:abc", digest.toUpperCase(), `${digest}0`, "md5:0"],
+    refused: [...unsafeStrings, "sha256:abc", digest.toUpperCase(), `${digest}0`, "md5:0"],
     within: (value) => ({ version: "5.7.0", image: { digest: value } }),
   },
   { field: "image.pullPolicy", accepted: ["Always", "IfNotPresent", "Never"], refused: ["always", "", 1] },
   {
     field: "licenseKeySecretRef.name",
     accepted: ["license", "a.b-c"],
-    refused: [...hostile, "License", "-a", "a".repeat(254)],
+    refused: [...unsafeStrings, "License", "-a", "a".repeat(254)],
     within: (name) => ({ licenseKeySecretRef: { name, key: "k" } }),
   },
   {
     field: "licenseKeySecretRef.key",
     accepted: ["key", "license.key", "A_b-1"],
-    refused: [...hostile, "a/b", "a".repeat(254)],
+    refused: [...unsafeStrings, "a/b", "a".repeat(254)],
     within: (key) => ({ licenseKeySecretRef: { name: "a", key } }),
   },
   {
@@ -94,7 +94,7 @@ const texts: readonly Bound[] = [
       "--enable-native-access=ALL-UNNAMED",
     ],
     refused: [
-      ...hostile,
+      ...unsafeStrings,
       "UseZGC",
       "-cp",
       "-jar",
@@ -110,34 +110,34 @@ const texts: readonly Bound[] = [
   {
     field: "env[].name",
     accepted: ["A", "_a", "my.name-1"],
-    refused: [...hostile, "1a", "A=B"],
+    refused: [...unsafeStrings, "1a", "A=B"],
     within: (name) => ({ env: [{ name, value: "x" }] }),
   },
   {
     field: "env[].valueFrom.secretKeyRef.name",
     accepted: ["s"],
-    refused: hostile,
+    refused: unsafeStrings,
     within: (name) => secretVariable(name, "k"),
   },
   {
     field: "env[].valueFrom.secretKeyRef.key",
     accepted: ["k"],
-    refused: hostile,
+    refused: unsafeStrings,
     within: (key) => secretVariable("s", key),
   },
-  { field: "imagePullSecrets[].name", accepted: ["pull"], refused: hostile },
-  { field: "scheduling.priorityClassName", accepted: ["system-cluster-critical"], refused: hostile },
+  { field: "imagePullSecrets[].name", accepted: ["pull"], refused: unsafeStrings },
+  { field: "scheduling.priorityClassName", accepted: ["system-cluster-critical"], refused: unsafeStrings },
   {
     field: "podMetadata.labels.team",
     accepted: ["", "a", "A_b.c-1", "a".repeat(63)],
-    refused: [...hostile.slice(1), "-a", "a".repeat(64)],
+    refused: [...unsafeStrings.slice(1), "-a", "a".repeat(64)],
     within: (team) => ({ podMetadata: { labels: { team } } }),
   },
   {
     field: "maintenanceWindows[].schedule",
     accepted: ["0 2 * * 6", "*/15 0-6 1,15 JAN-MAR MON", "59 23 31 12 7", "00 08 01 01 0"],
     refused: [
-      ...hostile,
+      ...unsafeStrings,
       "60 * * * *",
       "* 24 * * *",
       "* * 0 * *",
@@ -155,7 +155,7 @@ const texts: readonly Bound[] = [
   {
     field: "maintenanceWindows[].timeZone",
     accepted: ["UTC", "Europe/Berlin", "America/Argentina/Buenos_Aires", "Etc/GMT+3"],
-    refused: [...hostile, "+02:00", "/etc/passwd"],
+    refused: [...unsafeStrings, "+02:00", "/etc/passwd"],
     within: (timeZone) => window("0 2 * * 6", { timeZone }),
   },
 ];
@@ -177,7 +177,7 @@ const quantities = {
     20_000_000_000,
   ],
   refused: [
-    ...hostile,
+    ...unsafeStrings,
     "NaN",
     "Infinity",
     "0x10",
@@ -194,14 +194,14 @@ const quantities = {
     true,
   ],
 };
-const numbers = (field: string, from: number, to: number, within?: Bound["within"]): Bound => ({
+const integerRange = (field: string, from: number, to: number, within?: FieldBounds["within"]): FieldBounds => ({
   field,
   accepted: [from, to],
   refused: [from - 1, to + 1, 2 ** 31, from + 0.5, String(from), true],
   ...(within && { within }),
 });
 
-const others: readonly Bound[] = [
+const otherFields: readonly FieldBounds[] = [
   { field: "losslessRestart.hotRestart.storage.size", ...quantities, within: (size) => hotRestart({ size }) },
   { field: "resources.limits.memory", ...quantities },
   { field: "losslessRestart.mode", accepted: ["Archive", "Disabled"], refused: ["archive", "disabled", "", true] },
@@ -210,12 +210,12 @@ const others: readonly Bound[] = [
   { field: "network.policy", accepted: ["Restricted", "None"], refused: ["none", ""] },
   { field: "suspend", accepted: [true, false], refused: ["true", 1] },
   { field: "resourceUpload", accepted: [true, false], refused: ["false", 0] },
-  numbers("backupCount", 0, 6),
-  numbers("splitBrain.settleSeconds", 0, 3_600),
-  numbers("deletion.timeoutSeconds", 1, 86_400),
-  numbers("jvm.heapPercent", 10, 90),
-  numbers("monitoring.engineMetricsPort", 1_024, 65_535),
-  numbers("maintenanceWindows[].durationSeconds", 60, 604_800, (durationSeconds) =>
+  integerRange("backupCount", 0, 6),
+  integerRange("splitBrain.settleSeconds", 0, 3_600),
+  integerRange("deletion.timeoutSeconds", 1, 86_400),
+  integerRange("jvm.heapPercent", 10, 90),
+  integerRange("monitoring.engineMetricsPort", 1_024, 65_535),
+  integerRange("maintenanceWindows[].durationSeconds", 60, 604_800, (durationSeconds) =>
     window("0 2 * * 6", { durationSeconds }),
   ),
   { field: "podSecurityContext.runAsUser", accepted: [1, 65_534], refused: [0, -1, 2 ** 31, "1000"] },
@@ -223,42 +223,43 @@ const others: readonly Bound[] = [
   { field: "podSecurityContext.seccompProfile.type", accepted: ["RuntimeDefault"], refused: ["Unconfined"] },
 ];
 
-describe.each([...texts, ...others])("spec.$field", ({ field, accepted, refused, within }) => {
-  const judge = (value: unknown) => api.judge((within ?? ((inner) => specWith(field, inner)))(value));
+describe.each([...stringFields, ...otherFields])("spec.$field", ({ field, accepted, refused, within }) => {
+  const dryRunWithValue = (value: unknown) => api.judge((within ?? ((inner) => specWith(field, inner)))(value));
 
-  test.each(accepted.map((value) => ({ value })))("may be $value", async ({ value }) => {
-    expect(await judge(value)).toMatchObject({ status: 201, causes: [] });
+  test.each(accepted.map((value) => ({ value })))("accepts $value", async ({ value }) => {
+    expect(await dryRunWithValue(value)).toMatchObject({ status: 201, causes: [] });
   });
 
-  test.each(refused.map((value) => ({ value })))("may not be $value", async ({ value }) => {
-    const { status, causes } = await judge(value);
+  test.each(refused.map((value) => ({ value })))("rejects $value", async ({ value }) => {
+    const { status, causes } = await dryRunWithValue(value);
     expect(status).toBe(422);
     expect(causes).toContainEqual(expect.objectContaining({ field: `spec.${field}` }));
   });
 });
 
-const many = (count: number, item: (index: number) => unknown) =>
+const buildList = (count: number, item: (index: number) => unknown) =>
   Array.from({ length: count }, (_, index) => item(index));
-const keys = (count: number) => Object.fromEntries(many(count, (index) => [`key-${index}`, "x"]) as [string, string][]);
+const buildMap = (count: number) =>
+  Object.fromEntries(buildList(count, (index) => [`key-${index}`, "x"]) as [string, string][]);
 
-describe("lists and maps end somewhere", () => {
+describe("lists and maps have size limits", () => {
   const limits: readonly [string, number, (count: number) => Json][] = [
-    ["env", 64, (count) => ({ env: many(count, (index) => ({ name: `A${index}`, value: "x" })) })],
-    ["jvm.options", 64, (count) => ({ jvm: { options: many(count, (index) => `-Da${index}=b`) } })],
-    ["network.clients", 32, (count) => ({ network: { clients: many(count, () => ({ podSelector: {} })) } })],
-    ["imagePullSecrets", 16, (count) => ({ imagePullSecrets: many(count, (index) => ({ name: `s${index}` })) })],
+    ["env", 64, (count) => ({ env: buildList(count, (index) => ({ name: `A${index}`, value: "x" })) })],
+    ["jvm.options", 64, (count) => ({ jvm: { options: buildList(count, (index) => `-Da${index}=b`) } })],
+    ["network.clients", 32, (count) => ({ network: { clients: buildList(count, () => ({ podSelector: {} })) } })],
+    ["imagePullSecrets", 16, (count) => ({ imagePullSecrets: buildList(count, (index) => ({ name: `s${index}` })) })],
     [
       "scheduling.tolerations",
       32,
-      (count) => ({ scheduling: { tolerations: many(count, () => ({ operator: "Exists" })) } }),
+      (count) => ({ scheduling: { tolerations: buildList(count, () => ({ operator: "Exists" })) } }),
     ],
-    ["podMetadata.labels", 64, (count) => ({ podMetadata: { labels: keys(count) } })],
-    ["podMetadata.annotations", 64, (count) => ({ podMetadata: { annotations: keys(count) } })],
-    ["config.properties", 128, (count) => ({ config: { properties: keys(count) } })],
-    // An engine whose keys are not known.
-    ["config.hazelcast", 256, (count) => ({ version: "5.8.0", config: { hazelcast: keys(count) } })],
+    ["podMetadata.labels", 64, (count) => ({ podMetadata: { labels: buildMap(count) } })],
+    ["podMetadata.annotations", 64, (count) => ({ podMetadata: { annotations: buildMap(count) } })],
+    ["config.properties", 128, (count) => ({ config: { properties: buildMap(count) } })],
+    // For this version the schema does not know the engine's keys, so it accepts any key.
+    ["config.hazelcast", 256, (count) => ({ version: "5.8.0", config: { hazelcast: buildMap(count) } })],
   ];
-  test.each(limits)("spec.%s at %i", async (field, limit, spec) => {
+  test.each(limits)("spec.%s holds at most %i entries", async (field, limit, spec) => {
     expect((await api.judge(spec(limit))).status).toBe(201);
     const { status, causes } = await api.judge(spec(limit + 1));
     expect(status).toBe(422);
@@ -281,7 +282,7 @@ describe("lists and maps end somewhere", () => {
       "maintenanceWindows",
       { maintenanceWindows: [...window("0 2 * * 6").maintenanceWindows, ...window("0 3 * * 6").maintenanceWindows] },
     ],
-  ])("spec.%s takes each item once", async (field, spec) => {
+  ])("spec.%s rejects duplicate items", async (field, spec) => {
     const { status, causes } = await api.judge(spec);
     expect(status).toBe(422);
     expect(causes).toContainEqual(expect.objectContaining({ field: `spec.${field}[]`, reason: "FieldValueDuplicate" }));

@@ -5,11 +5,12 @@ import { until } from "../../cluster/run.ts";
 import { crdFile, type JetClusterServer, type Json, startJetClusterServer } from "./jet-cluster-server.ts";
 
 /**
- * JetClusters from before the schema knew the engine's keys: what they have stays as it is, and can still be changed around it.
+ * Tests JetClusters that were created before the CRD schema validated the engine's configuration keys. Their existing
+ * keys are preserved, and their other fields can still be changed.
  */
 let api: JetClusterServer;
 
-const earlier: Readonly<Record<string, Json>> = {
+const legacySpecs: Readonly<Record<string, Json>> = {
   misspelt: { config: { hazelcast: { partitionGroup: { enabled: true }, queue: { a: {} } } } },
   mistyped: { config: { hazelcast: { "pertition-group": {}, serialization: { "enable-compresion": true } } } },
   empty: {
@@ -34,41 +35,44 @@ beforeAll(async () => {
   const apply = (input: string) =>
     api.server.kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], input);
   await apply(JSON.stringify(definition));
-  const taken = async () => ((await api.judge(earlier["mistyped"]!)).status === 201 ? true : undefined);
-  await until("the earlier schema to be in force", taken, { timeoutMillis: 60_000 });
-  for (const [name, spec] of Object.entries(earlier)) await api.make(name, spec);
+  const isAccepted = async () => ((await api.judge(legacySpecs["mistyped"]!)).status === 201 ? true : undefined);
+  await until("the earlier schema to be in force", isAccepted, { timeoutMillis: 60_000 });
+  for (const [name, spec] of Object.entries(legacySpecs)) await api.make(name, spec);
   await apply(readFileSync(crdFile, "utf8"));
-  const refused = async () => ((await api.judge(earlier["mistyped"]!)).status === 422 ? true : undefined);
-  await until("the schema to be in force", refused, { timeoutMillis: 60_000 });
+  const isRejected = async () => ((await api.judge(legacySpecs["mistyped"]!)).status === 422 ? true : undefined);
+  await until("the schema to be in force", isRejected, { timeoutMillis: 60_000 });
 });
 afterAll(() => api?.stop());
 
-describe.each(Object.entries(earlier))("a JetCluster that has such a key already (%s)", (name, spec) => {
-  test("keeps it as it was written", async () => {
-    const { body } = await api.send({ method: "GET", path: name });
-    expect(body.spec).toMatchObject(spec);
-  });
-
-  test("can be changed around it", async () => {
-    const more = { replicas: 5, config: { hazelcast: { list: { a: {} }, metrics: { enabled: false } } } };
-    expect(await api.judgePatch(name, { spec: more })).toMatchObject({ status: 200, causes: [] });
-  });
-
-  test("gets its status", async () => {
-    const body = { status: { observedGeneration: 1 } };
-    expect(await api.send({ method: "PATCH", path: `${name}/status`, body })).toMatchObject({
-      status: 200,
-      causes: [],
+describe.each(Object.entries(legacySpecs))(
+  "an existing JetCluster with a key that the schema now rejects (%s)",
+  (name, spec) => {
+    test("keeps the key unchanged", async () => {
+      const { body } = await api.send({ method: "GET", path: name });
+      expect(body.spec).toMatchObject(spec);
     });
-  });
 
-  test("can be made right", async () => {
-    const right = { config: { hazelcast: null } };
-    expect(await api.judgePatch(name, { spec: right })).toMatchObject({ status: 200, causes: [] });
-  });
+    test("accepts changes to other fields", async () => {
+      const more = { replicas: 5, config: { hazelcast: { list: { a: {} }, metrics: { enabled: false } } } };
+      expect(await api.judgePatch(name, { spec: more })).toMatchObject({ status: 200, causes: [] });
+    });
 
-  test("gets no second one", async () => {
-    const more = { config: { hazelcast: { "another-one": 1, "and-a-third": 1 } } };
-    expect(await api.judgePatch(name, { spec: more })).toMatchObject({ status: 422 });
-  });
-});
+    test("accepts status updates", async () => {
+      const body = { status: { observedGeneration: 1 } };
+      expect(await api.send({ method: "PATCH", path: `${name}/status`, body })).toMatchObject({
+        status: 200,
+        causes: [],
+      });
+    });
+
+    test("accepts the removal of the key", async () => {
+      const corrected = { config: { hazelcast: null } };
+      expect(await api.judgePatch(name, { spec: corrected })).toMatchObject({ status: 200, causes: [] });
+    });
+
+    test("rejects additional unknown keys", async () => {
+      const more = { config: { hazelcast: { "another-one": 1, "and-a-third": 1 } } };
+      expect(await api.judgePatch(name, { spec: more })).toMatchObject({ status: 422 });
+    });
+  },
+);

@@ -1,19 +1,19 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { Keys } from "../../../src/api/engine-keys/decision.ts";
-import { hazelcastKeys } from "../../../src/api/engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../../../src/api/engine-keys/hazelcast-jet.ts";
-import { newestKnownLine } from "../../../src/api/engine-keys/unknown-keys.ts";
-import { newestVersion } from "../../../src/core/evidence/capabilities.ts";
-import { fileOfEngine, keysOfJson, keysOfXml, type SchemaKeys } from "./engine-schemas.ts";
+import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast.ts";
+import { hazelcastJetKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-jet.ts";
+import type { KeyTable } from "../../../src/api/jetcluster/engine-keys/key-policy.ts";
+import { newestKnownMinorVersion } from "../../../src/api/jetcluster/engine-keys/unknown-keys.ts";
+import { newestVersion } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
+import { parseJsonSchemaKeys, parseXmlSchemaKeys, readEngineJarFile, type SchemaKeys } from "./engine-schemas.ts";
 
 /**
- * Every key that an engine has by the schema in its own jar has a decision in `src/api/engine-keys`. A new engine: add its jar here,
- * decide on the keys that this names, and raise `newestKnownLine`.
+ * Every key that an engine has by the schema in its own jar has a decision in `src/api/jetcluster/engine-keys`. A new engine: add its jar here,
+ * decide on the keys that this names, and raise `newestKnownMinorVersion`.
  */
-const platform = (version: string, lines: readonly string[]) =>
-  lines.map((line) => ({
+const platform = (version: string, minorVersions: readonly string[]) =>
+  minorVersions.map((line) => ({
     ...{ shown: `Platform ${line}`, artifact: `com.hazelcast:hazelcast:${version}`, keys: hazelcastKeys },
-    ...{ file: `hazelcast-config-${line}.json`, read: keysOfJson },
+    ...{ file: `hazelcast-config-${line}.json`, read: parseJsonSchemaKeys },
   }));
 const jet = "com.hazelcast.jet:hazelcast-jet:4.5.4";
 const engines = [
@@ -21,7 +21,7 @@ const engines = [
   ...platform("5.5.0", ["5.5", "5.4", "5.3", "5.2"]),
   {
     ...{ shown: "Jet 4.5, hazelcast.yaml", artifact: jet, keys: hazelcastKeys, file: "hazelcast-config-4.2.xsd" },
-    read: (text: string) => keysOfXml(text, "hazelcast"),
+    read: (text: string) => parseXmlSchemaKeys(text, "hazelcast"),
   },
   {
     ...{
@@ -30,11 +30,11 @@ const engines = [
       keys: hazelcastJetKeys,
       file: "hazelcast-jet-config-4.5.xsd",
     },
-    read: (text: string) => keysOfXml(text, "hazelcast-jet"),
+    read: (text: string) => parseXmlSchemaKeys(text, "hazelcast-jet"),
   },
 ];
 
-function undecided(schema: SchemaKeys, keys: Keys): string[] {
+function findUnclassifiedKeys(schema: SchemaKeys, keys: KeyTable): string[] {
   return Object.entries(schema).flatMap(([key, inside = []]) => {
     const decision = keys[key];
     if (!decision) return [key];
@@ -43,24 +43,24 @@ function undecided(schema: SchemaKeys, keys: Keys): string[] {
   });
 }
 
-const found: SchemaKeys[] = [];
+const loadedSchemas: SchemaKeys[] = [];
 
 describe.each(engines)("$shown", ({ artifact, file, read, keys }) => {
   let schema: SchemaKeys;
   beforeAll(async () => {
-    schema = read(await fileOfEngine(artifact, file));
-    found.push(schema);
+    schema = read(await readEngineJarFile(artifact, file));
+    loadedSchemas.push(schema);
   });
 
-  test("has no key of the first two levels on which nobody has decided", () => {
+  test("has no unclassified key in the first two levels", () => {
     expect(Object.keys(schema).length).toBeGreaterThan(3);
-    expect(undecided(schema, keys)).toEqual([]);
+    expect(findUnclassifiedKeys(schema, keys)).toEqual([]);
   });
 });
 
-test("the table has no key that no engine knows, but the roots themselves", () => {
+test("every key in the table, except the root keys, is known to at least one engine", () => {
   const known = (key: string, inner?: string) =>
-    found.some((schema) => key in schema && (inner === undefined || schema[key]?.includes(inner)));
+    loadedSchemas.some((schema) => key in schema && (inner === undefined || schema[key]?.includes(inner)));
   const unknown = [hazelcastKeys, hazelcastJetKeys].flatMap((keys) =>
     Object.entries(keys).flatMap(([key, decision]) => {
       if (!known(key)) return [key];
@@ -70,6 +70,6 @@ test("the table has no key that no engine knows, but the roots themselves", () =
   expect(unknown).toEqual(["hazelcast", "hazelcast-jet"]);
 });
 
-test("the newest engine that is taken by default is one whose keys are known", () => {
-  expect(newestVersion).toMatch(new RegExp(`^${newestKnownLine}\\.`));
+test("the table covers the keys of the default engine version", () => {
+  expect(newestVersion).toMatch(new RegExp(`^${newestKnownMinorVersion}\\.`));
 });

@@ -4,11 +4,14 @@ import { join } from "node:path";
 import { run } from "../../cluster/run.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 
-/** The keys of a configuration file by section; undefined for what is no section: a value, a list, or things by names of users. */
+/**
+ * The keys of a configuration file, by section. The value is undefined for a top-level key that is not a section: a
+ * scalar, a list, or a map with user-defined names.
+ */
 export type SchemaKeys = Readonly<Record<string, readonly string[] | undefined>>;
 
-/** A file out of an engine's jar, as text. */
-export async function fileOfEngine(artifact: string, file: string): Promise<string> {
+/** Extracts a file from an engine's jar and returns its text. */
+export async function readEngineJarFile(artifact: string, file: string): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), "jet-engine-schema-"));
   try {
     await run(["jar", "xf", await mavenArtifact(artifact, console.log), file], { cwd: directory });
@@ -26,22 +29,22 @@ interface JsonNode {
   readonly [name: string]: unknown;
 }
 
-/** Of a schema of 5.x (`hazelcast-config-5.7.json`). */
-export function keysOfJson(text: string): SchemaKeys {
+/** Extracts the keys from a 5.x JSON schema, such as `hazelcast-config-5.7.json`. */
+export function parseJsonSchemaKeys(text: string): SchemaKeys {
   const root: JsonNode = JSON.parse(text);
   const resolved = (node: JsonNode): JsonNode => {
     if (node.$ref === undefined) return node;
     const path = node.$ref.replace("#/", "").split("/");
     return resolved(path.reduce<JsonNode>((at, key) => at[key] as JsonNode, root));
   };
-  const propertiesOf = (node: JsonNode): Record<string, JsonNode> =>
-    Object.assign({}, node.properties, ...(node.allOf ?? []).map((part) => propertiesOf(resolved(part))));
-  const keysOf = (node: JsonNode): readonly string[] | undefined => {
-    const keys = Object.keys(propertiesOf(node));
+  const collectProperties = (node: JsonNode): Record<string, JsonNode> =>
+    Object.assign({}, node.properties, ...(node.allOf ?? []).map((part) => collectProperties(resolved(part))));
+  const sectionKeys = (node: JsonNode): readonly string[] | undefined => {
+    const keys = Object.keys(collectProperties(node));
     return keys.length === 0 || typeof node.additionalProperties === "object" ? undefined : keys;
   };
-  const sections = propertiesOf(root.properties?.["hazelcast"] ?? {});
-  return Object.fromEntries(Object.entries(sections).map(([key, node]) => [key, keysOf(resolved(node))]));
+  const sections = collectProperties(root.properties?.["hazelcast"] ?? {});
+  return Object.fromEntries(Object.entries(sections).map(([key, node]) => [key, sectionKeys(resolved(node))]));
 }
 
 interface XmlNode {
@@ -50,35 +53,38 @@ interface XmlNode {
   readonly children: XmlNode[];
 }
 
-/** Of an XML schema of 4.x (`hazelcast-config-4.2.xsd`), whose elements and attributes are the keys of the YAML form. */
-export function keysOfXml(text: string, root: string): SchemaKeys {
-  const schema = treeOf(text);
+/**
+ * Extracts the keys from a 4.x XML schema, such as `hazelcast-config-4.2.xsd`. Its elements and attributes are the keys
+ * of the YAML format.
+ */
+export function parseXmlSchemaKeys(text: string, root: string): SchemaKeys {
+  const schema = parseXmlTree(text);
   const named = (tag: string, name: string | undefined) =>
     schema.children.find((node) => node.tag === tag && node.attributes["name"] === name);
-  const within = (node: XmlNode | undefined): XmlNode[] =>
+  const collectDeclarations = (node: XmlNode | undefined): XmlNode[] =>
     (node?.children ?? []).flatMap((child) => {
       if (child.tag === "element" || child.tag === "attribute") return [child];
-      const base = child.tag === "extension" ? within(named("complexType", child.attributes["base"])) : [];
-      return [...base, ...within(child)];
+      const base = child.tag === "extension" ? collectDeclarations(named("complexType", child.attributes["base"])) : [];
+      return [...base, ...collectDeclarations(child)];
     });
-  const inside = ({ attributes, children }: XmlNode) => {
-    if (attributes["ref"] !== undefined) return within(named("element", attributes["ref"]));
+  const childDeclarations = ({ attributes, children }: XmlNode) => {
+    if (attributes["ref"] !== undefined) return collectDeclarations(named("element", attributes["ref"]));
     return children.length > 0
-      ? within({ tag: "", attributes, children })
-      : within(named("complexType", attributes["type"]));
+      ? collectDeclarations({ tag: "", attributes, children })
+      : collectDeclarations(named("complexType", attributes["type"]));
   };
-  const nameOf = ({ attributes }: XmlNode) => attributes["name"] ?? attributes["ref"] ?? "";
+  const nodeName = ({ attributes }: XmlNode) => attributes["name"] ?? attributes["ref"] ?? "";
   return Object.fromEntries(
-    within(named("element", root)).flatMap((node) => {
+    collectDeclarations(named("element", root)).flatMap((node) => {
       if (node.tag === "attribute") return [];
       const many = node.attributes["maxOccurs"] === "unbounded";
-      const keys = inside(node).map(nameOf);
-      return [[nameOf(node), many || keys.length === 0 ? undefined : keys]];
+      const keys = childDeclarations(node).map(nodeName);
+      return [[nodeName(node), many || keys.length === 0 ? undefined : keys]];
     }),
   );
 }
 
-function treeOf(xml: string): XmlNode {
+function parseXmlTree(xml: string): XmlNode {
   const top: XmlNode = { tag: "", attributes: {}, children: [] };
   const open = [top];
   for (const [, end, tag = "", rest = "", closed] of xml

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import { group, kind } from "../../../src/api/names.ts";
+import { group, kind } from "../../../src/api/jetcluster/names.ts";
 import { codeBlocks, exampleManifests, read, top, userPages } from "../../unit/docs/pages.ts";
 import { type JetClusterServer, jetCluster, startJetClusterServer } from "./jet-cluster-server.ts";
 
@@ -19,39 +19,42 @@ interface Manifest {
   readonly spec?: Readonly<Record<string, unknown>>;
 }
 
-const objectsOf = (yaml: string) => parseAllDocuments(yaml).map((document) => document.toJS() as Manifest);
+const parseManifests = (yaml: string) => parseAllDocuments(yaml).map((document) => document.toJS() as Manifest);
 
-/** Of the members of a JetCluster, or of each container of a pod template. */
+/** Returns the resource requirements of a JetCluster's members, or of each container in a pod template. */
 function resourcesIn({ spec }: Manifest): unknown[] {
   const template = spec?.["template"] as { spec: { containers: { resources?: unknown }[] } } | undefined;
   return template === undefined ? [spec?.["resources"]] : template.spec.containers.map(({ resources }) => resources);
 }
 
 describe("the example", () => {
-  test.each(exampleManifests())("%s is taken by the API server as it is, and limits CPU and memory", async (file) => {
-    const said = await api.server.kubectl(["apply", "--validate=strict", "-f", join(top, file)]);
-    const objects = objectsOf(read(file));
-    expect(said.trim().split("\n")).toEqual(objects.map(() => expect.stringMatching(/ created$/)));
-    for (const object of objects.filter((each) => each.kind === kind || each.spec?.["template"])) {
-      for (const resources of resourcesIn(object)) {
-        expect(resources).toMatchObject({ limits: { cpu: expect.any(String), memory: expect.any(String) } });
+  test.each(exampleManifests())(
+    "%s is accepted by the API server unchanged and sets CPU and memory limits",
+    async (file) => {
+      const output = await api.server.kubectl(["apply", "--validate=strict", "-f", join(top, file)]);
+      const objects = parseManifests(read(file));
+      expect(output.trim().split("\n")).toEqual(objects.map(() => expect.stringMatching(/ created$/)));
+      for (const object of objects.filter((each) => each.kind === kind || each.spec?.["template"])) {
+        for (const resources of resourcesIn(object)) {
+          expect(resources).toMatchObject({ limits: { cpu: expect.any(String), memory: expect.any(String) } });
+        }
       }
-    }
-  });
+    },
+  );
 });
 
-/** Kinds that the documentation shows and that no API server has without their own definitions. */
-const foreignGroups = /^(argoproj\.io|kustomize\.toolkit\.fluxcd\.io|monitoring\.coreos\.com)\//;
+/** API groups that appear in the documentation but require third-party CRDs. */
+const thirdPartyGroups = /^(argoproj\.io|kustomize\.toolkit\.fluxcd\.io|monitoring\.coreos\.com)\//;
 
-/** Whole objects, and parts of a JetCluster, which begin with `spec:`. */
+/** The complete objects in the documentation, and the JetCluster fragments, which begin with `spec:`. */
 const documentedObjects = userPages
   .flatMap(codeBlocks)
   .filter(({ language }) => language === "yaml")
-  .flatMap(({ page, line, code }) => objectsOf(code).map((object) => ({ at: `${page}:${line}`, object })))
-  .filter(({ object }) => object.spec !== undefined && !foreignGroups.test(object.apiVersion ?? ""));
+  .flatMap(({ page, line, code }) => parseManifests(code).map((object) => ({ at: `${page}:${line}`, object })))
+  .filter(({ object }) => object.spec !== undefined && !thirdPartyGroups.test(object.apiVersion ?? ""));
 
 describe("the manifest in", () => {
-  // Apart from the examples, which are stored and have some of the same names.
+  // Use a separate namespace, because the examples are already stored under some of the same names.
   const namespace = "pages";
   beforeAll(() => api.server.kubectl(["create", "namespace", namespace]));
 
@@ -62,7 +65,7 @@ describe("the manifest in", () => {
     expect(await api.server.kubectl(command, stringify(namespaced))).toMatch(/ created \(server dry run\)$/m);
   });
 
-  test("the pages are found at all", () => {
+  test("the documentation includes at least one JetCluster", () => {
     expect(documentedObjects.filter(({ object }) => object.apiVersion?.startsWith(group)).length).toBeGreaterThan(0);
   });
 });

@@ -2,47 +2,50 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { parse } from "yaml";
-import { apiVersion, group, kind, plural, version } from "../../../src/api/names.ts";
+import { apiVersion, group, kind, plural, version } from "../../../src/api/jetcluster/names.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 export type Json = Record<string, unknown>;
 
-/** An object, or a Status that says what is wrong with one. */
+/** A response body: either an object, or a Status that explains why the request was rejected. */
 interface Body {
   readonly spec?: Json;
   readonly details?: { readonly causes?: readonly { field?: string; reason: string; message: string }[] };
   readonly [key: string]: unknown;
 }
 
-/** What the API server answered. */
-export interface Verdict {
+/** A response from the API server. */
+export interface ApiResponse {
   readonly status: number;
   readonly body: Body;
-  /** One entry for each thing that is wrong, with the path of the field; list indexes are left out. */
+  /** One entry for each validation error. List indexes are removed from the field path. */
   readonly causes: readonly { readonly field: string; readonly reason: string; readonly message: string }[];
   readonly warnings: string;
 }
 
-interface Call {
+interface ApiRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-  /** Below the JetClusters of the namespace `default`: a name, or a name and a subresource. */
+  /** The path under the JetClusters of the `default` namespace: a name, optionally followed by a subresource. */
   readonly path?: string;
   readonly query?: Record<string, string>;
   readonly body?: Json;
   readonly contentType?: string;
 }
 
-/** A real API server that knows JetClusters by the CustomResourceDefinition in `crds/`. */
+/** A real API server with the JetCluster CRD from `crds/` installed. */
 export interface JetClusterServer {
   readonly server: TestApiServer;
-  send(call: Call): Promise<Verdict>;
-  /** What would become of a new JetCluster; nothing is stored. */
-  judge(spec: Json, name?: string): Promise<Verdict>;
-  /** Stores one. @throws Error when it is refused. */
+  send(call: ApiRequest): Promise<ApiResponse>;
+  /** Creates a JetCluster as a dry run. Nothing is stored. */
+  judge(spec: Json, name?: string): Promise<ApiResponse>;
+  /**
+   * Creates a JetCluster.
+   * @throws Error if the API server rejects it.
+   */
   make(name: string, spec: Json): Promise<void>;
-  /** What would become of a merge patch; nothing is stored. */
-  judgePatch(name: string, patch: Json): Promise<Verdict>;
+  /** Applies a merge patch as a dry run. Nothing is stored. */
+  judgePatch(name: string, patch: Json): Promise<ApiResponse>;
   stop(): Promise<void>;
 }
 
@@ -50,8 +53,8 @@ export const crdFile = join(import.meta.dirname, "../../../crds", `${group}_${pl
 
 export async function startJetClusterServer(): Promise<JetClusterServer> {
   const server = await startTestApiServer();
-  const agent = agentOf(server);
-  const send = (call: Call) => sendCall(server.url, agent, call);
+  const agent = createAdminAgent(server);
+  const send = (call: ApiRequest) => sendRequest(server.url, agent, call);
   try {
     await server.kubectl(["create", "-f", crdFile]);
     const served = async () => ((await send({ method: "GET" })).status === 200 ? true : undefined);
@@ -78,7 +81,7 @@ export async function startJetClusterServer(): Promise<JetClusterServer> {
 
 export const jetCluster = (name: string, spec: Json): Json => ({ apiVersion, kind, metadata: { name }, spec });
 
-function agentOf(server: TestApiServer): Agent {
+function createAdminAgent(server: TestApiServer): Agent {
   const { users } = parse(readFileSync(server.kubeconfig, "utf8"));
   const { user } = users[0];
   const [ca, cert, key] = [server.caFile, user["client-certificate"], user["client-key"]].map((file) =>
@@ -87,24 +90,24 @@ function agentOf(server: TestApiServer): Agent {
   return new Agent({ connect: { ca: ca!, cert: cert!, key: key! }, bodyTimeout: 60_000, headersTimeout: 60_000 });
 }
 
-async function sendCall(url: string, agent: Agent, call: Call): Promise<Verdict> {
+async function sendRequest(url: string, agent: Agent, call: ApiRequest): Promise<ApiResponse> {
   const path = `/apis/${group}/${version}/namespaces/default/${plural}${call.path ? `/${call.path}` : ""}`;
-  const answer = await request(`${url}${path}?${new URLSearchParams(call.query)}`, {
+  const response = await request(`${url}${path}?${new URLSearchParams(call.query)}`, {
     dispatcher: agent,
     method: call.method,
     headers: { "content-type": call.contentType ?? defaultContentType(call.method) },
     ...(call.body && { body: JSON.stringify(call.body) }),
   });
-  const body = (await answer.body.json()) as Body;
+  const body = (await response.body.json()) as Body;
   const causes = (body.details?.causes ?? []).map(({ field = "", reason, message }) => ({
     field: field.replaceAll(/\[\d+\]/g, "[]"),
     reason,
     message,
   }));
-  const { warning = [] } = answer.headers;
-  return { status: answer.statusCode, body, causes, warnings: [warning].flat().join("\n") };
+  const { warning = [] } = response.headers;
+  return { status: response.statusCode, body, causes, warnings: [warning].flat().join("\n") };
 }
 
-function defaultContentType(method: Call["method"]): string {
+function defaultContentType(method: ApiRequest["method"]): string {
   return method === "PATCH" ? "application/merge-patch+json" : "application/json";
 }

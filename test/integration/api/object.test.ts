@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
+import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { crdFile, type JetClusterServer, jetCluster, startJetClusterServer } from "./jet-cluster-server.ts";
 import { acceptedSpecs } from "./rule-cases.ts";
 
@@ -20,7 +20,7 @@ const archiveDefaults = {
 };
 
 describe("defaults", () => {
-  test("are there when an empty spec is read back", async () => {
+  test("are applied to an empty spec", async () => {
     await api.make("empty", {});
     expect((await read("empty")).spec).toEqual({
       replicas: 3,
@@ -43,7 +43,7 @@ describe("defaults", () => {
     });
   });
 
-  test("fill the rest of an object of which one field is given", async () => {
+  test("fill in the remaining fields of a partially specified object", async () => {
     const spec = {
       jobs: { resume: "Manual" },
       image: { repository: "a" },
@@ -62,14 +62,14 @@ describe("defaults", () => {
   });
 
   test.each(acceptedSpecs.map((spec) => ({ spec, shown: JSON.stringify(spec) })))(
-    "of the API server and of the operator's own types are the same: $shown",
+    "are the same in the API server and in the operator's schema: $shown",
     async ({ spec }) => {
       expect((await api.judge(spec)).body.spec).toEqual(jetClusterSpec.parse(spec));
     },
   );
 });
 
-test("null is the same as absent: the default, or nothing", async () => {
+test("a null field is treated as absent, and gets its default if it has one", async () => {
   const { status, body } = await api.judge({
     version: null,
     backupCount: null,
@@ -80,14 +80,14 @@ test("null is the same as absent: the default, or nothing", async () => {
   expect(body.spec).toEqual(jetClusterSpec.parse({}));
 });
 
-describe("fields that do not exist", () => {
+describe("unknown fields", () => {
   const unknown = { replicas: 3, replica: 5, podSecurityContext: { privileged: true }, hostNetwork: true };
 
-  test("are refused by kubectl, which asks for strictness", async () => {
+  test("are rejected with kubectl, which requests strict validation", async () => {
     const object = JSON.stringify(jetCluster("unknown", unknown));
-    const said = await api.server.kubectl(["create", "-f", "-"], object).catch((error) => error.output);
+    const output = await api.server.kubectl(["create", "-f", "-"], object).catch((error) => error.output);
     for (const field of ["spec.replica", "spec.podSecurityContext.privileged", "spec.hostNetwork"]) {
-      expect(said).toContain(`unknown field "${field}"`);
+      expect(output).toContain(`unknown field "${field}"`);
     }
   });
 
@@ -100,7 +100,7 @@ describe("fields that do not exist", () => {
     expect(body.spec).toMatchObject({ podSecurityContext: {} });
   });
 
-  test("are kept in the engine's configuration, whatever they are", async () => {
+  test("are preserved in the engine configuration, whatever their content", async () => {
     const hazelcast = { "flake-id-generator": { default: { "prefetch-count": 5 } }, list: [1, [2, { three: null }]] };
     await api.make("configured", { config: { hazelcast } });
     expect(await read("configured")).toMatchObject({ spec: { config: { hazelcast } } });
@@ -109,24 +109,24 @@ describe("fields that do not exist", () => {
 
 describe("status", () => {
   const status = { replicas: 3, readyMembers: 3, quorumSummary: "3 of 3" };
-  /** As it is before an operator has written anything. */
-  const unseen = { observedGeneration: -1 };
+  /** The status before an operator has written to it. */
+  const initialStatus = { observedGeneration: -1 };
 
   test("cannot be set at creation", async () => {
     const body = { ...jetCluster("forged", {}), status };
     expect((await api.send({ method: "POST", body })).status).toBe(201);
-    expect(await read("forged")).toHaveProperty("status", unseen);
+    expect(await read("forged")).toHaveProperty("status", initialStatus);
   });
 
-  test("cannot be set by a change of the object, nor spec by a change of the status", async () => {
+  test("cannot be set by patching the object, and the spec cannot be set by patching the status", async () => {
     await api.make("separate", {});
     await api.send({ method: "PATCH", path: "separate", body: { status } });
-    expect(await read("separate")).toHaveProperty("status", unseen);
+    expect(await read("separate")).toHaveProperty("status", initialStatus);
     await api.send({ method: "PATCH", path: "separate/status", body: { status, spec: { replicas: 5 } } });
     expect(await read("separate")).toMatchObject({ status, spec: { replicas: 3 }, metadata: { generation: 1 } });
   });
 
-  test("can be written of what an earlier release accepted, and the rest of it changed", async () => {
+  test("can be written, like the other fields, on an object that only an earlier release would accept", async () => {
     const maintenanceWindows = [
       { name: "night", schedule: "0 2 * * *", durationSeconds: 3600, timeZone: "Europe/Berln" },
     ];
@@ -136,9 +136,9 @@ describe("status", () => {
       "spec.maintenanceWindows[].timeZone",
     ]);
     const strict = parse(readFileSync(crdFile, "utf8"));
-    const rulesOf = "x-kubernetes-validations";
+    const validationsKey = "x-kubernetes-validations";
     const lenient = JSON.stringify(strict, (key, value) =>
-      key === rulesOf ? value.filter((rule: { optionalOldSelf?: boolean }) => !rule.optionalOldSelf) : value,
+      key === validationsKey ? value.filter((rule: { optionalOldSelf?: boolean }) => !rule.optionalOldSelf) : value,
     );
     await api.server.kubectl(["replace", "-f", "-"], lenient);
     const accepted = async () => (await api.judge(spec)).status;
@@ -152,7 +152,7 @@ describe("status", () => {
   });
 });
 
-describe("two managers", () => {
+describe("two field managers", () => {
   test("own different items of a list", async () => {
     const apply = (manager: string, name: string) =>
       api.send({
@@ -171,7 +171,7 @@ describe("two managers", () => {
 });
 
 describe("kubectl", () => {
-  test("get prints what a person looks for first", async () => {
+  test("get prints the most important fields as columns", async () => {
     await api.make("printed", { replicas: 5 });
     const condition = {
       type: "Ready",
@@ -208,9 +208,9 @@ describe("kubectl", () => {
     ["jetclusters.spec.config.hazelcast.network.join", "Managed by the operator"],
     ["jet.spec.env.name", "Name of the variable. Must be unique."],
     ["jet.status.conditions.reason", "Machine-readable reason"],
-  ])("explain %s tells what the field does", async (field, text) => {
-    const said = (await api.server.kubectl(["explain", field])).replaceAll(/\s+/g, " ");
-    expect(said).toContain("DESCRIPTION");
-    expect(said).toContain(text);
+  ])("explain %s describes the field", async (field, text) => {
+    const output = (await api.server.kubectl(["explain", field])).replaceAll(/\s+/g, " ");
+    expect(output).toContain("DESCRIPTION");
+    expect(output).toContain(text);
   });
 });

@@ -1,22 +1,24 @@
-import { ownedOfEngine, ownedOfPod } from "../../../src/api/pod-template.ts";
+/** Specs that exercise the CRD's validation rules for `podTemplate`, `classPath`, `zoneAware` and `externalAccess`. */
+
+import { ownedEngineFields, ownedPodFields } from "../../../src/api/jetcluster/spec/pod-template.ts";
 import type { Json } from "./jet-cluster-server.ts";
-import type { RefusedCase } from "./rule-cases.ts";
+import type { RejectedCase } from "./rule-cases.ts";
 
 const pod = (spec: Json) => ({ podTemplate: { spec } });
 const engine = (more: Json) => pod({ containers: [{ name: "engine", ...more }] });
-const mounted = (mountPath: string) => engine({ volumeMounts: [{ name: "own", mountPath }] });
+const withMountAt = (mountPath: string) => engine({ volumeMounts: [{ name: "own", mountPath }] });
 const [atPod, atContainer] = ["spec.podTemplate.spec", "spec.podTemplate.spec.containers[]"];
-const sampleFor = ([schema]: (typeof ownedOfPod)[string]) =>
+const sampleFor = ([schema]: (typeof ownedPodFields)[string]) =>
   ["x", true, 1, [], {}].find((value) => schema.safeParse(value).success);
 const download = { name: "driver", url: "https://example.com/driver.jar", sha256: "ab".repeat(32) };
 
-export const refusedOfPods: readonly RefusedCase[] = [
-  ...Object.entries(ownedOfPod).map(([field, owned]) => ({
+export const rejectedPodCases: readonly RejectedCase[] = [
+  ...Object.entries(ownedPodFields).map(([field, owned]) => ({
     at: atPod,
     says: `podTemplate.spec.${field} belongs`,
     spec: pod({ [field]: sampleFor(owned) }),
   })),
-  ...Object.entries(ownedOfEngine).map(([field, owned]) => ({
+  ...Object.entries(ownedEngineFields).map(([field, owned]) => ({
     at: atContainer,
     says: `${field} of the container engine`,
     spec: engine({ [field]: sampleFor(owned) }),
@@ -43,9 +45,9 @@ export const refusedOfPods: readonly RefusedCase[] = [
   ].map((path) => ({
     at: atContainer,
     says: ` at ${path}:`,
-    spec: mounted(path),
+    spec: withMountAt(path),
   })),
-  { at: atContainer, says: "a mount would hide", spec: mounted("/opt") },
+  { at: atContainer, says: "a mount would hide", spec: withMountAt("/opt") },
   { at: atContainer, says: "a sidecar needs an image", spec: pod({ containers: [{ name: "hazelcast" }] }) },
   { at: `${atContainer}.ports[]`, says: "port 5701", spec: engine({ ports: [{ containerPort: 5701 }] }) },
   { at: `${atContainer}.ports[]`, says: "port 5701", spec: engine({ ports: [{ name: "metrics", containerPort: 9 }] }) },
@@ -79,14 +81,14 @@ export const refusedOfPods: readonly RefusedCase[] = [
   },
 ];
 
-export const acceptedOfPods: readonly Json[] = [
+export const acceptedPodSpecs: readonly Json[] = [
   ...[
     "/etc/kafka",
     "/tmp/spill",
     "/opt/hazelcast/bin/user-lib",
     "/opt/hazelcast/config/log4j2.properties",
     "/home/x/.aws",
-  ].map(mounted),
+  ].map(withMountAt),
   engine({ livenessProbe: { failureThreshold: 30 }, envFrom: [{ secretRef: { name: "x" } }] }),
   pod({ containers: [{ name: "logs", image: "x", args: ["-f"], volumeMounts: [{ name: "tmp", mountPath: "/tmp" }] }] }),
   pod({ schedulerName: "other", hostAliases: [{ ip: "192.0.2.1", hostnames: ["db"] }], dnsPolicy: "ClusterFirst" }),

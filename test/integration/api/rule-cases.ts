@@ -1,5 +1,7 @@
-import { hazelcastKeys } from "../../../src/api/engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../../../src/api/engine-keys/hazelcast-jet.ts";
+/** Specs that the CRD's validation rules must reject or accept when a JetCluster is created. */
+
+import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast.ts";
+import { hazelcastJetKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-jet.ts";
 import {
   agreeingProperties,
   type OwnedKey,
@@ -8,21 +10,21 @@ import {
   ownedHazelcastKeys,
   ownedJvmOptions,
   ownedProperties,
-} from "../../../src/api/owned.ts";
+} from "../../../src/api/jetcluster/owned-settings.ts";
 import { agreeingSpecs } from "../../unit/api/agreeing-specs.ts";
 import type { Json } from "./jet-cluster-server.ts";
-import { acceptedOfPods, refusedOfPods } from "./pod-rule-cases.ts";
+import { acceptedPodSpecs, rejectedPodCases } from "./pod-rule-cases.ts";
 
-/** A spec that exactly one rule refuses. */
-export interface RefusedCase {
-  /** Which field carries the rule. */
+/** A spec that violates exactly one validation rule. */
+export interface RejectedCase {
+  /** The path of the field that carries the rule. */
   readonly at: string;
-  /** How its message begins. */
+  /** The beginning of the rule's message. */
   readonly says: string;
   readonly spec: Json;
 }
 
-/** `value` at `path` of an otherwise empty spec; `[]` is a list of one. */
+/** Builds an otherwise empty spec with `value` at `path`. In the path, `[]` stands for a list with one item. */
 export function specWith(path: string, value: unknown): Json {
   const inner = path
     .split(/(?=\[\])|\./)
@@ -46,7 +48,7 @@ const spread = (labelSelector: Json) => ({
 
 const s3 = (more: Json = {}): Json => ({ s3: { bucket: "backups", ...more } });
 
-const refusedBuckets = [
+const invalidBucketFields = [
   ...["s3://backups/team", "gs://backups", "Backups", "b"].map((value) => ({
     field: "bucket",
     says: "must be a bucket name",
@@ -69,8 +71,8 @@ const window = (more: Json): Json => ({
   maintenanceWindows: [{ name: "nightly", schedule: "0 2 * * 6", durationSeconds: 7_200, ...more }],
 });
 
-/** Every place that takes labels or annotations, and a spec with the given ones in it. */
-const keyed: Readonly<Record<string, (map: Json) => Json>> = {
+/** For each field that takes labels or annotations, a function that builds a spec with the given map in that field. */
+const labelMapFields: Readonly<Record<string, (map: Json) => Json>> = {
   "spec.podMetadata.labels": (map) => specWith("podMetadata.labels", map),
   "spec.podMetadata.annotations": (map) => specWith("podMetadata.annotations", map),
   "spec.podTemplate.metadata.labels": (map) => specWith("podTemplate.metadata.labels", map),
@@ -84,13 +86,13 @@ const keyed: Readonly<Record<string, (map: Json) => Json>> = {
   "spec.network.clients[].namespaceSelector.matchLabels": (map) =>
     specWith("network.clients[].namespaceSelector.matchLabels", map),
 };
-const amounts: Readonly<Record<string, (map: Json) => Json>> = {
+const resourceListFields: Readonly<Record<string, (map: Json) => Json>> = {
   "spec.resources.requests": (map) => specWith("resources.requests", map),
   "spec.resources.limits": (map) => specWith("resources.limits", map),
   "spec.losslessRestart.archive.resources.requests": (map) => archive({ resources: { requests: map } }),
   "spec.losslessRestart.archive.resources.limits": (map) => archive({ resources: { limits: map } }),
 };
-const selectors: Readonly<Record<string, (requirement: Json) => Json>> = {
+const selectorFields: Readonly<Record<string, (requirement: Json) => Json>> = {
   "spec.network.clients[].podSelector.matchExpressions[]": (requirement) =>
     specWith("network.clients[].podSelector.matchExpressions[]", requirement),
   "spec.network.clients[].namespaceSelector.matchExpressions[]": (requirement) =>
@@ -106,31 +108,34 @@ const badRequirements = [
   { key: "app", operator: "Exists", values: ["a"] },
 ];
 
-const shared: readonly RefusedCase[] = [
-  ...Object.entries({ ...keyed }).flatMap(([at, within]) =>
+const sharedRuleCases: readonly RejectedCase[] = [
+  ...Object.entries({ ...labelMapFields }).flatMap(([at, within]) =>
     badKeys.map((key) => ({ at, says: "every key must be a name", spec: within({ [key]: "x" }) })),
   ),
-  ...Object.entries(amounts).flatMap(([at, within]) => [
+  ...Object.entries(resourceListFields).flatMap(([at, within]) => [
     { at, says: "every key must be a name", spec: within({ "my memory": "1Gi" }) },
     { at, says: "no amount may be below 0", spec: within({ cpu: "-100m" }) },
     { at, says: "no amount may be below 0", spec: within({ cpu: -1 }) },
     { at, says: "written as 500m, 2 or 1.5Gi (not 1.5GB)", spec: within({ memory: "1GB" }) },
   ]),
-  ...Object.entries(selectors).flatMap(([at, within]) =>
+  ...Object.entries(selectorFields).flatMap(([at, within]) =>
     badRequirements.map((requirement) => ({ at, says: "In and NotIn need values", spec: within(requirement) })),
   ),
 ];
 
 const conflicting = { object: { enabled: true, other: 1 }, string: "x", integer: 5 };
 
-/** A value that the operator does not agree with. The boolean keys are false by default, except for these two. */
+/**
+ * Returns a value that conflicts with the operator's own. The operator's boolean keys are false, except for the two
+ * listed here.
+ */
 function conflictingValue({ path, type }: OwnedKey): unknown {
   return type === "boolean"
     ? !["jet.enabled", "jet.resource-upload-enabled"].includes(path.join("."))
     : conflicting[type];
 }
 
-const managedKey = (path: string, spec: Json): RefusedCase => ({
+const managedKey = (path: string, spec: Json): RejectedCase => ({
   at: `spec.config.${path}`,
   says: `config.${path} is managed by the operator`,
   spec,
@@ -138,7 +143,7 @@ const managedKey = (path: string, spec: Json): RefusedCase => ({
 
 const withKey = (path: string, value: unknown) => specWith(`config.hazelcast.${path}`, value);
 
-const owned: readonly RefusedCase[] = [
+const managedKeyCases: readonly RejectedCase[] = [
   ...Object.entries({ hazelcast: ownedHazelcastKeys, hazelcastJet: ownedHazelcastJetKeys }).flatMap(([file, keys]) =>
     keys.map((key) => {
       const path = [file, ...key.path].join(".");
@@ -175,7 +180,7 @@ const owned: readonly RefusedCase[] = [
   })),
 ];
 
-const single: readonly RefusedCase[] = [
+const individualRuleCases: readonly RejectedCase[] = [
   { at: "spec.version", says: "must have three numbers, such as 5.7.0", spec: { version: "5.7" } },
   { at: "spec", says: "replicas must be odd", spec: { replicas: 2 } },
   { at: "spec", says: "replicas must be odd", spec: { replicas: 98, evenReplicas: "Reject" } },
@@ -231,7 +236,7 @@ const single: readonly RefusedCase[] = [
       spec: { restoreFrom: s3({ endpoint }) },
     },
   ]),
-  ...refusedBuckets.flatMap(({ field, says, value }) => [
+  ...invalidBucketFields.flatMap(({ field, says, value }) => [
     { at: `spec.backup.to.s3.${field}`, says, spec: { backup: { to: s3(specWith(field, value)) } } },
     { at: `spec.restoreFrom.s3.${field}`, says, spec: { restoreFrom: s3(specWith(field, value)) } },
   ]),
@@ -378,8 +383,8 @@ const single: readonly RefusedCase[] = [
   })),
 ];
 
-/** Keys of the engine's configuration that it does not know, or cannot work with. */
-const engineKeys: readonly RefusedCase[] = [
+/** Engine configuration keys that the engine does not know or cannot work with. */
+const engineKeyCases: readonly RejectedCase[] = [
   ...["pertition-group", "PartitionGroup", "partition group", "partition.group"].map((key) => ({
     at: "spec",
     says: `config.hazelcast has unknown keys ["${key}"]`,
@@ -425,11 +430,17 @@ const engineKeys: readonly RefusedCase[] = [
   })),
 ];
 
-export const refusedCases: readonly RefusedCase[] = [...single, ...owned, ...shared, ...engineKeys, ...refusedOfPods];
+export const rejectedCases: readonly RejectedCase[] = [
+  ...individualRuleCases,
+  ...managedKeyCases,
+  ...sharedRuleCases,
+  ...engineKeyCases,
+  ...rejectedPodCases,
+];
 
-/** Neighbours of the refused ones that are lawful. */
+/** Valid specs that are close to the rejected ones. */
 export const acceptedSpecs: readonly Json[] = [
-  ...acceptedOfPods,
+  ...acceptedPodSpecs,
   ...agreeingSpecs.map(({ base, agreeing }) => ({ ...base, ...agreeing })),
   { config: { properties: { "hazelcast.operation.thread.count": 4 } } },
   {},
@@ -490,9 +501,9 @@ export const acceptedSpecs: readonly Json[] = [
     { env: [{ name: "HTTPS_PROXY", valueFrom: { secretKeyRef: { name: "proxy", key: "url" } } }] },
   ].map((more) => ({ backup: { to: s3(more) }, restoreFrom: { ...s3(more), ifNoBackup: "StartEmpty" } })),
   { backup: { schedule: "*/30 22-4 * JAN-MAR FRI-MON", timeZone: "Europe/Berlin", keep: 1, bytesPerSecond: 100_000 } },
-  ...Object.values(keyed).map((within) => within({ "example.com/my-key_1.x": "Value-1" })),
-  ...Object.values(amounts).map((within) => within({ cpu: 0, memory: "1.5Gi", "example.com/gpu": 1 })),
-  ...Object.values(selectors).flatMap((within) => [
+  ...Object.values(labelMapFields).map((within) => within({ "example.com/my-key_1.x": "Value-1" })),
+  ...Object.values(resourceListFields).map((within) => within({ cpu: 0, memory: "1.5Gi", "example.com/gpu": 1 })),
+  ...Object.values(selectorFields).flatMap((within) => [
     within({ key: "app", operator: "In", values: ["a", "b"] }),
     within({ key: "example.com/app", operator: "DoesNotExist" }),
   ]),

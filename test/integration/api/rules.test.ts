@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { jetClusterSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 import { crdFile, type JetClusterServer, startJetClusterServer } from "./jet-cluster-server.ts";
-import { acceptedSpecs, refusedCases } from "./rule-cases.ts";
-import { refusedTransitions } from "./transition-cases.ts";
+import { acceptedSpecs, rejectedCases } from "./rule-cases.ts";
+import { rejectedTransitions } from "./transition-cases.ts";
 
 let api: JetClusterServer;
 
@@ -12,13 +12,13 @@ beforeAll(async () => {
 });
 afterAll(() => api?.stop());
 
-describe("the API server refuses", () => {
-  test.each(refusedCases.map((c) => ({ ...c, shown: JSON.stringify(c.spec) })))(
+describe("the API server rejects", () => {
+  test.each(rejectedCases.map((c) => ({ ...c, shown: JSON.stringify(c.spec) })))(
     "$shown",
     async ({ at, says, spec }) => {
       const { status, causes } = await api.judge(spec);
       expect(status).toBe(422);
-      // Where a rule says in words what a pattern asks for, the API server gives both.
+      // If a field has both a pattern and a rule that explains the pattern, the API server reports both.
       expect(causes.filter(({ message }) => !message.includes("in body should match"))).toEqual([
         { field: expect.stringContaining(at), reason: expect.any(String), message: expect.stringContaining(says) },
       ]);
@@ -33,7 +33,7 @@ describe("the API server accepts", () => {
   });
 });
 
-test("the refusal of an unknown key names it and the known ones, also in the largest section that is allowed", async () => {
+test("the rejection of an unknown key lists it and the known keys, even in a section of the maximum size", async () => {
   const unknown = Object.fromEntries(Array.from({ length: 255 }, (_, index) => [`k${index}`, 1]));
   const { causes } = await api.judge({ config: { hazelcast: { ...unknown, queue: {} } } });
   expect(causes).toEqual([
@@ -44,7 +44,7 @@ test("the refusal of an unknown key names it and the known ones, also in the lar
   expect(causes[0]?.message).not.toMatch(/"queue".*known keys are/);
 });
 
-test.each([true, 1.5, 2 ** 60])("the property value %s is refused with the name of the property", async (value) => {
+test.each([true, 1.5, 2 ** 60])("the property value %s is rejected with the name of the property", async (value) => {
   const { status, causes } = await api.judge({ config: { properties: { "hazelcast.jmx": value } } });
   expect(status).toBe(422);
   expect(causes.map(({ field }) => field)).toContain("spec.config.properties.hazelcast.jmx");
@@ -54,7 +54,7 @@ test("the CRD can be installed with a client-side apply", async () => {
   expect(await api.server.kubectl(["apply", "-f", crdFile])).toContain("configured");
 });
 
-test("a refused bucket name is quoted in a sentence instead of being compared with a pattern", async () => {
+test("an invalid bucket name is quoted in an explanation instead of being compared with a pattern", async () => {
   const { causes } = await api.judge({ backup: { to: { s3: { bucket: "s3://backups/team" } } } });
   expect(causes).toMatchObject([
     { field: "spec.backup.to.s3.bucket", message: expect.stringMatching(/belongs in prefix.*"s3:\/\/backups\/team"/) },
@@ -77,31 +77,31 @@ describe("the name of a JetCluster", () => {
   });
 });
 
-interface PlacedRule {
+interface RuleAtPath {
   readonly at: string;
   readonly message: string;
   readonly messageExpression: string;
 }
 
-function rulesOf(schema: Structural, at: string): PlacedRule[] {
+function collectRules(schema: Structural, at: string): RuleAtPath[] {
   const own = (schema["x-kubernetes-validations"] ?? []).map(({ message, messageExpression = "" }) => ({
     ...{ at, message, messageExpression },
   }));
   const properties = Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
-    rulesOf(child, `${at}.${name}`),
+    collectRules(child, `${at}.${name}`),
   );
-  return [...own, ...properties, ...(schema.items ? rulesOf(schema.items, `${at}[]`) : [])];
+  return [...own, ...properties, ...(schema.items ? collectRules(schema.items, `${at}[]`) : [])];
 }
 
-test("every rule of the spec is broken by one of these tests", () => {
-  const broken = [...refusedCases, ...refusedTransitions];
+test("every validation rule of the spec is violated by at least one test case", () => {
+  const violations = [...rejectedCases, ...rejectedTransitions];
   const { spec } = jetClusterSchema().properties!;
-  const rules = rulesOf(spec!, "spec");
+  const rules = collectRules(spec!, "spec");
   expect(rules.length).toBeGreaterThan(100);
   const template = (says: string) => says.replace(/\[".*"\]$/, "%s");
-  const isBroken = ({ at, message, messageExpression }: PlacedRule) =>
-    broken.some(
+  const isCovered = ({ at, message, messageExpression }: RuleAtPath) =>
+    violations.some(
       (c) => c.at === at && (message.startsWith(c.says) || messageExpression.includes(`'${template(c.says)}`)),
     );
-  expect(rules.filter((rule) => !isBroken(rule))).toEqual([]);
+  expect(rules.filter((rule) => !isCovered(rule))).toEqual([]);
 });

@@ -1,11 +1,11 @@
-import { apiVersion } from "../../../src/api/names.ts";
+import { apiVersion } from "../../../src/api/jetcluster/names.ts";
 import { until } from "../../cluster/run.ts";
 
 /**
- * Waits until the API server takes JetClusters, right after their definition was made: `kubectl wait` fails at once on a definition
- * that has no conditions yet.
+ * Waits until the API server serves JetClusters after their CRD was created. `kubectl wait` cannot be used, because it
+ * fails immediately on a CRD that has no conditions yet.
  */
-export async function jetClustersServed(kubectl: (args: readonly string[]) => Promise<string>): Promise<void> {
+export async function waitForJetClusterApi(kubectl: (args: readonly string[]) => Promise<string>): Promise<void> {
   const list = () => kubectl(["get", "--raw", `/apis/${apiVersion}/jetclusters`]);
   await until("JetClusters to be served", list, { timeoutMillis: 60_000 });
 }

@@ -1,8 +1,10 @@
+/** Changes to a stored spec that the CRD's transition rules must reject or accept. */
+
 import type { Json } from "./jet-cluster-server.ts";
 import { hotRestart } from "./rule-cases.ts";
 
-/** A merge patch of a stored spec that exactly one rule refuses. */
-export interface RefusedTransition {
+/** A merge patch of a stored spec that violates exactly one validation rule. */
+export interface RejectedTransition {
   readonly at: string;
   readonly says: string;
   readonly from: Json;
@@ -12,47 +14,64 @@ export interface RefusedTransition {
 const storage = (patch: Json) => ({ losslessRestart: { hotRestart: { storage: patch } } });
 const archive = (storage: Json) => ({ losslessRestart: { archive: { storage } } });
 
-const modeStays = { at: "spec.losslessRestart", says: "losslessRestart.mode cannot be changed to or from HotRestart" };
-const hotSize = { at: "spec.losslessRestart.hotRestart.storage", says: "size may grow but not shrink" };
-const hotClass = { at: "spec.losslessRestart.hotRestart.storage", says: "storageClassName cannot be changed" };
-const archiveSize = { at: "spec.losslessRestart", says: "archive.storage.size may grow but not shrink" };
-const archiveClass = { at: "spec.losslessRestart", says: "archive.storage.storageClassName cannot be changed" };
+const modeChangeRule = {
+  at: "spec.losslessRestart",
+  says: "losslessRestart.mode cannot be changed to or from HotRestart",
+};
+const hotRestartSizeRule = { at: "spec.losslessRestart.hotRestart.storage", says: "size may grow but not shrink" };
+const hotRestartClassRule = {
+  at: "spec.losslessRestart.hotRestart.storage",
+  says: "storageClassName cannot be changed",
+};
+const archiveSizeRule = { at: "spec.losslessRestart", says: "archive.storage.size may grow but not shrink" };
+const archiveClassRule = { at: "spec.losslessRestart", says: "archive.storage.storageClassName cannot be changed" };
 const disabled = (storage: Json) => ({ losslessRestart: { mode: "Disabled", archive: { storage } } });
-const lineStays = { at: "spec", says: "version cannot move between" };
+const majorVersionRule = { at: "spec", says: "version cannot move between" };
 
 const property = (name: string, value: string | null) => ({ config: { properties: { [name]: value } } });
-const bound = (name: string) => ({ at: "spec", says: `config.properties["${name}"] cannot be changed` });
+const immutablePropertyRule = (name: string) => ({
+  at: "spec",
+  says: `config.properties["${name}"] cannot be changed`,
+});
 const [partitions, threads] = ["hazelcast.partition.count", "hazelcast.operation.thread.count"];
 
 const bucket = (name: string) => ({ s3: { bucket: `backups-${name}` } });
 
 const fast = { size: "10Gi", storageClassName: "fast" };
 
-export const refusedTransitions: readonly RefusedTransition[] = [
-  { ...modeStays, from: {}, patch: hotRestart() },
-  { ...modeStays, from: hotRestart(), patch: { losslessRestart: { mode: "Disabled", hotRestart: null } } },
-  { ...modeStays, from: hotRestart(), patch: { losslessRestart: null } },
-  { ...modeStays, from: hotRestart(), patch: { losslessRestart: { mode: null, hotRestart: null } } },
-  { ...hotSize, from: hotRestart(), patch: storage({ size: "9Gi" }) },
-  { ...hotSize, from: hotRestart(), patch: storage({ size: "10G" }) },
-  { ...hotSize, from: hotRestart(), patch: storage({ size: 10_737_418_239 }) },
-  { ...hotSize, from: hotRestart({ size: "1e400" }), patch: storage({ size: "10Gi" }) },
-  { ...hotClass, from: hotRestart(fast), patch: storage({ storageClassName: "slow" }) },
-  { ...hotClass, from: hotRestart(fast), patch: storage({ storageClassName: null }) },
-  { ...hotClass, from: hotRestart(), patch: storage({ storageClassName: "fast" }) },
-  { ...archiveSize, from: archive({ size: "20Gi" }), patch: archive({ size: "19Gi" }) },
-  { ...archiveClass, from: archive(fast), patch: archive({ storageClassName: "slow" }) },
-  { ...archiveClass, from: archive(fast), patch: archive({ storageClassName: null }) },
-  { ...archiveClass, from: archive({ size: "20Gi" }), patch: archive({ storageClassName: "fast" }) },
-  { ...archiveClass, from: archive(fast), patch: { losslessRestart: { archive: null } } },
-  { ...bound(partitions), from: hotRestart(), patch: property(partitions, "31") },
-  { ...bound(partitions), from: { ...hotRestart(), ...property(partitions, "31") }, patch: property(partitions, "61") },
-  { ...bound(partitions), from: { ...hotRestart(), ...property(partitions, "31") }, patch: { config: null } },
-  { ...bound(threads), from: hotRestart(), patch: property(threads, "4") },
-  { ...lineStays, from: { ...hotRestart(), version: "4.5.4" }, patch: { version: "5.7.0" } },
-  { ...lineStays, from: { ...hotRestart(), version: "5.7.0" }, patch: { version: "4.5.4" } },
-  { ...lineStays, from: { version: "4.5.4" }, patch: { version: null } },
-  { ...lineStays, from: {}, patch: { version: "4.5.4" } },
+export const rejectedTransitions: readonly RejectedTransition[] = [
+  { ...modeChangeRule, from: {}, patch: hotRestart() },
+  { ...modeChangeRule, from: hotRestart(), patch: { losslessRestart: { mode: "Disabled", hotRestart: null } } },
+  { ...modeChangeRule, from: hotRestart(), patch: { losslessRestart: null } },
+  { ...modeChangeRule, from: hotRestart(), patch: { losslessRestart: { mode: null, hotRestart: null } } },
+  { ...hotRestartSizeRule, from: hotRestart(), patch: storage({ size: "9Gi" }) },
+  { ...hotRestartSizeRule, from: hotRestart(), patch: storage({ size: "10G" }) },
+  { ...hotRestartSizeRule, from: hotRestart(), patch: storage({ size: 10_737_418_239 }) },
+  { ...hotRestartSizeRule, from: hotRestart({ size: "1e400" }), patch: storage({ size: "10Gi" }) },
+  { ...hotRestartClassRule, from: hotRestart(fast), patch: storage({ storageClassName: "slow" }) },
+  { ...hotRestartClassRule, from: hotRestart(fast), patch: storage({ storageClassName: null }) },
+  { ...hotRestartClassRule, from: hotRestart(), patch: storage({ storageClassName: "fast" }) },
+  { ...archiveSizeRule, from: archive({ size: "20Gi" }), patch: archive({ size: "19Gi" }) },
+  { ...archiveClassRule, from: archive(fast), patch: archive({ storageClassName: "slow" }) },
+  { ...archiveClassRule, from: archive(fast), patch: archive({ storageClassName: null }) },
+  { ...archiveClassRule, from: archive({ size: "20Gi" }), patch: archive({ storageClassName: "fast" }) },
+  { ...archiveClassRule, from: archive(fast), patch: { losslessRestart: { archive: null } } },
+  { ...immutablePropertyRule(partitions), from: hotRestart(), patch: property(partitions, "31") },
+  {
+    ...immutablePropertyRule(partitions),
+    from: { ...hotRestart(), ...property(partitions, "31") },
+    patch: property(partitions, "61"),
+  },
+  {
+    ...immutablePropertyRule(partitions),
+    from: { ...hotRestart(), ...property(partitions, "31") },
+    patch: { config: null },
+  },
+  { ...immutablePropertyRule(threads), from: hotRestart(), patch: property(threads, "4") },
+  { ...majorVersionRule, from: { ...hotRestart(), version: "4.5.4" }, patch: { version: "5.7.0" } },
+  { ...majorVersionRule, from: { ...hotRestart(), version: "5.7.0" }, patch: { version: "4.5.4" } },
+  { ...majorVersionRule, from: { version: "4.5.4" }, patch: { version: null } },
+  { ...majorVersionRule, from: {}, patch: { version: "4.5.4" } },
   { at: "spec", says: "restoreFrom cannot be added", from: {}, patch: { restoreFrom: bucket("a") } },
   {
     at: "spec.restoreFrom",

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type JetClusterServer, startJetClusterServer } from "./jet-cluster-server.ts";
-import { acceptedTransitions, refusedTransitions } from "./transition-cases.ts";
+import { acceptedTransitions, rejectedTransitions } from "./transition-cases.ts";
 
 let api: JetClusterServer;
 let serial = 0;
@@ -16,11 +16,11 @@ async function change(from: Record<string, unknown>, patch: Record<string, unkno
   return api.judgePatch(name, { spec: patch });
 }
 
-const shown = <T extends { from: unknown; patch: unknown }>(cases: readonly T[]) =>
+const withTitles = <T extends { from: unknown; patch: unknown }>(cases: readonly T[]) =>
   cases.map((c) => ({ ...c, shown: `${JSON.stringify(c.from)} to ${JSON.stringify(c.patch)}` }));
 
-describe("the API server refuses the change of", () => {
-  test.each(shown(refusedTransitions))("$shown", async ({ at, says, from, patch }) => {
+describe("the API server rejects the change from", () => {
+  test.each(withTitles(rejectedTransitions))("$shown", async ({ at, says, from, patch }) => {
     const { status, causes } = await change(from, patch);
     expect(status).toBe(422);
     expect(causes).toEqual([
@@ -29,24 +29,24 @@ describe("the API server refuses the change of", () => {
   });
 });
 
-describe("the API server accepts the change of", () => {
-  test.each(shown(acceptedTransitions))("$shown", async ({ from, patch }) => {
+describe("the API server accepts the change from", () => {
+  test.each(withTitles(acceptedTransitions))("$shown", async ({ from, patch }) => {
     expect(await change(from, patch)).toMatchObject({ status: 200, causes: [] });
   });
 });
 
-test("spec cannot be removed: that would be a change of everything to its default", async () => {
+test("the spec cannot be removed, because that would reset every field to its default", async () => {
   await api.make("whole", { replicas: 5 });
   const { status, causes } = await api.judgePatch("whole", { spec: null });
   expect(status).toBe(422);
   expect(causes).toContainEqual({ field: "spec", reason: "FieldValueRequired", message: "Required value" });
 });
 
-test("a refused change leaves the object as it was, and the next lawful one is taken", async () => {
-  await api.make("steady", sized(3));
-  expect((await api.send({ method: "PATCH", path: "steady", body: { spec: sized(4) } })).status).toBe(422);
+test("a rejected change leaves the object unchanged, and the next valid change is accepted", async () => {
+  await api.make("steady", specWithReplicas(3));
+  expect((await api.send({ method: "PATCH", path: "steady", body: { spec: specWithReplicas(4) } })).status).toBe(422);
   expect((await api.send({ method: "GET", path: "steady" })).body).toMatchObject({ spec: { replicas: 3 } });
-  expect((await api.send({ method: "PATCH", path: "steady", body: { spec: sized(5) } })).status).toBe(200);
+  expect((await api.send({ method: "PATCH", path: "steady", body: { spec: specWithReplicas(5) } })).status).toBe(200);
 });
 
-const sized = (replicas: number) => ({ replicas });
+const specWithReplicas = (replicas: number) => ({ replicas });

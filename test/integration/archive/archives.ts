@@ -1,20 +1,22 @@
+/** Helpers that save and restore real test clusters by calling the archive code directly. */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inThisThread } from "../../../src/archive/file-work.ts";
-import { completeGeneration, createGeneration } from "../../../src/archive/generations.ts";
-import type { VerifiedGeneration } from "../../../src/archive/keep-generation.ts";
-import { ArchiveRefusedError } from "../../../src/archive/refusal.ts";
-import { restoreCluster } from "../../../src/archive/restore.ts";
-import { copyCluster, type SaveRequest } from "../../../src/archive/save.ts";
-import { requireVerified } from "../../../src/archive/verify.ts";
+import { ArchiveRefusedError } from "../../../src/archive/cluster/refused-error.ts";
+import { restoreCluster } from "../../../src/archive/restore/restore.ts";
+import { copyCluster, type SaveRequest } from "../../../src/archive/save/save.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { completeGeneration, createGeneration } from "../../../src/archive/volume/generations.ts";
+import { requireVerified } from "../../../src/archive/volume/verify.ts";
+import { localFileProcessor } from "../../../src/archive/worker/file-processor.ts";
 import type { MemberAddress } from "../../../src/engine/addresses.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { openClusterMaps } from "../../../src/engine/maps/client.ts";
 import type { CopyLimits } from "../../../src/engine/maps/limits.ts";
-import { openClusterMaps } from "../../../src/engine/maps.ts";
 import { clusterName, type TestCluster } from "../engine/members.ts";
 
-/** Directories that stand for volumes, gone when it is disposed of. */
+/** Provides temporary directories that stand in for archive volumes. Disposing of the result removes them. */
 export function archiveVolumes(): Disposable & { next(): string } {
   const made: string[] = [];
   return {
@@ -29,15 +31,15 @@ export function archiveVolumes(): Disposable & { next(): string } {
   };
 }
 
-function access(members: readonly MemberAddress[], limits: Partial<CopyLimits> = {}) {
+function clusterAccess(members: readonly MemberAddress[], limits: Partial<CopyLimits> = {}) {
   return { clusterName, members, addresses: podOrLoopbackAddresses(), limits };
 }
 
-export function addressesOf(cluster: TestCluster, count = cluster.members.length): MemberAddress[] {
+export function memberAddresses(cluster: TestCluster, count = cluster.members.length): MemberAddress[] {
   return cluster.members.slice(-count).map(({ address }) => address);
 }
 
-/** Saves as a new generation on the volume, which is verified. */
+/** Saves the cluster as a new generation on the volume and verifies it. */
 export async function saveAll(
   members: readonly MemberAddress[],
   volume: string,
@@ -45,7 +47,7 @@ export async function saveAll(
 ): Promise<VerifiedGeneration> {
   const generation = await createGeneration(volume);
   const all: SaveRequest = {
-    cluster: access(members),
+    cluster: clusterAccess(members),
     uid: "c0ffee00-0000-4000-8000-000000000001",
     formedSize: members.length,
     busy: [],
@@ -53,7 +55,7 @@ export async function saveAll(
     snapshots: "Whole",
     choice: { exclude: [], mapStores: {} },
     streams: 4,
-    files: inThisThread,
+    files: localFileProcessor,
     signal: new AbortController().signal,
     onProgress: () => {},
     ...request,
@@ -74,26 +76,32 @@ export async function restoreAll(
   archive: VerifiedGeneration,
   { limits, signal = new AbortController().signal }: RestoreOptions = {},
 ): Promise<void> {
-  const request = { cluster: access(members, limits), streams: 4, mapStores: {}, signal, onProgress: () => {} };
+  const request = { cluster: clusterAccess(members, limits), streams: 4, mapStores: {}, signal, onProgress: () => {} };
   await restoreCluster(request, archive);
 }
 
-/** Tries again while the members do not agree yet on who they are and who leads, as after one's death. */
-export async function restoreAfterDeath(members: readonly MemberAddress[], archive: VerifiedGeneration): Promise<void> {
-  const until = performance.now() + 120_000;
+/**
+ * Retries the restore while the members still disagree about the member list and the master, as they do after a member
+ * has died.
+ */
+export async function restoreAfterMemberLoss(
+  members: readonly MemberAddress[],
+  archive: VerifiedGeneration,
+): Promise<void> {
+  const deadline = performance.now() + 120_000;
   for (;;) {
     try {
       return await restoreAll(members, archive);
     } catch (error) {
-      if (error instanceof ArchiveRefusedError || performance.now() > until) throw error;
+      if (error instanceof ArchiveRefusedError || performance.now() > deadline) throw error;
     }
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
 }
 
-/** Entries of a map now, by a connection of its own. */
-export async function sizeOf(members: readonly MemberAddress[], map: string): Promise<number> {
-  const maps = await openClusterMaps({ ...access(members), signal: new AbortController().signal });
+/** Returns the current number of entries in a map, using a separate connection. */
+export async function readMapSize(members: readonly MemberAddress[], map: string): Promise<number> {
+  const maps = await openClusterMaps({ ...clusterAccess(members), signal: new AbortController().signal });
   try {
     return await maps.size(map);
   } finally {

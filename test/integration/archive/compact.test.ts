@@ -1,13 +1,14 @@
 import { Client, Fields, GenericRecords } from "hazelcast-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { VerifiedGeneration } from "../../../src/archive/keep-generation.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
 import { clusterName, startCluster, type TestCluster } from "../engine/members.ts";
-import { addressesOf, archiveVolumes, restoreAll, saveAll } from "./archives.ts";
-import { jobsOf } from "./jobs.ts";
+import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";
+import { createJobControl } from "./jobs.ts";
 
 /**
- * Values in Compact form, which Java records and other languages' objects have: each carries no more than the id of its schema.
- * The schemas are in no map, and go with the last member.
+ * Tests values in the Compact format, which is used for Java records and for objects of other languages. Each value
+ * carries only the ID of its schema. The schemas are not stored in any map, so they are lost when the last member
+ * stops.
  */
 const version = "5.7.0";
 const volumes = archiveVolumes();
@@ -22,8 +23,10 @@ const person = (name: string) =>
     { name, phones: [phone(1), phone(2)] },
   );
 
-/** A client that has never seen such a value: what it knows comes from the members. */
-async function byNewClient<T>(use: (client: Client) => Promise<T>): Promise<T> {
+/**
+ * Runs `use` with a new client. The client has never seen a Compact value, so it must get all schemas from the members.
+ */
+async function withNewClient<T>(use: (client: Client) => Promise<T>): Promise<T> {
   const { host, port } = cluster.members[0]!.address;
   const client = await Client.newHazelcastClient({
     clusterName,
@@ -38,17 +41,17 @@ async function byNewClient<T>(use: (client: Client) => Promise<T>): Promise<T> {
 }
 
 const read = () =>
-  byNewClient(async (client) => String(await (await client.getMap<string, object>("people")).get("a")));
+  withNewClient(async (client) => String(await (await client.getMap<string, object>("people")).get("a")));
 
 beforeAll(async () => {
   cluster = await startCluster({ version, size: 1, partitions: 31 });
-  await byNewClient(async (client) => {
+  await withNewClient(async (client) => {
     const people = await client.getMap<string, object>("people");
     for (const key of ["a", "b"]) await people.set(key, person(key));
   });
   expect(await read()).toContain("phone");
-  await jobsOf(cluster).changeState("PASSIVE");
-  archive = await saveAll(addressesOf(cluster), volumes.next(), { noted: [] });
+  await createJobControl(cluster).changeState("PASSIVE");
+  archive = await saveAll(memberAddresses(cluster), volumes.next(), { noted: [] });
   await cluster[Symbol.asyncDispose]();
   cluster = await startCluster({ version, size: 1, partitions: 31 });
 }, 300_000);
@@ -57,14 +60,14 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test("without their schemas nobody can read them after a restore", async () => {
+test("Compact values are unreadable after a restore without their schemas", async () => {
   const { manifest } = archive;
   expect(manifest.schemas.map(({ typeName }) => typeName).sort()).toEqual(["person", "phone"]);
-  await restoreAll(addressesOf(cluster), { ...archive, manifest: { ...manifest, schemas: [] } });
+  await restoreAll(memberAddresses(cluster), { ...archive, manifest: { ...manifest, schemas: [] } });
   await expect(read()).rejects.toThrow(/schema can not be found/);
 });
 
-test("with them they are what they were", async () => {
-  await restoreAll(addressesOf(cluster), archive);
+test("Compact values are readable after a restore with their schemas", async () => {
+  await restoreAll(memberAddresses(cluster), archive);
   expect(await read()).toContain("phone");
 });

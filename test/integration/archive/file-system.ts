@@ -4,10 +4,10 @@ import { run } from "../../cluster/run.ts";
 const program = join(import.meta.dirname, "volume-program.ts");
 
 /**
- * Runs a scenario of volume-program.ts in a mount namespace of its own, where `directory` is a file system with these options:
- * it is gone with the program, whatever becomes of that.
+ * Runs a scenario of volume-program.ts in its own mount namespace, where `directory` is a tmpfs mounted with `options`.
+ * The mount disappears with the process, however the process ends.
  */
-export async function onFileSystem<T>(directory: string, scenario: string, options: string): Promise<T> {
+export async function runScenarioOnTmpfs<T>(directory: string, scenario: string, options: string): Promise<T> {
   const asRoot = process.getuid?.() === 0 ? [] : ["--map-root-user"];
   const script = `mount -t tmpfs -o ${options} none "$1" && exec "$2" "$3" ${scenario} "$1"`;
   const argv = ["unshare", ...asRoot, "--mount", "--", "sh", "-c", script, "sh"];

@@ -1,52 +1,55 @@
-import type { NotKept } from "../../../src/core/evidence/not-kept.ts";
-import { structuresNotKept } from "../../../src/core/evidence/not-kept.ts";
-import { plan } from "../../../src/core/plan/plan.ts";
-import { assess } from "../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../src/core/status/status.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createMapFigures } from "../../../src/engine/map-figures.ts";
+import { createMapStatsSource } from "../../../src/engine/metrics/map-stats.ts";
+import type { UnsavedItem } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
+import { unsavedStructures } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";
 import { run } from "../../cluster/run.ts";
-import { type Held, heldIn } from "../../e2e/holdings.ts";
+import { type Holdings, parseHoldings } from "../../e2e/holdings.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 import { archiveMode } from "../../unit/core/archive-cases.ts";
 import { observe } from "../../unit/core/observation-fixture.ts";
 import { eventually } from "../engine/eventually.ts";
 import { clusterName, engineClassPath, type TestCluster } from "../engine/members.ts";
-import { lookingAtJobs } from "../engine/seen-jobs.ts";
+import { createTestJobObserver } from "../engine/seen-jobs.ts";
 
-/** Members have caches only with this beside the engine, as distributions do. */
+/** The JCache API jar. Members support caches only if it is on their class path, as it is in the distributions. */
 export const cacheApi = () => mavenArtifact("javax.cache:cache-api:1.1.1", () => undefined);
 
-/** Makes one of every data structure and three jobs of each guarantee, or looks at them, by a client of its own. */
-export async function holdings(
+/**
+ * Runs a separate Java client. `fill` creates one of every data structure and three jobs for each processing guarantee,
+ * and `show` reads them.
+ */
+export async function runHoldingsClient(
   { members }: TestCluster,
   { version, jar }: { readonly version: string; readonly jar: string },
-  does: "fill" | "show",
-): Promise<Held> {
+  action: "fill" | "show",
+): Promise<Holdings> {
   const classPath = [await engineClassPath(version), await cacheApi(), jar].join(":");
   const { host, port } = members[0]!.address;
   const java = ["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath];
-  return heldIn(await run([...java, "sample.Holdings", clusterName, `${host}:${port}`, jar, does]));
+  return parseHoldings(await run([...java, "sample.Holdings", clusterName, `${host}:${port}`, jar, action]));
 }
 
-/** What status would say that a stop does not keep, from what real members say of themselves. */
-export async function toldNotKept({ members }: TestCluster): Promise<readonly NotKept[]> {
-  const look = lookingAtJobs();
+/** Returns what the status would list as not kept by a stop, based on what the real members report. */
+export async function readNotKeptStatus({ members }: TestCluster): Promise<readonly UnsavedItem[]> {
+  const observeJobFacts = createTestJobObserver();
   const jobs = await eventually(
-    () => look(members),
+    () => observeJobFacts(members),
     ({ known }) => known,
   );
-  const figures = createMapFigures({ addresses: podOrLoopbackAddresses() });
-  const asked = members.map(({ address }) => ({ address, clusterName }));
-  const ask = () => figures.read(asked, new AbortController().signal);
-  const answer = await eventually(ask, ({ known }) => known);
-  if (!jobs.known || !answer.known || !answer.value.others.known)
+  const statsReader = createMapStatsSource({ addresses: podOrLoopbackAddresses() });
+  const targets = members.map(({ address }) => ({ address, clusterName }));
+  const readStats = () => statsReader.read(targets, new AbortController().signal);
+  const response = await eventually(readStats, ({ known }) => known);
+  if (!jobs.known || !response.known || !response.value.others.known)
     throw new Error("the members do not say what they hold");
-  const { maps, others } = answer.value;
+  const { maps, others } = response.value;
   const size = members.length;
   const { cluster } = observe({ size, spec: archiveMode });
-  const notKept = structuresNotKept({ maps, ...others.value }, cluster.spec);
+  const notKept = unsavedStructures({ maps, ...others.value }, cluster.spec);
   const stateSize = { known: true, bytes: 1, users: true, lacking: [], notKept } as const;
   const observation = observe({ size, spec: archiveMode, stateSize, jobs: jobs.jobs });
-  return statusOf(assess(observation, plan(observation))).notKept ?? [];
+  return buildStatus(assess(observation, plan(observation))).notKept ?? [];
 }

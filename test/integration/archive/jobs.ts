@@ -1,7 +1,7 @@
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
 import type { Answer } from "../../../src/engine/answer.ts";
-import { createEngineJobs, type Job, type JobStatus } from "../../../src/engine/jobs.ts";
-import { createEngineRest } from "../../../src/engine/rest.ts";
+import { createEngineJobs, type Job, type JobStatus } from "../../../src/engine/jobs/client.ts";
+import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import { eventually } from "../engine/eventually.ts";
 import type { TestCluster } from "../engine/members.ts";
 
@@ -10,31 +10,31 @@ const jobs = createEngineJobs({ addresses });
 const rest = createEngineRest({ addresses });
 const signal = new AbortController().signal;
 
-function told<T>(answer: Answer<T>): T {
+function requireKnown<T>(answer: Answer<T>): T {
   if (!answer.known) throw new Error(answer.reason);
   return answer.value;
 }
 
-/** What a test does with the jobs of one cluster, by its last member: the first one may have been killed. */
-export interface ClusterJobs {
+/** Controls the jobs of a test cluster. Requests go to the last member, because a test may have killed the first. */
+export interface JobControl {
   list(): Promise<readonly Job[]>;
-  /** Name and status of each job. */
+  /** Returns the status of each job, by name. */
   statuses(): Promise<Record<string, JobStatus>>;
   reaches(name: string, status: JobStatus): Promise<void>;
-  /** Only asks for it. */
+  /** Requests the suspension without waiting for it. */
   beginToSuspend(name: string): Promise<void>;
   suspend(name: string): Promise<void>;
   resume(name: string): Promise<void>;
   changeState(to: "ACTIVE" | "NO_MIGRATION" | "PASSIVE"): Promise<void>;
-  /** Every member is there and says that its partitions are safe. */
+  /** Waits until the cluster has `size` members and each of them reports that the partitions are safe. */
   safe(size: number): Promise<void>;
 }
 
-export function jobsOf(cluster: TestCluster): ClusterJobs {
-  const asked = () => ({ address: cluster.members.at(-1)!.address, clusterName: cluster.name });
-  const list = async () => told(await jobs.list(asked(), signal)).jobs;
+export function createJobControl(cluster: TestCluster): JobControl {
+  const target = () => ({ address: cluster.members.at(-1)!.address, clusterName: cluster.name });
+  const list = async () => requireKnown(await jobs.list(target(), signal)).jobs;
   const statuses = async () => Object.fromEntries((await list()).map(({ name = "", status }) => [name, status]));
-  const idOf = async (name: string) => {
+  const findJobId = async (name: string) => {
     const job = (await list()).find((each) => each.name === name);
     if (!job) throw new Error(`no job ${name}`);
     return job.id;
@@ -43,7 +43,7 @@ export function jobsOf(cluster: TestCluster): ClusterJobs {
     await eventually(statuses, (now) => now[name] === status);
   };
   const beginToSuspend = async (name: string) => {
-    told(await jobs.suspend(asked(), await idOf(name), signal));
+    requireKnown(await jobs.suspend(target(), await findJobId(name), signal));
   };
   return {
     list,
@@ -55,12 +55,12 @@ export function jobsOf(cluster: TestCluster): ClusterJobs {
       await reaches(name, "SUSPENDED");
     },
     async resume(name) {
-      told(await jobs.resume(asked(), await idOf(name), signal));
+      requireKnown(await jobs.resume(target(), await findJobId(name), signal));
       await reaches(name, "RUNNING");
     },
     async changeState(to) {
       const change = { clusterName: cluster.name, to, deadlineMillis: 120_000 };
-      told(await rest.changeState(asked().address, change, signal));
+      requireKnown(await rest.changeState(target().address, change, signal));
     },
     async safe(size) {
       for (const { address } of cluster.members.slice(-size)) {
@@ -73,15 +73,15 @@ export function jobsOf(cluster: TestCluster): ClusterJobs {
   };
 }
 
-/** What the sample job has written of each of its keys. */
-export interface Counted {
+/** What the sample job has written for one key. */
+export interface SampleCount {
   readonly number: number;
   readonly right: boolean;
   readonly origin: string;
 }
 
-/** Reads the sample job's map, as Java prints it: `[0=120:13:ok:1700000000000, …]`. */
-export async function counted(cluster: TestCluster, map: string): Promise<Map<string, Counted>> {
+/** Reads the sample job's output map, which Java prints as `[0=120:13:ok:1700000000000, …]`. */
+export async function readSampleCounts(cluster: TestCluster, map: string): Promise<Map<string, SampleCount>> {
   const text = await cluster.members.at(-1)!.command(`show ${map}`);
   const entries = [...text.matchAll(/(\d+)=(\d+):(\d+):(ok|BAD):(\d+)/g)];
   return new Map(
@@ -91,10 +91,10 @@ export async function counted(cluster: TestCluster, map: string): Promise<Map<st
   );
 }
 
-/** Waits until every key has counted further than it had before, and says what it has then. */
-export function countedFurther(cluster: TestCluster, map: string, before: ReadonlyMap<string, Counted>) {
+/** Waits until the count of every key is higher than in `before`, and returns the new counts. */
+export function waitForHigherCounts(cluster: TestCluster, map: string, before: ReadonlyMap<string, SampleCount>) {
   return eventually(
-    () => counted(cluster, map),
+    () => readSampleCounts(cluster, map),
     (now) => now.size >= before.size && [...now].every(([key, { number }]) => number > (before.get(key)?.number ?? -1)),
   );
 }

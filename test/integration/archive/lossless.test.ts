@@ -1,32 +1,42 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { listGenerations } from "../../../src/archive/generations.ts";
-import type { VerifiedGeneration } from "../../../src/archive/keep-generation.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { listGenerations } from "../../../src/archive/volume/generations.ts";
 import { eventually } from "../engine/eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster } from "../engine/members.ts";
-import { addressesOf, archiveVolumes, restoreAfterDeath, restoreAll, saveAll, sizeOf } from "./archives.ts";
-import { type ClusterJobs, type Counted, counted, countedFurther, jobsOf } from "./jobs.ts";
+import {
+  archiveVolumes,
+  memberAddresses,
+  readMapSize,
+  restoreAfterMemberLoss,
+  restoreAll,
+  saveAll,
+} from "./archives.ts";
+import { createJobControl, type JobControl, readSampleCounts, type SampleCount, waitForHigherCounts } from "./jobs.ts";
 import { sampleClasses } from "./sample-classes.ts";
 
 const entries = 40_000;
 const valueBytes = 500;
 const sampleJobs = ["running", "protected", "stopped"] as const;
-/** Has no state and no auto-scaling: the engine ends such a job when a new master finds that it has run before. */
-const plain = "plain";
+/**
+ * A job without state and without auto-scaling. The engine terminates such a job when a new master finds that it has
+ * run before.
+ */
+const statelessJob = "plain";
 const allSuspended = { running: "SUSPENDED", protected: "SUSPENDED", stopped: "SUSPENDED", plain: "SUSPENDED" };
-/** Slow enough to be caught in the middle. */
-const slow = { requestBytes: 1_024, requestsInFlight: 1 };
+/** Makes a restore slow enough for the test to interrupt it. */
+const slowLimits = { requestBytes: 1_024, requestsInFlight: 1 };
 
-describe.each(enginesToTest())("a cluster of %s, archived and restored", (version) => {
+describe.each(enginesToTest())("archiving and restoring a %s cluster", (version) => {
   const volumes = archiveVolumes();
   let cluster: TestCluster;
-  let jobs: ClusterJobs;
+  let jobs: JobControl;
   let archive: VerifiedGeneration;
-  const before = new Map<string, ReadonlyMap<string, Counted>>();
+  const before = new Map<string, ReadonlyMap<string, SampleCount>>();
 
   beforeAll(async () => {
     const { jar, classPath } = await sampleClasses(version);
     cluster = await startCluster({ version, size: 3, classPath });
-    jobs = jobsOf(cluster);
+    jobs = createJobControl(cluster);
     await jobs.safe(3);
     const [first] = cluster.members;
     const settings = "rate=200 keys=10 snapshotMillis=500";
@@ -36,7 +46,7 @@ describe.each(enginesToTest())("a cluster of %s, archived and restored", (versio
     }
     await first!.command(`fill orders ${entries} ${valueBytes}`);
     await first!.command("fill scratch 100 10");
-    for (const name of sampleJobs) await countedFurther(cluster, `out-${name}`, new Map([["0", countedNothing]]));
+    for (const name of sampleJobs) await waitForHigherCounts(cluster, `out-${name}`, new Map([["0", zeroCount]]));
     await jobs.suspend("stopped");
   }, 600_000);
 
@@ -45,10 +55,10 @@ describe.each(enginesToTest())("a cluster of %s, archived and restored", (versio
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  test("is not copied while it is ACTIVE, and not while a job still runs", async () => {
+  test("refuses to save while the cluster is ACTIVE or a job is not suspended", async () => {
     const noted = (await jobs.list()).map(({ id, status }) => ({ id, status }));
     const volume = volumes.next();
-    const save = () => saveAll(addressesOf(cluster), volume, { noted });
+    const save = () => saveAll(memberAddresses(cluster), volume, { noted });
     await expect(save()).rejects.toMatchObject({ reason: "ClusterState" });
     await jobs.changeState("PASSIVE");
     await expect(save()).rejects.toMatchObject({ reason: "JobNotSuspended" });
@@ -57,14 +67,14 @@ describe.each(enginesToTest())("a cluster of %s, archived and restored", (versio
     for (const name of ["running", "protected"]) await jobs.reaches(name, "RUNNING");
   });
 
-  test("is copied when it stands still, and the manifest says what there was", async () => {
-    await cluster.members[0]!.command(`submit ${plain} NONE false false 10000 10 1 false`);
-    await jobs.reaches(plain, "RUNNING");
+  test("saves a quiesced cluster and lists its contents in the manifest", async () => {
+    await cluster.members[0]!.command(`submit ${statelessJob} NONE false false 10000 10 1 false`);
+    await jobs.reaches(statelessJob, "RUNNING");
     const noted = (await jobs.list()).map(({ id, status }) => ({ id, status }));
-    for (const name of ["running", "protected", plain]) await jobs.suspend(name);
+    for (const name of ["running", "protected", statelessJob]) await jobs.suspend(name);
     await jobs.changeState("PASSIVE");
-    for (const name of sampleJobs) before.set(name, await counted(cluster, `out-${name}`));
-    archive = await saveAll(addressesOf(cluster), volumes.next(), {
+    for (const name of sampleJobs) before.set(name, await readSampleCounts(cluster, `out-${name}`));
+    archive = await saveAll(memberAddresses(cluster), volumes.next(), {
       noted,
       choice: { exclude: ["scr*"], mapStores: {} },
     });
@@ -86,83 +96,83 @@ describe.each(enginesToTest())("a cluster of %s, archived and restored", (versio
     });
   });
 
-  test("is not restored into the cluster that was archived", async () => {
+  test("refuses to restore into the cluster that was archived", async () => {
     await jobs.changeState("ACTIVE");
-    await expect(restoreAll(addressesOf(cluster), archive)).rejects.toMatchObject({ reason: "SameCluster" });
+    await expect(restoreAll(memberAddresses(cluster), archive)).rejects.toMatchObject({ reason: "SameCluster" });
   });
 
-  test("is restored by repeating, though the first time ended in the middle and then the master died", async () => {
+  test("completes a restore on retry after one attempt was aborted and the master died during another", async () => {
     await cluster[Symbol.asyncDispose]();
-    // Without the job's classes: it can only run from what was archived.
+    // Start without the job's classes, so that the job can only run from the archived resources.
     cluster = await startCluster({ version, size: 3, partitions: 31 });
-    jobs = jobsOf(cluster);
+    jobs = createJobControl(cluster);
     await jobs.safe(3);
-    const givenUp = new AbortController();
-    const first = restoreAll(addressesOf(cluster), archive, { limits: slow, signal: givenUp.signal });
-    const half = () =>
+    const abortController = new AbortController();
+    const first = restoreAll(memberAddresses(cluster), archive, { limits: slowLimits, signal: abortController.signal });
+    const waitForFirstEntries = () =>
       eventually(
-        () => sizeOf(addressesOf(cluster, 3), "orders"),
+        () => readMapSize(memberAddresses(cluster, 3), "orders"),
         (size) => size > 1_000,
       );
-    await Promise.all([expect(first).rejects.toThrow(), half().then(() => givenUp.abort())]);
+    await Promise.all([expect(first).rejects.toThrow(), waitForFirstEntries().then(() => abortController.abort())]);
     expect(await jobs.statuses()).toEqual(allSuspended);
 
-    const second = restoreAll(addressesOf(cluster), archive, { limits: slow });
-    const later = () =>
+    const second = restoreAll(memberAddresses(cluster), archive, { limits: slowLimits });
+    const waitForMoreEntries = () =>
       eventually(
-        () => sizeOf(addressesOf(cluster, 3), "orders"),
+        () => readMapSize(memberAddresses(cluster, 3), "orders"),
         (size) => size > 2_000,
       );
     await Promise.all([
       expect(second).rejects.toThrow(/member 127\.0\.1\./),
-      later().then(() => cluster.members[0]!.kill()),
+      waitForMoreEntries().then(() => cluster.members[0]!.kill()),
     ]);
-    await restoreAfterDeath(addressesOf(cluster, 2), archive);
+    await restoreAfterMemberLoss(memberAddresses(cluster, 2), archive);
     expect(await jobs.statuses()).toEqual(allSuspended);
   });
 
-  test("has the same contents as before", async () => {
+  test("restores the same contents", async () => {
     expect(await cluster.members[2]!.command(`right orders ${valueBytes}`)).toBe(String(entries));
-    expect(await sizeOf(addressesOf(cluster, 2), "scratch")).toBe(0);
-    for (const name of sampleJobs) expect(await counted(cluster, `out-${name}`)).toEqual(before.get(name));
+    expect(await readMapSize(memberAddresses(cluster, 2), "scratch")).toBe(0);
+    for (const name of sampleJobs) expect(await readSampleCounts(cluster, `out-${name}`)).toEqual(before.get(name));
   });
 
-  test("goes on with the jobs that ran, no update lost or repeated, and leaves the suspended one suspended", async () => {
+  test("resumes the jobs that were running without lost or repeated updates, and leaves the suspended job suspended", async () => {
     for (const name of ["running", "protected"]) {
       await jobs.resume(name);
-      const now = await countedFurther(cluster, `out-${name}`, before.get(name)!);
+      const now = await waitForHigherCounts(cluster, `out-${name}`, before.get(name)!);
       for (const [key, { right, origin }] of now) {
         expect({ key, right, origin }).toEqual({ key, right: true, origin: before.get(name)!.get(key)!.origin });
       }
     }
-    await jobs.resume(plain);
+    await jobs.resume(statelessJob);
     const now = { running: "RUNNING", protected: "RUNNING", stopped: "SUSPENDED", plain: "RUNNING" };
     expect(await jobs.statuses()).toEqual(now);
   });
 
-  test("refuses to be restored again once its jobs have gone on", async () => {
-    const again = () => restoreAll(addressesOf(cluster, 2), archive);
-    const wentOn = (message: RegExp) => ({ reason: "JobWentOn", message: expect.stringMatching(message) });
-    await expect(again()).rejects.toMatchObject(wentOn(/\b(running|protected|plain)\b.* RUNNING\b/));
-    for (const name of ["running", "protected", plain]) await jobs.suspend(name);
-    await expect(again()).rejects.toMatchObject(wentOn(/\b\d+\b.*\b\d+\b/));
+  test("refuses to restore again after the jobs have resumed", async () => {
+    const again = () => restoreAll(memberAddresses(cluster, 2), archive);
+    const jobResumedFailure = (message: RegExp) => ({ reason: "JobWentOn", message: expect.stringMatching(message) });
+    await expect(again()).rejects.toMatchObject(jobResumedFailure(/\b(running|protected|plain)\b.* RUNNING\b/));
+    for (const name of ["running", "protected", statelessJob]) await jobs.suspend(name);
+    await expect(again()).rejects.toMatchObject(jobResumedFailure(/\b\d+\b.*\b\d+\b/));
   });
 
-  test("archived once more, has the snapshots of the job that stayed suspended, which the engine does not list", async () => {
+  test("includes the snapshots of the still-suspended job in a second archive, although the engine does not list them", async () => {
     const noted = (await jobs.list()).map(({ id, status }) => ({ id, status }));
     await jobs.changeState("PASSIVE");
-    const { manifest } = await saveAll(addressesOf(cluster, 2), volumes.next(), { noted });
+    const { manifest } = await saveAll(memberAddresses(cluster, 2), volumes.next(), { noted });
     const id = manifest.jobs.find(({ name }) => name === "stopped")!.id;
-    const ofStopped = ({ maps }: typeof manifest) =>
+    const stoppedJobMaps = ({ maps }: typeof manifest) =>
       maps.filter(({ name }) => name.includes(id)).map(({ name, entries: count, bytes }) => ({ name, count, bytes }));
-    expect(ofStopped(manifest)).toEqual(ofStopped(archive.manifest));
-    expect(ofStopped(manifest)).toHaveLength(2);
+    expect(stoppedJobMaps(manifest)).toEqual(stoppedJobMaps(archive.manifest));
+    expect(stoppedJobMaps(manifest)).toHaveLength(2);
     await jobs.changeState("ACTIVE");
   });
 
-  test("has the suspended job go on where it stopped when its user resumes it", async () => {
+  test("continues the suspended job where it stopped when the user resumes it", async () => {
     await jobs.resume("stopped");
-    const now = await countedFurther(cluster, "out-stopped", before.get("stopped")!);
+    const now = await waitForHigherCounts(cluster, "out-stopped", before.get("stopped")!);
     expect([...now.values()].every(({ right }) => right)).toBe(true);
     expect([...now.values()].map(({ origin }) => origin)).toEqual(
       [...before.get("stopped")!.values()].map((c) => c.origin),
@@ -170,4 +180,4 @@ describe.each(enginesToTest())("a cluster of %s, archived and restored", (versio
   });
 });
 
-const countedNothing: Counted = { number: 0, right: true, origin: "" };
+const zeroCount: SampleCount = { number: 0, right: true, origin: "" };

@@ -1,10 +1,15 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { hasMapStore } from "../../../src/api/map-stores.ts";
+import { hasMapStore } from "../../../src/api/jetcluster/maps/map-stores.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { type ClusterMaps, ClusterNotWholeError, openClusterMaps, type RawEntry } from "../../../src/engine/maps.ts";
+import {
+  type ClusterMaps,
+  ClusterNotWholeError,
+  openClusterMaps,
+  type RawEntry,
+} from "../../../src/engine/maps/client.ts";
 import { eventually } from "../engine/eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster } from "../engine/members.ts";
-import { openConnections } from "../engine/open-connections.ts";
+import { countOpenConnections } from "../engine/open-connections.ts";
 
 const entryCount = 20_000;
 const valueBytes = 500;
@@ -18,7 +23,7 @@ async function readAll(maps: ClusterMaps, name: string): Promise<RawEntry[]> {
   return entries;
 }
 
-describe.each(enginesToTest())("the maps of a real cluster of two members of %s", (version) => {
+describe.each(enginesToTest())("the maps of a real two-member %s cluster", (version) => {
   let cluster: TestCluster;
   let maps: ClusterMaps;
   const open = (count = 2) =>
@@ -39,18 +44,18 @@ describe.each(enginesToTest())("the maps of a real cluster of two members of %s"
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  test("all members are looked at, and every partition has one of them as its owner", async () => {
-    const sight = await maps.look();
-    expect(sight).toMatchObject({ state: "ACTIVE", engineVersion: version });
-    expect(sight.owners).toHaveLength(31);
-    expect([...new Set(sight.owners)].sort()).toEqual([...sight.members].sort());
+  test("reads the view of all members, and every partition is owned by one of them", async () => {
+    const clusterView = await maps.look();
+    expect(clusterView).toMatchObject({ state: "ACTIVE", engineVersion: version });
+    expect(clusterView.owners).toHaveLength(31);
+    expect([...new Set(clusterView.owners)].sort()).toEqual([...clusterView.members].sort());
   });
 
-  test("a cluster of which a member is not named is refused", async () => {
+  test("refuses a cluster if one of its members is not listed", async () => {
     await expect(open(1)).rejects.toThrow(ClusterNotWholeError);
   });
 
-  test("entries read raw and put raw into another map are there for Java, each as it was", async () => {
+  test("copies raw entries to another map, where Java reads them unchanged", async () => {
     await cluster.members[0]!.command(`fill numbers ${entryCount} ${valueBytes}`);
     expect(await maps.objects()).toContainEqual({ service: "hz:impl:mapService", name: "numbers" });
     expect(await maps.size("numbers")).toBe(entryCount);
@@ -64,17 +69,17 @@ describe.each(enginesToTest())("the maps of a real cluster of two members of %s"
     expect(await cluster.members[1]!.command(`right copy ${valueBytes}`)).toBe(String(entryCount));
   });
 
-  test("all of that took one connection to each member", async () => {
-    // The port is the same everywhere, and looks of their own have ended.
+  test("uses one connection per member for all of the above", async () => {
+    // All members use the same port, and the temporary connections that read the cluster view have been closed.
     expect(
       await eventually(
-        async () => openConnections(5701),
+        async () => countOpenConnections(5701),
         (count) => count === 2,
       ),
     ).toBe(2);
   });
 
-  test("entries put without a proxy are there, but the map's name is not listed", async () => {
+  test("stores entries that are written without a proxy, but does not list the map", async () => {
     const writer = maps.writer("unnamed");
     await writer.add((await readAll(maps, "numbers")).slice(0, 50));
     await writer.finish();
@@ -82,7 +87,7 @@ describe.each(enginesToTest())("the maps of a real cluster of two members of %s"
     expect((await maps.objects()).map(({ name }) => name)).not.toContain("unnamed");
   });
 
-  test("a map whose entries end by age is told from one that keeps them", async () => {
+  test("distinguishes a map whose entries expire from one whose entries do not", async () => {
     await cluster.members[0]!.command("forgetful brief");
     expect(await maps.forgetsEntries("brief")).toBe(true);
     expect(await maps.forgetsEntries("numbers")).toBe(false);
@@ -90,10 +95,10 @@ describe.each(enginesToTest())("the maps of a real cluster of two members of %s"
 });
 
 test.each(enginesToTest())(
-  "the configuration that has a say about a map is the one that a real member of %s takes",
+  "matches a map to the same configuration as a real %s member does",
   async (version) => {
-    // That entries end by age can be asked for; it stands for a MapStore, which cannot.
-    const named = {
+    // A member can be queried for a map's expiry but not for its MapStore, so expiry stands in for a MapStore here.
+    const expiresByPattern = {
       default: true,
       "*": false,
       "orders*": true,
@@ -101,13 +106,18 @@ test.each(enginesToTest())(
       "*-eu-x": true,
       "orders-eu-y": true,
     };
-    const maps = Object.entries(named).map(([name, ends]) => [name, ends ? { "time-to-live-seconds": 3_600 } : {}]);
-    for (const unnamed of [false, true]) {
-      // Without a pattern for all of them `default` is what is left.
-      const left = Object.fromEntries(Object.entries(named).filter(([name]) => !(unnamed && name === "*")));
+    const maps = Object.entries(expiresByPattern).map(([name, expires]) => [
+      name,
+      expires ? { "time-to-live-seconds": 3_600 } : {},
+    ]);
+    for (const withoutWildcard of [false, true]) {
+      // Without the `*` pattern, maps that match nothing else fall back to `default`.
+      const remainingPatterns = Object.fromEntries(
+        Object.entries(expiresByPattern).filter(([name]) => !(withoutWildcard && name === "*")),
+      );
       await using cluster = await startCluster({
         ...{ version, size: 1, partitions: 11 },
-        maps: Object.fromEntries(maps.filter(([name]) => String(name) in left)),
+        maps: Object.fromEntries(maps.filter(([name]) => String(name) in remainingPatterns)),
       });
       const members = cluster.members.map(({ address }) => address);
       const signal = new AbortController().signal;
@@ -123,7 +133,7 @@ test.each(enginesToTest())(
           "a-eu-x",
           "orders-eu-y@9",
         ]) {
-          expect([map, await open.forgetsEntries(map)]).toEqual([map, hasMapStore(left, map)]);
+          expect([map, await open.forgetsEntries(map)]).toEqual([map, hasMapStore(remainingPatterns, map)]);
         }
       } finally {
         open.close();

@@ -2,7 +2,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { Transform } from "node:stream";
 import type { MemberAddress } from "../../../src/engine/addresses.ts";
 
-/** Lets so many bytes a second through, in all directions of all its streams together. */
+/** Limits the throughput of one stream to the given number of bytes per second. */
 class Throttle extends Transform {
   readonly #millisPerByte: number;
 
@@ -16,8 +16,11 @@ class Throttle extends Transform {
   }
 }
 
-/** A member's port at another address, which takes no more than so many bytes a second from each connection. */
-export async function narrowLine(to: MemberAddress, host: string, bytesPerSecond: number) {
+/**
+ * Starts a TCP proxy for a member on the same port of another address. It forwards at most `bytesPerSecond` from each
+ * client connection to the member.
+ */
+export async function startThrottledProxy(to: MemberAddress, host: string, bytesPerSecond: number) {
   const open = new Set<Socket>();
   const server = createServer({ noDelay: true }, (client) => {
     const member = connect({ host: to.host, port: to.port, noDelay: true });

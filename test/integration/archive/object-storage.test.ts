@@ -5,35 +5,35 @@ import { join } from "node:path";
 import { CreateBucketCommand, CreateMultipartUploadCommand, type S3Client } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Output } from "../../../src/archive/command/command.ts";
-import { listGenerations } from "../../../src/archive/generations.ts";
 import { Bucket } from "../../../src/archive/object-storage/bucket.ts";
 import { openClient } from "../../../src/archive/object-storage/client.ts";
 import { runStorageCommand } from "../../../src/archive/object-storage/command.ts";
-import { claimVolume } from "../../../src/archive/volume.ts";
+import { listGenerations } from "../../../src/archive/volume/generations.ts";
+import { claimVolume } from "../../../src/archive/volume/volume.ts";
 import { canInstallPackages } from "../../cluster/packages.ts";
 import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { saveRandom } from "../../unit/archive/object-storage/random-archive.ts";
 import { createStoreIdentity, startTlsFront } from "../../unit/archive/object-storage/transport.ts";
 import { startCluster } from "../engine/members.ts";
-import { counted, countedFurther, jobsOf } from "./jobs.ts";
+import { createJobControl, readSampleCounts, waitForHigherCounts } from "./jobs.ts";
 import { type ObjectStore, startObjectStore, storeCredentials } from "./object-store.ts";
-import { beginWork, nonce } from "./program.ts";
+import { nonce, startArchiveProgram } from "./program.ts";
 import { sampleClasses } from "./sample-classes.ts";
 
 const signal = new AbortController().signal;
-const place = "s3://backups/demo/orders";
+const archiveLocation = "s3://backups/demo/orders";
 const directory = mkdtempSync(join(tmpdir(), "jet-storage-"));
 let store: ObjectStore;
 let client: S3Client;
 
-const variables = {
+const awsEnvironment = {
   AWS_ACCESS_KEY_ID: storeCredentials.accessKeyId,
   AWS_SECRET_ACCESS_KEY: storeCredentials.secretAccessKey,
   AWS_EC2_METADATA_DISABLED: "true",
 };
 
-async function ran(command: string, ...argv: string[]) {
+async function runAgainstStore(command: string, ...argv: string[]) {
   const [printed, complained]: [string[], string[]] = [[], []];
   const output: Output = { print: (text) => printed.push(text), complain: (text) => complained.push(text) };
   const access = ["--endpoint", store.endpoint, "--path-style", "--json"];
@@ -54,14 +54,14 @@ async function freshVolume(): Promise<string> {
   return volume;
 }
 
-async function allOf<T>(found: AsyncIterable<T>): Promise<T[]> {
+async function collectAll<T>(found: AsyncIterable<T>): Promise<T[]> {
   const all: T[] = [];
   for await (const each of found) all.push(each);
   return all;
 }
 
-/** Digests: to compare megabytes takes the test's library a quarter of a minute. */
-const contentOf = (from: string) =>
+/** Returns the name and digest of each file. Comparing megabytes of content directly takes Vitest about 15 seconds. */
+const fileDigests = (from: string) =>
   readdirSync(from).map((name) => [
     name,
     createHash("sha256")
@@ -71,7 +71,7 @@ const contentOf = (from: string) =>
 
 describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", () => {
   beforeAll(async () => {
-    Object.assign(process.env, variables);
+    Object.assign(process.env, awsEnvironment);
     store = await startObjectStore();
     client = await openClient({ endpoint: store.endpoint, pathStyle: true });
     await client.send(new CreateBucketCommand({ Bucket: "backups" }));
@@ -83,26 +83,28 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     rmSync(directory, { recursive: true, force: true });
   });
 
-  test("come back as they were, in parts, and older ones go", async () => {
+  test("survive a multipart upload and download unchanged, and older generations are removed", async () => {
     const volume = await freshVolume();
     await saveRandom(volume, 1);
-    expect(await ran("upload", place, `--directory=${volume}`)).toMatchObject({
+    expect(await runAgainstStore("upload", archiveLocation, `--directory=${volume}`)).toMatchObject({
       code: 0,
       complained: "",
       result: { generation: 1 },
     });
     const { nonce, directory: saved } = await saveRandom(volume, 30);
-    const sent = await ran("upload", place, `--directory=${volume}`, "--keep", "1");
+    const sent = await runAgainstStore("upload", archiveLocation, `--directory=${volume}`, "--keep", "1");
     expect(sent.result).toMatchObject({ generation: 2, nonce, removed: 1 });
     expect(sent.result.notRemoved).toBeUndefined();
-    expect((await ran("list", place)).result.generations).toMatchObject([{ number: 2, nonce, state: "verified" }]);
+    expect((await runAgainstStore("list", archiveLocation)).result.generations).toMatchObject([
+      { number: 2, nonce, state: "verified" },
+    ]);
     const other = await freshVolume();
-    expect(await ran("download", place, `--directory=${other}`)).toMatchObject({
+    expect(await runAgainstStore("download", archiveLocation, `--directory=${other}`)).toMatchObject({
       code: 0,
       result: { generation: 2, nonce },
     });
     const [fetched] = await listGenerations(other);
-    expect(contentOf(fetched!.directory)).toEqual(contentOf(saved));
+    expect(fileDigests(fetched!.directory)).toEqual(fileDigests(saved));
   });
 
   test.each([3, 20])("are uploaded and downloaded over HTTPS with a private CA at %i MB", async (megabytes) => {
@@ -111,32 +113,40 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     const access = [`s3://backups/tls/${megabytes}`, "--endpoint", front.url, "--ca", caFile];
     const volume = await freshVolume();
     const { nonce } = await saveRandom(volume, megabytes);
-    expect(await ran("upload", ...access, `--directory=${volume}`)).toMatchObject({ code: 0, complained: "" });
-    const back = await ran("download", ...access, `--directory=${await freshVolume()}`);
-    expect(back).toMatchObject({ code: 0, result: { nonce } });
+    expect(await runAgainstStore("upload", ...access, `--directory=${volume}`)).toMatchObject({
+      code: 0,
+      complained: "",
+    });
+    const downloaded = await runAgainstStore("download", ...access, `--directory=${await freshVolume()}`);
+    expect(downloaded).toMatchObject({ code: 0, result: { nonce } });
   });
 
   test("count as absent only in an existing bucket that the credentials can list", async () => {
     const download = async (location: string) =>
-      ran("download", location, `--directory=${await freshVolume()}`, "--allow-empty");
+      runAgainstStore("download", location, `--directory=${await freshVolume()}`, "--allow-empty");
     expect(await download("s3://backups/demo/new")).toMatchObject({ code: 0, result: { noBackup: true } });
     expect(await download("s3://missing/demo/new")).toMatchObject({ code: 1, complained: naming("NoSuchBucket") });
     process.env["AWS_SECRET_ACCESS_KEY"] = "another";
     const refused = await download("s3://backups/demo/new");
-    Object.assign(process.env, variables);
+    Object.assign(process.env, awsEnvironment);
     expect(refused).toMatchObject({ code: 1, result: undefined });
   });
 
-  test("leave no unfinished upload behind", async () => {
+  test("leave no unfinished multipart upload behind", async () => {
     const volume = await freshVolume();
     const { nonce } = await saveRandom(volume, 1);
     const bucket = new Bucket("backups", client);
-    const unfinished = () => allOf(bucket.unfinishedUploads("demo/unfinished/", signal));
+    const unfinished = () => collectAll(bucket.unfinishedUploads("demo/unfinished/", signal));
     const Key = `demo/unfinished/generation-1-${nonce}/0000-0.entries`;
     await client.send(new CreateMultipartUploadCommand({ Bucket: "backups", Key }));
     expect(await unfinished()).toMatchObject([{ key: Key }]);
-    const slowly = "--bytes-per-second=1000000";
-    const { result } = await ran("upload", "s3://backups/demo/unfinished", `--directory=${volume}`, slowly);
+    const rateLimitFlag = "--bytes-per-second=1000000";
+    const { result } = await runAgainstStore(
+      "upload",
+      "s3://backups/demo/unfinished",
+      `--directory=${volume}`,
+      rateLimitFlag,
+    );
     expect(result.notRemoved).toBeUndefined();
     expect(result.millis).toBeGreaterThan(1_000);
     expect(await unfinished()).toEqual([]);
@@ -148,24 +158,28 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     for (let at = 0; at < keys.length; at += 50) {
       await Promise.all(keys.slice(at, at + 50).map((key) => bucket.put(key, "x", signal)));
     }
-    expect((await allOf(bucket.objects("pages/", signal))).map(({ key }) => key)).toEqual(keys);
+    expect((await collectAll(bucket.objects("pages/", signal))).map(({ key }) => key)).toEqual(keys);
   });
 
-  test("outlast a server that is killed and comes back", async () => {
+  test("are uploaded although the server is killed and restarted during the upload", async () => {
     const volume = await freshVolume();
     const { nonce } = await saveRandom(volume, 60);
-    const sending = ran("upload", "s3://backups/demo/killed", `--directory=${volume}`);
+    const sending = runAgainstStore("upload", "s3://backups/demo/killed", `--directory=${volume}`);
     const bucket = new Bucket("backups", client);
-    const begun = async () => (await allOf(bucket.unfinishedUploads("demo/killed/", signal)))[0];
+    const begun = async () => (await collectAll(bucket.unfinishedUploads("demo/killed/", signal)))[0];
     await until("the upload to begin", begun, { timeoutMillis: 60_000, everyMillis: 1 });
     await store.gateway.stop("SIGKILL");
     await store.started();
     expect(await sending).toMatchObject({ code: 0, complained: "", result: { nonce } });
-    const back = await ran("download", "s3://backups/demo/killed", `--directory=${await freshVolume()}`);
-    expect(back).toMatchObject({ code: 0, result: { nonce } });
+    const downloaded = await runAgainstStore(
+      "download",
+      "s3://backups/demo/killed",
+      `--directory=${await freshVolume()}`,
+    );
+    expect(downloaded).toMatchObject({ code: 0, result: { nonce } });
   });
 
-  test("of a running cluster fill one of another name, size and namespace", async () => {
+  test("of a running cluster can be restored into a cluster with another name, size and namespace", async () => {
     const { jar, classPath } = await sampleClasses("5.7.0");
     const source = { volume: mkdtempSync(join(directory, "source-")), lastWords: join(directory, "last-words") };
     const options = { version: "5.7.0", partitions: 31 };
@@ -176,36 +190,44 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
         `sample ${jar} true name=counts map=totals protected=false rate=200 keys=10 snapshotMillis=500`,
       );
       await member!.command("fill orders 5000 100");
-      await countedFurther(orders, "totals", new Map([["0", { number: -1, right: true, origin: "" }]]));
-      const { ended } = await beginWork("backup", orders, source, ["--uid=u", "--size=1", "--keep=2"]);
+      await waitForHigherCounts(orders, "totals", new Map([["0", { number: -1, right: true, origin: "" }]]));
+      const { ended } = await startArchiveProgram("backup", orders, source, ["--uid=u", "--size=1", "--keep=2"]);
       expect(await ended, readFileSync(source.lastWords, "utf8")).toBe(0);
-      return await counted(orders, "totals");
+      return await readSampleCounts(orders, "totals");
     })();
     const elsewhere = "s3://backups/shop/orders";
-    const sent = await ran("upload", elsewhere, `--directory=${source.volume}/backups`, "--keep=7");
+    const sent = await runAgainstStore("upload", elsewhere, `--directory=${source.volume}/backups`, "--keep=7");
     expect(sent).toMatchObject({ code: 0, result: { generation: 1, nonce, jobs: 1 } });
     const target = { ...source, volume: mkdtempSync(join(directory, "target-")) };
-    const back = await ran("download", elsewhere, `--directory=${target.volume}`, "--owner=recovery/prices");
-    const { generation, digest } = back.result;
+    const downloaded = await runAgainstStore(
+      "download",
+      elsewhere,
+      `--directory=${target.volume}`,
+      "--owner=recovery/prices",
+    );
+    const { generation, digest } = downloaded.result;
     await using prices = await startCluster({ ...options, name: "prices", size: 2 });
-    const jobs = jobsOf(prices);
+    const jobs = createJobControl(prices);
     await jobs.safe(2);
-    const whose = ["--namespace=recovery", "--name=prices"];
+    const ownerFlags = ["--namespace=recovery", "--name=prices"];
     const archive = [`--generation=${generation}`, `--digest=${digest}`];
-    const { ended } = await beginWork("restore", prices, target, [...whose, ...archive]);
+    const { ended } = await startArchiveProgram("restore", prices, target, [...ownerFlags, ...archive]);
     expect(await ended, readFileSync(target.lastWords, "utf8")).toBe(0);
     expect(await prices.members[0]!.command("right orders 100")).toBe("5000");
     await jobs.resume("counts");
-    for (const [key, now] of await countedFurther(prices, "totals", before)) {
+    for (const [key, now] of await waitForHigherCounts(prices, "totals", before)) {
       expect({ key, ...now }).toMatchObject({ key, right: true, origin: before.get(key)!.origin });
     }
   });
 
-  test("need the right credentials and an existing bucket", async () => {
-    expect(await ran("list", "s3://backup/demo")).toMatchObject({ code: 1, complained: naming("s3://backup/demo") });
+  test("require valid credentials and an existing bucket", async () => {
+    expect(await runAgainstStore("list", "s3://backup/demo")).toMatchObject({
+      code: 1,
+      complained: naming("s3://backup/demo"),
+    });
     process.env["AWS_SECRET_ACCESS_KEY"] = "another";
-    const refused = await ran("list", place);
-    Object.assign(process.env, variables);
-    expect(refused).toMatchObject({ code: 1, complained: naming(place, "correct the credentials") });
+    const refused = await runAgainstStore("list", archiveLocation);
+    Object.assign(process.env, awsEnvironment);
+    expect(refused).toMatchObject({ code: 1, complained: naming(archiveLocation, "correct the credentials") });
   });
 });

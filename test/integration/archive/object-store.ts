@@ -1,3 +1,5 @@
+/** Runs SeaweedFS as a real S3 server for tests. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +10,10 @@ import { type ManagedProcess, managedProcess } from "../managed-process.ts";
 
 const version = "4.18";
 
-/** SeaweedFS, a real S3 server. @returns the directory of its program */
+/**
+ * Installs SeaweedFS unless it is already installed.
+ * @returns the directory that contains its executable.
+ */
 export const installedObjectStore = (progress: (line: string) => void): Promise<string> =>
   installedPackages(`seaweedfs-${version}`, [`seaweedfs=${version}`], progress);
 
@@ -16,23 +21,27 @@ export const storeCredentials = { accessKeyId: "AKIASTORE", secretAccessKey: "se
 
 export interface ObjectStore extends AsyncDisposable {
   readonly endpoint: string;
-  /** What speaks S3. What it stores is kept by another process, which goes on without it. */
+  /** The S3 gateway. A separate process stores the data and keeps running when the gateway stops. */
   readonly gateway: ManagedProcess;
-  /** Starts the gateway and resolves when it answers. */
+  /** Starts the gateway and waits until it responds. */
   started(): Promise<void>;
 }
 
-/** Where it runs: the address that it listens on, and what comes before its command line. */
-interface Place {
+/** Where the object store runs: its listen address, and a function that adds a prefix to its command line. */
+interface StoreLocation {
   readonly address: string;
   readonly within: (argv: readonly string[]) => readonly string[];
 }
 
-const here: Place = { address: "127.0.0.1", within: (argv) => argv };
+const loopbackLocation: StoreLocation = { address: "127.0.0.1", within: (argv) => argv };
 
-/** With nothing in it. @param place default: loopback. @throws Error with the end of its log when it does not start */
-export async function startObjectStore(place = here): Promise<ObjectStore> {
-  const { address } = place;
+/**
+ * Starts an empty object store.
+ * @param location Defaults to the loopback interface.
+ * @throws Error with the last lines of the log if the store does not start.
+ */
+export async function startObjectStore(location = loopbackLocation): Promise<ObjectStore> {
+  const { address } = location;
   const program = join(await installedObjectStore(console.log), "weed");
   const directory = mkdtempSync(join(tmpdir(), "jet-store-"));
   const [port, master] = [await freePort(), await freePort()];
@@ -43,48 +52,48 @@ export async function startObjectStore(place = here): Promise<ObjectStore> {
   };
   const log = join(directory, "log");
   const [storage, gateway] = [
-    managedProcess(place.within(argv.storage), log),
-    managedProcess(place.within(argv.gateway), log),
+    managedProcess(location.within(argv.storage), log),
+    managedProcess(location.within(argv.gateway), log),
   ];
   const endpoint = `http://${address}:${port}`;
   const store: ObjectStore = {
     ...{ endpoint, gateway },
     async started() {
       gateway.start();
-      await untilIt("answers", async () => (await fetch(`${endpoint}/status`)).ok);
+      await waitForStore("answers", async () => (await fetch(`${endpoint}/status`)).ok);
     },
     async [Symbol.asyncDispose]() {
       await gateway.stop("SIGKILL");
       await storage.stop("SIGKILL");
       rmSync(directory, { recursive: true, force: true });
-      for (const socket of socketsOf([...argv.storage, ...argv.gateway])) rmSync(socket, { force: true });
+      for (const socket of socketPaths([...argv.storage, ...argv.gateway])) rmSync(socket, { force: true });
     },
   };
   try {
     storage.start();
-    await untilIt("takes files", () => takesFiles(address, master));
+    await waitForStore("takes files", () => canAllocateFiles(address, master));
     await store.started();
     return store;
   } catch (error) {
-    const said = storage.logTail();
+    const logTail = storage.logTail();
     await store[Symbol.asyncDispose]();
-    throw new Error(`the object store did not start\n${said}`, { cause: error });
+    throw new Error(`the object store did not start\n${logTail}`, { cause: error });
   }
 }
 
-const untilIt = (does: string, holds: () => Promise<boolean>) =>
-  until(`the object store ${does}`, async () => (await holds().catch(() => false)) || undefined, {
+const waitForStore = (description: string, condition: () => Promise<boolean>) =>
+  until(`the object store ${description}`, async () => (await condition().catch(() => false)) || undefined, {
     timeoutMillis: 60_000,
     everyMillis: 200,
   });
 
 /**
- * For 15 s after its start it gives room to the first file alone. Whoever writes meanwhile waits up to 20 s, because it asks less and less
- * often.
+ * Checks that SeaweedFS can allocate more than one file. For 15 seconds after it starts, it allocates space only for
+ * the first file. Any other write in that period waits for up to 20 seconds, because the retries back off.
  */
-async function takesFiles(address: string, master: number): Promise<boolean> {
-  const room = async () => (await fetch(`http://${address}:${master}/dir/assign`)).ok;
-  return (await room()) && (await room());
+async function canAllocateFiles(address: string, master: number): Promise<boolean> {
+  const allocate = async () => (await fetch(`http://${address}:${master}/dir/assign`)).ok;
+  return (await allocate()) && (await allocate());
 }
 
 interface Ports {
@@ -111,7 +120,7 @@ async function storageArguments(address: string, directory: string, master: numb
       `-volume.port=${await freePort()}`,
       "-volume.max=100",
     ],
-    ...(await portsFor("master.port.grpc", "volume.port.grpc")),
+    ...(await freePortFlags("master.port.grpc", "volume.port.grpc")),
   ];
 }
 
@@ -122,18 +131,24 @@ async function gatewayArguments(address: string, directory: string, port: number
   return [
     ...[`-ip.bind=${address}`, `-port=${port}`, "-port.iceberg=0", `-config=${config}`],
     `-filer=${address}:${filer.http}.${filer.grpc}`,
-    ...(await portsFor("port.grpc")),
+    ...(await freePortFlags("port.grpc")),
   ];
 }
 
-/** By default each is another one's number and 10,000, which may be none. */
-async function portsFor(...names: readonly string[]): Promise<string[]> {
+/**
+ * Assigns a free port to each flag. By default each of these ports is another port plus 10,000, which may be out of
+ * range.
+ */
+async function freePortFlags(...names: readonly string[]): Promise<string[]> {
   const chosen: string[] = [];
   for (const name of names) chosen.push(`-${name}=${await freePort()}`);
   return chosen;
 }
-/** It makes them in /tmp, each with the number of a port in its name, and leaves them there. */
-function socketsOf(argv: readonly string[]): string[] {
+/**
+ * Returns the paths of the Unix sockets that SeaweedFS creates in /tmp and does not remove. Each name contains a port
+ * number.
+ */
+function socketPaths(argv: readonly string[]): string[] {
   const ports = argv
     .map((argument) => /port(?:\.grpc)?=(\d+)$/.exec(argument)?.[1])
     .filter((port) => port !== undefined);

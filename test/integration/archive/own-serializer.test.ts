@@ -2,19 +2,22 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { plan } from "../../../src/core/plan/plan.ts";
-import { allStateKept } from "../../../src/core/status/all-state-kept.ts";
-import { assess } from "../../../src/core/status/assessment.ts";
-import { jobsProtected } from "../../../src/core/status/jobs-protected.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
+import { allStateKept } from "../../../src/jetcluster/core/status/conditions/all-state-kept.ts";
+import { jobsProtected } from "../../../src/jetcluster/core/status/conditions/jobs-protected.ts";
 import { observe } from "../../unit/core/observation-fixture.ts";
 import { eventually } from "../engine/eventually.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";
-import { lookingAtJobs } from "../engine/seen-jobs.ts";
-import { type Counted, counted, countedFurther, jobsOf } from "./jobs.ts";
-import { beginWork } from "./program.ts";
+import { createTestJobObserver } from "../engine/seen-jobs.ts";
+import { createJobControl, readSampleCounts, type SampleCount, waitForHigherCounts } from "./jobs.ts";
+import { startArchiveProgram } from "./program.ts";
 import { sampleClasses } from "./sample-classes.ts";
 
-/** A serializer of the user's in the place of Java's writes jobs' configurations, too, and only members can read them then. */
+/**
+ * A custom serializer that overrides Java serialization also serializes job configurations. Only members can read them
+ * in that case.
+ */
 const options = {
   ...{ version: "5.7.0", size: 1, partitions: 31 },
   sections: {
@@ -29,12 +32,12 @@ let cluster: TestCluster;
 beforeAll(async () => {
   const { jar, classPath } = await sampleClasses(options.version);
   cluster = await startCluster({ ...options, classPath });
-  await jobsOf(cluster).safe(1);
+  await createJobControl(cluster).safe(1);
   const settings = `name=guarded map=out protected=true rate=200 keys=${keys} snapshotMillis=500`;
   await cluster.members[0]!.command(`sample ${jar} true ${settings}`);
   await cluster.members[0]!.command("submit plain NONE false true 500 10 1");
   await eventually(
-    () => counted(cluster, "out"),
+    () => readSampleCounts(cluster, "out"),
     (all) => all.size === keys,
   );
 });
@@ -43,10 +46,10 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("before a stop status tells which job is not protected, and which may begin anew", async () => {
-  const look = lookingAtJobs();
+test("before a stop, the status reports which job is unprotected and which may restart without its state", async () => {
+  const observeJobFacts = createTestJobObserver();
   const facts = await eventually(
-    () => look(cluster.members),
+    () => observeJobFacts(cluster.members),
     (seen) => seen.known && seen.jobs.some(({ snapshot }) => snapshot),
   );
   if (!facts.known) throw new Error(facts.reason);
@@ -62,21 +65,21 @@ test("before a stop status tells which job is not protected, and which may begin
   for (const { message } of [jobsProtected(status), allStateKept(status)]) expect(message).not.toContain("guarded");
 });
 
-test("they are saved, and the one with state goes on from it", async () => {
-  const jobs = jobsOf(cluster);
-  const { ended, ready } = await beginWork("save", cluster, places, ["--uid=u", "--size=1", "--keep=2"]);
+test("saves the jobs, and the stateful job resumes from its state", async () => {
+  const jobs = createJobControl(cluster);
+  const { ended, ready } = await startArchiveProgram("save", cluster, places, ["--uid=u", "--size=1", "--keep=2"]);
   await expect.poll(ready, { timeout: 60_000 }).toBe(true);
   for (const name of ["guarded", "plain"]) await jobs.suspend(name);
-  const before: ReadonlyMap<string, Counted> = await counted(cluster, "out");
+  const before: ReadonlyMap<string, SampleCount> = await readSampleCounts(cluster, "out");
   await jobs.changeState("PASSIVE");
   expect(await ended, readFileSync(places.lastWords, "utf8")).toBe(0);
   const { digest } = JSON.parse(readFileSync(places.lastWords, "utf8"));
   await cluster[Symbol.asyncDispose]();
   cluster = await startCluster(options);
-  const restore = await beginWork("restore", cluster, places, ["--generation=1", `--digest=${digest}`]);
+  const restore = await startArchiveProgram("restore", cluster, places, ["--generation=1", `--digest=${digest}`]);
   expect(await restore.ended).toBe(0);
-  await jobsOf(cluster).resume("guarded");
-  for (const [key, { origin, right }] of await countedFurther(cluster, "out", before)) {
+  await createJobControl(cluster).resume("guarded");
+  for (const [key, { origin, right }] of await waitForHigherCounts(cluster, "out", before)) {
     expect({ key, origin, right }).toEqual({ key, origin: before.get(key)?.origin, right: true });
   }
 });

@@ -1,32 +1,32 @@
-import { runWork } from "../../../src/archive/work/work.ts";
+import { runArchiveJob } from "../../../src/archive/job/run.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
 import type { TestCluster } from "../engine/members.ts";
 import { freePort } from "../free-port.ts";
-import { addressesOf } from "./archives.ts";
+import { memberAddresses } from "./archives.ts";
 
 export const nonce = "0123456789abcdef";
 
-/** Files that the program writes to. */
-export interface Places {
+/** The paths that the archive program writes to. */
+export interface ProgramPaths {
   readonly volume: string;
   readonly lastWords: string;
 }
 
-/** Begins what the operator's Job does, with its arguments, on a real cluster. */
-export async function beginWork(
-  does: "save" | "backup" | "restore",
+/** Starts the archive program against a real cluster, with the arguments that the operator's Job passes to it. */
+export async function startArchiveProgram(
+  taskKind: "save" | "backup" | "restore",
   cluster: TestCluster,
-  { volume, lastWords }: Places,
-  more: readonly string[],
+  { volume, lastWords }: ProgramPaths,
+  extraArguments: readonly string[],
 ) {
   const port = await freePort();
   const said: string[] = [];
-  const ended = runWork(
-    does,
+  const ended = runArchiveJob(
+    taskKind,
     [
       ...[`--directory=${volume}`, "--namespace=shop", "--name=orders", `--nonce=${nonce}`, `--health-port=${port}`],
-      ...[`--cluster-name=${cluster.name}`, ...more],
-      ...addressesOf(cluster).map(({ host, port: at }) => `--member=${host}:${at}`),
+      ...[`--cluster-name=${cluster.name}`, ...extraArguments],
+      ...memberAddresses(cluster).map(({ host, port: at }) => `--member=${host}:${at}`),
     ],
     {
       output: { print: (text) => said.push(text), complain: (text) => said.push(text) },

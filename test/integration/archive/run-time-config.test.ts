@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { naming } from "../../naming.ts";
 import { enginesToTest } from "../engine/members.ts";
-import { sizeOf } from "./archives.ts";
+import { readMapSize } from "./archives.ts";
 import { shopJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
 
-const added = [
+const runTimeConfigs = [
   "ringbuffer events Capacity=50000 BackupCount=2",
   "multimap tags ValueCollectionType=LIST",
   "queue mails MaxSize=7 EmptyQueueTtl=3600",
@@ -15,10 +15,14 @@ const added = [
   "map cached* BackupCount=2 TimeToLiveSeconds=3600 EvictionConfig.Size=500 EvictionConfig.EvictionPolicy=LRU ReadBackupData=true",
   "map journal EventJournalConfig.Enabled=true EventJournalConfig.Capacity=20000 CacheDeserializedValues=NEVER",
 ];
-const loaded = { "map-store": { enabled: true, "class-name": "shop.ReadOnlyLoader" } };
-const map = { declared: { indexes: [{ type: "HASH", attributes: ["__key"] }] }, included: loaded, left: loaded };
+const mapLoaderConfig = { "map-store": { enabled: true, "class-name": "shop.ReadOnlyLoader" } };
+const map = {
+  declared: { indexes: [{ type: "HASH", attributes: ["__key"] }] },
+  included: mapLoaderConfig,
+  left: mapLoaderConfig,
+};
 
-describe.each(enginesToTest())("what applications configure at run time on %s", (version) => {
+describe.each(enginesToTest())("configuration that applications add at run time on %s", (version) => {
   const member = new RestartedMember();
   const isJet = version.startsWith("4.");
   const start = async (more = {}) =>
@@ -28,11 +32,11 @@ describe.each(enginesToTest())("what applications configure at run time on %s", 
       hazelcast: { map, ...more },
       maps: { include: ["included"] },
     });
-  const size = (name: string) => sizeOf([member.cluster.members[0]!.address], name);
+  const size = (name: string) => readMapSize([member.cluster.members[0]!.address], name);
 
   beforeAll(async () => {
     await start();
-    await member.run(...added.map((config) => `configure ${config}`));
+    await member.run(...runTimeConfigs.map((config) => `configure ${config}`));
     await member.run("configure map stored MapStoreConfig.ClassName=shop.ReadOnlyLoader MapStoreConfig.Enabled=true");
     await member.run(...Array.from({ length: 50 }, (_, part) => `hold ringbuffer events ${1_000 * part} 1000`));
     await member.run("hold multimap tags 0 5", "hold multimap tags 0 5", "hold queue mails 0 7", "hold set seen 0 3");
@@ -46,13 +50,13 @@ describe.each(enginesToTest())("what applications configure at run time on %s", 
   });
   afterAll(() => member[Symbol.asyncDispose]());
 
-  test("the status names exactly what a stop cannot keep", async () => {
+  test("the status lists exactly what a stop cannot keep", async () => {
     const indexes = isJet ? ["indexes/declared", "indexes/plain"] : [];
     const { notKept } = await member.findings();
     expect(notKept).toEqual(["PN counter/visits", ...indexes, "map configuration/stored", "map/left"]);
   });
 
-  test("the status names data structures with fewer partition backups than the jobs have", async () => {
+  test("the status lists data structures with fewer partition backups than the jobs have", async () => {
     const { fewerThanTwoBackups } = await member.findings();
     expect(fewerThanTwoBackups).toContainEqual({ kind: "map", name: "plain", backups: 1, configuredBy: "map.default" });
     expect(fewerThanTwoBackups).toContainEqual({ kind: "set", name: "seen", backups: 0, configuredBy: "set.seen" });
@@ -64,10 +68,10 @@ describe.each(enginesToTest())("what applications configure at run time on %s", 
     expect(saved).toMatchObject({ dropped: expect.arrayContaining(["PN counter/visits", "map/left"]) });
   });
 
-  test("configurations, indexes and all items come back, also from a repeated restore", async () => {
+  test("configurations, indexes and all items are restored, even if the restore is repeated", async () => {
     await start();
     for (let times = 0; times < 2; times++) expect(await member.restore()).not.toBeTypeOf("string");
-    for (const config of added) {
+    for (const config of runTimeConfigs) {
       expect(await member.run(`configured ${config}`)).toBe(config.split(" ").slice(2).join(" "));
     }
     expect(await member.run("held ringbuffer events")).toMatch(/^0 \[item-0, /);
@@ -78,7 +82,7 @@ describe.each(enginesToTest())("what applications configure at run time on %s", 
   });
 
   test("an application can add the same configurations again", async () => {
-    for (const config of added) expect(await member.run(`configure ${config}`)).toBe("configured");
+    for (const config of runTimeConfigs) expect(await member.run(`configure ${config}`)).toBe("configured");
   });
 
   test("the spec replaces a saved configuration, and items that do not fit are not dropped silently", async () => {

@@ -5,19 +5,19 @@ import { contentKey } from "../../images/image-writer.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 import { sampleJobJar } from "../../images/sample-job.ts";
 
-/** What members need to submit the sample job; the jar goes into the job's resources. */
+/** The classes that members need to submit the sample job. The jar becomes one of the job's resources. */
 export interface SampleClasses {
   readonly jar: string;
   readonly classPath: readonly string[];
 }
 
 export async function sampleClasses(version: string): Promise<SampleClasses> {
-  const quiet = () => undefined;
-  const old = version.startsWith("4.");
-  const engine = old ? "com.hazelcast.jet:hazelcast-jet:4.5.4" : "com.hazelcast:hazelcast:5.7.0";
+  const ignoreProgress = () => undefined;
+  const isJet4 = version.startsWith("4.");
+  const engine = isJet4 ? "com.hazelcast.jet:hazelcast-jet:4.5.4" : "com.hazelcast:hazelcast:5.7.0";
   const [engineJar, jar] = await Promise.all([
-    mavenArtifact(engine, quiet),
-    sampleJobJar(old ? "jet" : "platform", quiet),
+    mavenArtifact(engine, ignoreProgress),
+    sampleJobJar(isJet4 ? "jet" : "platform", ignoreProgress),
   ]);
   const source = join(import.meta.dirname, "java/sample/Samples.java");
   const key = contentKey([engine, jar], [source, import.meta.filename]);

@@ -6,8 +6,8 @@ import { shopJar, sqlJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
 
 /**
- * Combines the settings that affect saving on a real member. Each data structure either comes back as it was, or the
- * status has named it before the stop. One member holds many combinations, because starting it is the slow part.
+ * Combines the settings that affect saving on a real member. Each data structure must either be restored unchanged or
+ * be listed in the status before the stop. One member holds many combinations, because starting it is the slow part.
  */
 const seed = Number(process.env["JET_TEST_SEED"] ?? 3);
 const rounds = 2;
@@ -51,7 +51,7 @@ const structure = fc.oneof(fc.constant("map" as const), fc.constantFrom(...kinds
 );
 type Structure = (typeof structure extends fc.Arbitrary<infer T> ? T : never) & { readonly name: string };
 
-const beans = ({ settings }: Structure) => settings.map(([, bean]) => bean).join(" ");
+const runTimeSettings = ({ settings }: Structure) => settings.map(([, bean]) => bean).join(" ");
 
 function configuration(structures: readonly Structure[]) {
   const sections: Record<string, Record<string, object>> = {
@@ -67,7 +67,7 @@ function configuration(structures: readonly Structure[]) {
 
 function commandsToFill(each: Structure, hasSql: boolean): string[] {
   const { kind, name, origin, index, hasMapping } = each;
-  const configure = origin === "client" ? [`configure ${kind} ${name} ${beans(each)}`.trim()] : [];
+  const configure = origin === "client" ? [`configure ${kind} ${name} ${runTimeSettings(each)}`.trim()] : [];
   if (kind !== "map") return [...configure, `hold ${kind} ${name} 0 20`, `hold ${kind} ${name} 10 20`];
   const mapping = `sql CREATE MAPPING ${name} TYPE IMap OPTIONS ('keyFormat'='int', 'valueFormat'='varchar')`;
   return [
@@ -78,11 +78,11 @@ function commandsToFill(each: Structure, hasSql: boolean): string[] {
   ];
 }
 
-async function stateOf(member: RestartedMember, each: Structure): Promise<string[]> {
+async function readStructureState(member: RestartedMember, each: Structure): Promise<string[]> {
   const { kind, name } = each;
   const content = kind === "map" ? [`right ${name} 10`, `indexes ${name}`] : [`held ${kind} ${name}`];
   const state: string[] = [];
-  for (const command of [...content, `configured ${kind} ${name} ${beans(each)}`.trim()]) {
+  for (const command of [...content, `configured ${kind} ${name} ${runTimeSettings(each)}`.trim()]) {
     state.push(await member.run(command));
   }
   return state;
@@ -104,25 +104,25 @@ describe.each(enginesToTest())("combinations of settings on %s", (version) => {
     await member.start(settings);
     for (const each of structures) await member.run(...commandsToFill(each, hasSql));
     const before = new Map<Structure, string[]>();
-    for (const each of structures) before.set(each, await stateOf(member, each));
+    for (const each of structures) before.set(each, await readStructureState(member, each));
     const mappings = hasSql && (await member.run("sql SHOW MAPPINGS"));
-    const named = new Set((await member.findings()).notKept.map((item) => item.split("/").at(-1)));
+    const reportedNames = new Set((await member.findings()).notKept.map((item) => item.split("/").at(-1)));
 
     expect(await member.save()).not.toBeTypeOf("string");
     await member.start(settings);
     const outcome = await member.restore();
     if (typeof outcome === "string") {
       // Items can depend on a configuration that was not kept. The user then has to declare it or accept the loss.
-      expect(named).toContain(/^DataNotRestorable: .*? (s\d+) /.exec(outcome)?.[1]);
+      expect(reportedNames).toContain(/^DataNotRestorable: .*? (s\d+) /.exec(outcome)?.[1]);
       expect(await member.restore("--unrestorable=Skip")).not.toBeTypeOf("string");
     }
 
     const changed: string[] = [];
     for (const each of structures) {
-      if (String(await stateOf(member, each)) !== String(before.get(each))) changed.push(each.name);
+      if (String(await readStructureState(member, each)) !== String(before.get(each))) changed.push(each.name);
     }
     // Equality also shows that the status raised no false alarm.
-    expect(changed.sort(), JSON.stringify(structures)).toEqual([...named].sort());
+    expect(changed.sort(), JSON.stringify(structures)).toEqual([...reportedNames].sort());
     expect(hasSql && (await member.run("sql SHOW MAPPINGS"))).toBe(mappings);
   });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { withInitialSnapshot } from "../../../src/core/evidence/sql-statement.ts";
 import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog.ts";
+import { withInitialSnapshot } from "../../../src/jetcluster/core/model/jobs/sql-statement.ts";
 import { eventually } from "../engine/eventually.ts";
-import { jobsOf } from "./jobs.ts";
+import { createJobControl } from "./jobs.ts";
 import { sqlJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
 
@@ -26,7 +26,7 @@ test.each(catalogUpgrades)("mappings and views of %s work on %s", async (from, t
   expect(await member.run("sql SELECT * FROM v")).toBe("[7]");
 });
 
-test("the catalog of 5.3 is left out and named on 5.7, where SQL and the data still work", async () => {
+test("the catalog of 5.3 is skipped and reported on 5.7, where SQL and the data still work", async () => {
   await using member = new RestartedMember();
   await start(member, "5.3.8");
   await member.run(mapping, "sql SINK INTO t VALUES (1, 7)");
@@ -36,7 +36,7 @@ test("the catalog of 5.3 is left out and named on 5.7, where SQL and the data st
   expect(await member.run(mapping, "sql SELECT this FROM t")).toBe("[7]");
 });
 
-test("the catalog of Jet 4.5, which is a replicated map, is left out and named on 5.7", async () => {
+test("the catalog of Jet 4.5, which is a replicated map, is skipped and reported on 5.7", async () => {
   await using member = new RestartedMember();
   // Maven Central does not have the SQL module of Jet 4.5.4, so the test writes the replicated map itself.
   await member.start({ version: "4.5.4" });
@@ -48,7 +48,7 @@ test("the catalog of Jet 4.5, which is a replicated map, is left out and named o
   expect(await member.run(mapping, "right orders 10")).toBe("10");
 });
 
-test("an SQL job of 5.5 continues on 5.7 with the statement that the status gives", async () => {
+test("an SQL job of 5.5 continues on 5.7 with the statement from the status", async () => {
   await using member = new RestartedMember();
   await start(member, "5.5.0");
   const options = "OPTIONS ('processingGuarantee'='exactlyOnce', 'snapshotIntervalMillis'='500')";
@@ -60,7 +60,7 @@ test("an SQL job of 5.5 continues on 5.7 with the statement that the status give
     () => member.run("size t"),
     (size) => Number(size) > 10,
   );
-  const jobs = jobsOf(member.cluster);
+  const jobs = createJobControl(member.cluster);
   await jobs.suspend("feed");
   const [{ statement = "" } = {}] = await jobs.list();
   await member.save();
@@ -68,7 +68,7 @@ test("an SQL job of 5.5 continues on 5.7 with the statement that the status give
   expect(await member.restore("--jobs=AsSnapshots")).toMatchObject({ exportedSnapshots: 1 });
   // An SQL job is suspended when it fails. Failing without its snapshot shows that Hazelcast reads the option.
   await member.run(`sql ${withInitialSnapshot(statement.replace("feed", "other"), "missing")}`);
-  await jobsOf(member.cluster).reaches("other", "SUSPENDED");
+  await createJobControl(member.cluster).reaches("other", "SUSPENDED");
   await member.run(`sql ${withInitialSnapshot(statement, "feed")}`);
-  await jobsOf(member.cluster).reaches("feed", "RUNNING");
+  await createJobControl(member.cluster).reaches("feed", "RUNNING");
 });

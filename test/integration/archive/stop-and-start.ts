@@ -1,21 +1,21 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type JetCluster, type JetClusterSpecInput, jetClusterSpec } from "../../../src/api/jet-cluster.ts";
-import { mapStoresOf } from "../../../src/api/map-stores.ts";
-import type { Saved } from "../../../src/archive/work/result.ts";
-import { readConfiguration } from "../../../src/core/desired/config-changes.ts";
-import { configFacts } from "../../../src/core/desired/config-facts.ts";
-import { engineOf } from "../../../src/core/evidence/capabilities.ts";
-import { withFewerBackups } from "../../../src/core/evidence/few-backups.ts";
-import { sqlObjectCount, structuresNotKept } from "../../../src/core/evidence/not-kept.ts";
+import { type JetCluster, type JetClusterSpecInput, jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { mapStoresFromSpec } from "../../../src/api/jetcluster/maps/map-stores.ts";
+import type { ArchiveJobResult } from "../../../src/archive/job/result.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createMapFigures } from "../../../src/engine/map-figures.ts";
+import { createMapStatsSource } from "../../../src/engine/metrics/map-stats.ts";
+import { parseEngineFiles } from "../../../src/jetcluster/core/desired/engine-config/config-changes.ts";
+import { configFacts } from "../../../src/jetcluster/core/desired/engine-config/config-facts.ts";
+import { sqlObjectCount, unsavedStructures } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
+import { underReplicatedStructures } from "../../../src/jetcluster/core/model/membership/under-replicated.ts";
+import { engineCapabilities } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { eventually } from "../engine/eventually.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";
-import { addressesOf } from "./archives.ts";
-import { jobsOf } from "./jobs.ts";
-import { beginWork } from "./program.ts";
+import { memberAddresses } from "./archives.ts";
+import { createJobControl } from "./jobs.ts";
+import { startArchiveProgram } from "./program.ts";
 
 export interface MemberSettings {
   readonly version: string;
@@ -27,7 +27,7 @@ export interface MemberSettings {
 }
 
 /** The archive program's result, or its message if it failed. */
-type Outcome = Saved | string;
+type Outcome = ArchiveJobResult | string;
 
 /** One real member that is stopped and started with the archive program, using the arguments that the operator would give it. */
 export class RestartedMember implements AsyncDisposable {
@@ -38,7 +38,7 @@ export class RestartedMember implements AsyncDisposable {
   };
   #cluster: TestCluster | undefined;
   #settings: MemberSettings = { version: "" };
-  #saved: Saved | undefined;
+  #saved: ArchiveJobResult | undefined;
 
   get cluster(): TestCluster {
     if (!this.#cluster) throw new Error("no member has been started");
@@ -54,31 +54,34 @@ export class RestartedMember implements AsyncDisposable {
     this.#cluster = await startCluster({ version, size: 1, partitions: 7, classPath, maps, sections });
   }
 
-  /** Sends commands of TestMember.java and returns the answer to the last one. */
+  /** Sends commands to TestMember.java and returns the response to the last one. */
   async run(...commands: readonly string[]): Promise<string> {
-    let answer = "";
-    for (const command of commands) answer = await this.cluster.members[0]!.command(command);
-    return answer;
+    let response = "";
+    for (const command of commands) response = await this.cluster.members[0]!.command(command);
+    return response;
   }
 
-  /** What the operator derives for the status, from metrics that were collected after this call. */
+  /**
+   * Returns what the operator would derive for the status. It waits for metrics that were collected after the call
+   * began.
+   */
   async findings() {
     const marker = `marker-${Date.now()}`;
     await this.run(`fill __${marker} 1 1`);
-    const asked = addressesOf(this.cluster).map((address) => ({ address, clusterName: this.cluster.name }));
+    const targets = memberAddresses(this.cluster).map((address) => ({ address, clusterName: this.cluster.name }));
     const read = () =>
-      createMapFigures({ addresses: podOrLoopbackAddresses() }).read(asked, AbortSignal.timeout(60_000));
-    const answer = await eventually(
+      createMapStatsSource({ addresses: podOrLoopbackAddresses() }).read(targets, AbortSignal.timeout(60_000));
+    const response = await eventually(
       read,
       (now) => now.known && now.value.maps.some(({ name }) => name.endsWith(marker)),
     );
     await this.run(`clear __${marker}`);
-    if (!answer.known || !answer.value.others.known) throw new Error("the member does not report what it holds");
-    const held = { maps: answer.value.maps, ...answer.value.others.value };
-    const running = { config: this.#config(), line: engineOf(this.#settings.version, "OpenSource").line };
+    if (!response.known || !response.value.others.known) throw new Error("the member does not report what it holds");
+    const held = { maps: response.value.maps, ...response.value.others.value };
+    const running = { config: this.#config(), line: engineCapabilities(this.#settings.version, "OpenSource").line };
     return {
-      notKept: structuresNotKept(held, this.#spec(), running).map(({ kind, name }) => `${kind}/${name}`),
-      fewerThanTwoBackups: withFewerBackups(held, 2),
+      notKept: unsavedStructures(held, this.#spec(), running).map(({ kind, name }) => `${kind}/${name}`),
+      fewerThanTwoBackups: underReplicatedStructures(held, 2),
       sqlObjects: sqlObjectCount(held),
     };
   }
@@ -86,13 +89,13 @@ export class RestartedMember implements AsyncDisposable {
   /** Saves the member as a stop does. After a failure the member is ACTIVE again. */
   async save(...flags: readonly string[]): Promise<Outcome> {
     const own = ["--uid=u", "--size=1", "--keep=2", `--declared=${JSON.stringify(this.#config()?.declared)}`];
-    const work = await beginWork("save", this.cluster, this.places, [...own, ...this.#mapFlags(), ...flags]);
+    const work = await startArchiveProgram("save", this.cluster, this.places, [...own, ...this.#mapFlags(), ...flags]);
     let code: number | undefined;
     const ended = work.ended.then((exitCode) => {
       code = exitCode;
     });
     await eventually(work.ready, (isReady) => isReady || code !== undefined);
-    if (code === undefined) await jobsOf(this.cluster).changeState("PASSIVE");
+    if (code === undefined) await createJobControl(this.cluster).changeState("PASSIVE");
     await ended;
     const outcome = this.#outcome(code);
     if (typeof outcome === "string") await this.reactivate();
@@ -101,12 +104,16 @@ export class RestartedMember implements AsyncDisposable {
   }
 
   reactivate(): Promise<void> {
-    return jobsOf(this.cluster).changeState("ACTIVE");
+    return createJobControl(this.cluster).changeState("ACTIVE");
   }
 
   async restore(...flags: readonly string[]): Promise<Outcome> {
     const own = [`--generation=${this.#saved?.generation}`, `--digest=${this.#saved?.digest}`];
-    const { ended } = await beginWork("restore", this.cluster, this.places, [...own, ...this.#mapFlags(), ...flags]);
+    const { ended } = await startArchiveProgram("restore", this.cluster, this.places, [
+      ...own,
+      ...this.#mapFlags(),
+      ...flags,
+    ]);
     return this.#outcome(await ended);
   }
 
@@ -117,12 +124,12 @@ export class RestartedMember implements AsyncDisposable {
 
   #outcome(code: number | undefined): Outcome {
     const text = readFileSync(this.places.lastWords, "utf8");
-    return code === 0 ? (JSON.parse(text) as Saved) : text;
+    return code === 0 ? (JSON.parse(text) as ArchiveJobResult) : text;
   }
 
   #mapFlags(): string[] {
     const included = (this.#settings.maps?.include ?? []).map((name) => `--include=${name}`);
-    return [`--map-stores=${JSON.stringify(mapStoresOf(this.#spec()))}`, ...included];
+    return [`--map-stores=${JSON.stringify(mapStoresFromSpec(this.#spec()))}`, ...included];
   }
 
   #spec(): JetCluster["spec"] {
@@ -133,6 +140,6 @@ export class RestartedMember implements AsyncDisposable {
 
   #config() {
     const file = JSON.stringify({ hazelcast: this.#settings.hazelcast ?? {} });
-    return configFacts(readConfiguration({ "hazelcast.yaml": file }));
+    return configFacts(parseEngineFiles({ "hazelcast.yaml": file }));
   }
 }

@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { listGenerations } from "../../../src/archive/generations.ts";
+import { listGenerations } from "../../../src/archive/volume/generations.ts";
 import { enginesToTest, startCluster } from "../engine/members.ts";
-import { addressesOf, restoreAll } from "./archives.ts";
-import { jobsOf } from "./jobs.ts";
+import { memberAddresses, restoreAll } from "./archives.ts";
+import { createJobControl } from "./jobs.ts";
 
 test.each(enginesToTest())(
-  "an archive of %s that f63df2d has written is restored, with its job suspended",
+  "a %s archive written by commit f63df2d is restored with its job suspended",
   async (version) => {
     const [found] = await listGenerations(join(import.meta.dirname, "../../fixtures/archives", version));
     if (found?.content.kind !== "complete") throw new Error("no archive");
     await using cluster = await startCluster({ version, size: 1, partitions: 11 });
-    await restoreAll(addressesOf(cluster), { ...found, manifest: found.content.manifest });
+    await restoreAll(memberAddresses(cluster), { ...found, manifest: found.content.manifest });
     expect(await cluster.members[0]!.command("right orders 20")).toBe("200");
-    const jobs = jobsOf(cluster);
+    const jobs = createJobControl(cluster);
     expect(await jobs.statuses()).toEqual({ counter: "SUSPENDED" });
   },
   300_000,
@@ -23,7 +23,7 @@ test("an archive in manifest format 4 is restored with its run-time configuratio
   const [found] = await listGenerations(join(import.meta.dirname, "../../fixtures/archives-format-4/5.7.0"));
   if (found?.content.kind !== "complete") throw new Error("no archive");
   await using cluster = await startCluster({ version: "5.7.0", size: 1, partitions: 7 });
-  await restoreAll(addressesOf(cluster), { ...found, manifest: found.content.manifest });
+  await restoreAll(memberAddresses(cluster), { ...found, manifest: found.content.manifest });
   const member = cluster.members[0]!;
   expect(await member.command("right plain 10")).toBe("100");
   expect(await member.command("indexes plain")).toBe("[plain_bitmap___key]");

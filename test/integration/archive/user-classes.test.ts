@@ -7,7 +7,7 @@ import { enginesToTest } from "../engine/members.ts";
 import { shopJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
 
-const patience = "--store-patience-millis=2000";
+const shortStoreTimeout = "--store-patience-millis=2000";
 const deserializing = {
   indexed: { indexes: [{ type: "SORTED", attributes: ["amount"] }] },
   objects: { "in-memory-format": "OBJECT" },
@@ -42,28 +42,28 @@ describe.each(enginesToTest())("maps that depend on an application's classes on 
 
   test("a stop flushes a store with a long write delay, and is refused while that store is down", async () => {
     await member.run("fill slow 3 10");
-    expect(await member.save(patience)).toEqual(naming(/^UnwrittenEntries/, "map slow"));
+    expect(await member.save(shortStoreTimeout)).toEqual(naming(/^UnwrittenEntries/, "map slow"));
     mkdirSync(join(databases, "slow"));
     expect(await member.save("--store-patience-millis=30000")).not.toBeTypeOf("string");
     expect(readdirSync(join(databases, "slow"))).toHaveLength(3);
     await member.reactivate();
   });
 
-  test("a stop names the entries that a store has not written, and drops them only when told to", async () => {
+  test("a stop reports the entries that a store has not written, and drops them only on request", async () => {
     await member.run("fill quick 100 10");
-    expect(await member.save(patience)).toEqual(naming(/^UnwrittenEntries/, "map quick has 100 entries"));
+    expect(await member.save(shortStoreTimeout)).toEqual(naming(/^UnwrittenEntries/, "map quick has 100 entries"));
     const dropped = expect.arrayContaining(["unwritten entries/quick"]);
-    expect(await member.save(patience, "--unwritten=Drop")).toMatchObject({ dropped });
+    expect(await member.save(shortStoreTimeout, "--unwritten=Drop")).toMatchObject({ dropped });
     await member.reactivate();
   });
 
-  test("a stop waits until a store that is back has written its queue", async () => {
+  test("a stop waits until a recovered store has written its queue", async () => {
     mkdirSync(join(databases, "quick"));
     expect(await member.save()).toMatchObject({ dropped: expect.not.arrayContaining(["unwritten entries/quick"]) });
     expect(readdirSync(join(databases, "quick"))).toHaveLength(100);
   });
 
-  test("a restore without the classes names every affected map, and can skip them", async () => {
+  test("a restore without the classes reports every affected map, and can skip them", async () => {
     await member.start({ version, hazelcast: { map: deserializing } });
     expect(await member.restore()).toEqual(
       naming(/^DataNotRestorable/, "map indexed", "map objects", "spec.classPath"),
@@ -78,7 +78,7 @@ describe.each(enginesToTest())("maps that depend on an application's classes on 
 });
 
 test.each(enginesToTest())(
-  "a stop finds a store that is down although the members of %s have no metrics",
+  "a stop detects a store that is down even if the %s members have metrics disabled",
   async (version) => {
     await using member = new RestartedMember();
     const properties = { directory: join(tmpdir(), `jet-missing-database-${process.pid}`) };
@@ -86,6 +86,6 @@ test.each(enginesToTest())(
     const hazelcast = { map: { quick: { "map-store": store } }, metrics: { enabled: false } };
     await member.start({ version, classPath: [await shopJar()], hazelcast });
     await member.run("fill quick 3 10");
-    expect(await member.save(patience)).toEqual(naming(/^UnwrittenEntries/, "map quick"));
+    expect(await member.save(shortStoreTimeout)).toEqual(naming(/^UnwrittenEntries/, "map quick"));
   },
 );

@@ -5,60 +5,60 @@ import { run } from "../../cluster/run.ts";
 import { operatorImageConfig } from "../../images/operator.ts";
 import { naming } from "../../naming.ts";
 import { temporaryDirectory } from "../../unit/archive/map-files.ts";
-import { onFileSystem } from "./file-system.ts";
+import { runScenarioOnTmpfs } from "./file-system.ts";
 
 const parent = temporaryDirectory();
 const program = join(import.meta.dirname, "volume-program.ts");
 const freshDirectory = () => mkdtempSync(join(parent, "volume-"));
 
-describe("a volume that is full", () => {
-  test("fails the save and names the file, keeps the archive it has, and takes one again when there is room", async () => {
-    const seen = await onFileSystem<Record<string, unknown>>(freshDirectory(), "full", "size=3m");
-    expect(seen["tooLarge"]).toMatch(/^ArchiveIoError .*generation-2-\w+\/0000-0\.entries: .*ENOSPC/);
-    expect(seen["afterwards"]).toEqual(["2 interrupted false", "1 complete true"]);
-    expect(seen["files"], "the file that did not fit is gone, and its room is free again").toEqual([]);
-    expect(seen["noManifest"]).toMatch(/^ArchiveIoError .*generation-3-\w+\/manifest\.json: .*ENOSPC/);
-    expect(seen["afterManifest"]).toEqual(["3 interrupted false", "2 interrupted false", "1 complete true"]);
-    expect(seen["removed"]).toEqual([3, 2]);
-    expect(seen["again"]).toBe("done");
-    expect(seen["end"]).toEqual(["2 complete true", "1 complete true"]);
+describe("a full volume", () => {
+  test("fails the save with the file's name, keeps the existing archive, and accepts a save once space is free", async () => {
+    const result = await runScenarioOnTmpfs<Record<string, unknown>>(freshDirectory(), "full", "size=3m");
+    expect(result["tooLarge"]).toMatch(/^ArchiveIoError .*generation-2-\w+\/0000-0\.entries: .*ENOSPC/);
+    expect(result["afterwards"]).toEqual(["2 interrupted false", "1 complete true"]);
+    expect(result["files"], "the file that did not fit is gone, and its room is free again").toEqual([]);
+    expect(result["noManifest"]).toMatch(/^ArchiveIoError .*generation-3-\w+\/manifest\.json: .*ENOSPC/);
+    expect(result["afterManifest"]).toEqual(["3 interrupted false", "2 interrupted false", "1 complete true"]);
+    expect(result["removed"]).toEqual([3, 2]);
+    expect(result["again"]).toBe("done");
+    expect(result["end"]).toEqual(["2 complete true", "1 complete true"]);
   }, 120_000);
 });
 
-describe("a volume that is read-only", () => {
-  test("fails a save and names what cannot be written, and can still be verified", async () => {
-    const seen = await onFileSystem<Record<string, unknown>>(freshDirectory(), "readOnly", "size=8m");
-    expect(seen["save"]).toMatch(/^ArchiveIoError .*generation-2-\w+: .*EROFS/);
-    expect(seen["verify"]).toBe(0);
-    expect(seen["said"]).toEqual([naming(/\b1\b/, " 50 ", "1.0 MB")]);
-    expect(seen["states"]).toEqual(["1 complete true"]);
+describe("a read-only volume", () => {
+  test("fails a save with the path that cannot be written, and can still be verified", async () => {
+    const result = await runScenarioOnTmpfs<Record<string, unknown>>(freshDirectory(), "readOnly", "size=8m");
+    expect(result["save"]).toMatch(/^ArchiveIoError .*generation-2-\w+: .*EROFS/);
+    expect(result["verify"]).toBe(0);
+    expect(result["said"]).toEqual([naming(/\b1\b/, " 50 ", "1.0 MB")]);
+    expect(result["states"]).toEqual(["1 complete true"]);
   }, 120_000);
 });
 
-/** As the image runs it: what `free` gives back to the system is in its environment. */
+/** The environment of the operator image. It controls how much memory `free` returns to the operating system. */
 const imageEnvironment = Object.fromEntries((operatorImageConfig.Env ?? []).map((line) => line.split("=", 2)));
 
-/** Without a bound of its own the heap lets go of blocks only when it feels like it. */
-const heap = ["--max-semi-space-size=2", "--max-old-space-size=64"];
+/** Without a heap limit, the garbage collector releases blocks at unpredictable times. */
+const heapLimitFlags = ["--max-semi-space-size=2", "--max-old-space-size=64"];
 
-describe("memory", () => {
+describe("peak memory", () => {
   test.each([
     { valueBytes: 20_000, megabytes: [16, 48, 96] },
     { valueBytes: 100, megabytes: [16, 48, 96] },
     { valueBytes: 40_000_000, megabytes: [80, 160, 240] },
   ])(
-    "of writing, verifying and reading values of $valueBytes bytes does not grow with the archive",
+    "for writing, verifying and reading $valueBytes-byte values does not grow with the archive",
     async ({ valueBytes, megabytes }) => {
       const peaks: number[] = [];
       for (const each of megabytes) {
         const size = [String(each * 1e6), String(valueBytes)];
-        const argv = [process.execPath, ...heap, program, "memory", freshDirectory(), ...size];
-        const seen = await run(argv, { timeoutMillis: 300_000, env: imageEnvironment });
-        peaks.push((JSON.parse(seen) as { peakBytes: number }).peakBytes);
+        const argv = [process.execPath, ...heapLimitFlags, program, "memory", freshDirectory(), ...size];
+        const result = await run(argv, { timeoutMillis: 300_000, env: imageEnvironment });
+        peaks.push((JSON.parse(result) as { peakBytes: number }).peakBytes);
       }
       const [small = 0, medium = 0, large = 0] = peaks;
       const shown = peaks.map((peak) => Math.round(peak / 1e6)).join(", ");
-      // What the collector has not collected yet differs by a fifth from run to run; what was kept would be a multiple.
+      // Uncollected garbage varies by about 20% between runs, whereas retained data would multiply the peak.
       expect(medium / small, `${shown} MB`).toBeLessThan(1.5);
       expect(large / small, `${shown} MB`).toBeLessThan(1.5);
       expect(large, `${shown} MB`).toBeLessThan(256_000_000);

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { randomFillSync } from "node:crypto";
 import { closeSync, openSync, readdirSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { readMapFile } from "../../../src/archive/block-reader.ts";
-import { createMapFileWriter } from "../../../src/archive/block-writer.ts";
 import { runCommand } from "../../../src/archive/command/command.ts";
+import { readMapFile } from "../../../src/archive/format/block-reader.ts";
+import { createMapFileWriter } from "../../../src/archive/format/block-writer.ts";
 import {
   completeGeneration,
   createGeneration,
@@ -12,17 +12,20 @@ import {
   listGenerations,
   markVerified,
   removeInterrupted,
-} from "../../../src/archive/generations.ts";
-import { requireVerified } from "../../../src/archive/verify.ts";
-import { claimVolume } from "../../../src/archive/volume.ts";
+} from "../../../src/archive/volume/generations.ts";
+import { requireVerified } from "../../../src/archive/volume/verify.ts";
+import { claimVolume } from "../../../src/archive/volume/volume.ts";
 import { manifestOf } from "../../unit/archive/manifest-fixture.ts";
 import { attemptRestore, attemptSave } from "../../unit/archive/work/attempt.ts";
 
-/** Run by tests in a process, and where it needs one a file system, of its own. Prints what happened as JSON. */
+/**
+ * Tests run this program in a separate process, with its own file system if the scenario needs one. It prints the
+ * outcome as JSON.
+ */
 const owner = { namespace: "demo", name: "orders" };
 const standardValueBytes = 20_000;
 
-/** One map of so many bytes, half of which cannot be compressed. */
+/** Writes one map of the given size. Half of the data is incompressible. */
 async function writeMap({ directory, nonce }: Generation, bytes: number, valueBytes: number) {
   const path = "0000-0.entries";
   const writer = await createMapFileWriter(join(directory, path), { nonce, map: "prices" });
@@ -46,7 +49,7 @@ async function writeMap({ directory, nonce }: Generation, bytes: number, valueBy
   }
 }
 
-async function saveOf(volume: string, bytes: number, valueBytes = standardValueBytes): Promise<void> {
+async function saveSampleArchive(volume: string, bytes: number, valueBytes = standardValueBytes): Promise<void> {
   await claimVolume(volume, owner);
   const generation = await createGeneration(volume);
   const file = await writeMap(generation, bytes, valueBytes);
@@ -58,7 +61,7 @@ async function saveOf(volume: string, bytes: number, valueBytes = standardValueB
   await markVerified(generation, digest);
 }
 
-async function outcome(action: () => Promise<unknown>): Promise<string> {
+async function describeOutcome(action: () => Promise<unknown>): Promise<string> {
   try {
     await action();
     return "done";
@@ -67,32 +70,41 @@ async function outcome(action: () => Promise<unknown>): Promise<string> {
   }
 }
 
-async function states(volume: string): Promise<string[]> {
+async function describeGenerations(volume: string): Promise<string[]> {
   const found = await listGenerations(volume);
   return found.map(
     ({ number, content }) => `${number} ${content.kind} ${content.kind === "complete" && content.verified}`,
   );
 }
 
-/** A volume of 3 MB that cannot take what is saved, then has no room for a manifest. */
+/** Uses a 3 MB volume that is first too small for the saved data and then has no free space for a manifest. */
 async function fullVolume(volume: string) {
-  await saveOf(volume, 1_000_000);
-  const tooLarge = await outcome(() => saveOf(volume, 20_000_000));
-  const afterwards = await states(volume);
+  await saveSampleArchive(volume, 1_000_000);
+  const tooLarge = await describeOutcome(() => saveSampleArchive(volume, 20_000_000));
+  const afterwards = await describeGenerations(volume);
   const files = readdirSync(join(volume, readdirSync(volume).find((name) => name.startsWith("generation-2")) ?? ""));
   const generation = await createGeneration(volume);
   const rest = join(volume, "rest");
-  await outcome(async () => fill(rest));
+  await describeOutcome(async () => fillFileSystem(rest));
   const manifest = manifestOf({ generation: { number: generation.number, nonce: generation.nonce } });
-  const noManifest = await outcome(() => completeGeneration(generation, manifest));
-  const afterManifest = await states(volume);
+  const noManifest = await describeOutcome(() => completeGeneration(generation, manifest));
+  const afterManifest = await describeGenerations(volume);
   rmSync(rest);
   const removed = (await removeInterrupted(volume)).map(({ number }) => number);
-  const again = await outcome(() => saveOf(volume, 1_000_000));
-  return { tooLarge, afterwards, files, noManifest, afterManifest, removed, again, end: await states(volume) };
+  const again = await describeOutcome(() => saveSampleArchive(volume, 1_000_000));
+  return {
+    tooLarge,
+    afterwards,
+    files,
+    noManifest,
+    afterManifest,
+    removed,
+    again,
+    end: await describeGenerations(volume),
+  };
 }
 
-function fill(file: string): void {
+function fillFileSystem(file: string): void {
   const handle = openSync(file, "w");
   try {
     for (let bytes = 65_536; bytes >= 1; bytes = Math.floor(bytes / 2)) {
@@ -108,17 +120,17 @@ function fill(file: string): void {
 }
 
 async function readOnlyVolume(volume: string) {
-  await saveOf(volume, 1_000_000);
+  await saveSampleArchive(volume, 1_000_000);
   execFileSync("mount", ["-o", "remount,ro", volume]);
-  const save = await outcome(() => saveOf(volume, 1_000));
+  const save = await describeOutcome(() => saveSampleArchive(volume, 1_000));
   const said: string[] = [];
   const output = { print: (text: string) => said.push(text), complain: (text: string) => said.push(text) };
   const verify = await runCommand(["verify", volume], output);
-  return { save, verify, said, states: await states(volume) };
+  return { save, verify, said, states: await describeGenerations(volume) };
 }
 
-/** What Jobs would find that begin on it now. */
-async function workOn(volume: string) {
+/** Returns the outcome of starting a restore Job and a save Job on the volume in its current state. */
+async function attemptRestoreAndSave(volume: string) {
   const [newest] = await listGenerations(volume);
   if (newest?.content.kind !== "complete") throw new Error("nothing was saved");
   const { number, nonce, content } = newest;
@@ -127,40 +139,40 @@ async function workOn(volume: string) {
 }
 
 async function workReadOnly(volume: string) {
-  await saveOf(volume, 1_000_000);
+  await saveSampleArchive(volume, 1_000_000);
   execFileSync("mount", ["-o", "remount,ro", volume]);
-  return workOn(volume);
+  return attemptRestoreAndSave(volume);
 }
 
 async function workFull(volume: string) {
-  await saveOf(volume, 1_000_000);
-  fill(join(volume, "rest"));
-  return workOn(volume);
+  await saveSampleArchive(volume, 1_000_000);
+  fillFileSystem(join(volume, "rest"));
+  return attemptRestoreAndSave(volume);
 }
 
-async function workWithoutFiles(volume: string) {
-  await saveOf(volume, 1_000_000);
+async function workWithoutInodes(volume: string) {
+  await saveSampleArchive(volume, 1_000_000);
   const makeFiles = async () => {
     for (let count = 0; ; count += 1) closeSync(openSync(join(volume, `file-${count}`), "w"));
   };
-  await outcome(makeFiles);
-  return workOn(volume);
+  await describeOutcome(makeFiles);
+  return attemptRestoreAndSave(volume);
 }
 
-/** Two archives, and room for the next one only beside one of them. */
+/** Uses a volume with two archives. A third one fits only if one of the two is removed. */
 async function workKeepFewer(volume: string) {
-  await saveOf(volume, 8_000_000);
-  await saveOf(volume, 8_000_000);
-  const left = async () => (await listGenerations(volume)).map(({ number }) => number);
+  await saveSampleArchive(volume, 8_000_000);
+  await saveSampleArchive(volume, 8_000_000);
+  const remainingGenerations = async () => (await listGenerations(volume)).map(({ number }) => number);
   const noted = (await listGenerations(volume))[1]?.nonce ?? "";
-  const two = { ...(await attemptSave(volume, { keep: 2 })), left: await left() };
-  const withNoted = { ...(await attemptSave(volume, { keep: 1, noted })), left: await left() };
-  const one = { ...(await attemptSave(volume, { keep: 1 })), left: await left() };
+  const two = { ...(await attemptSave(volume, { keep: 2 })), left: await remainingGenerations() };
+  const withNoted = { ...(await attemptSave(volume, { keep: 1, noted })), left: await remainingGenerations() };
+  const one = { ...(await attemptSave(volume, { keep: 1 })), left: await remainingGenerations() };
   return { two, noted: withNoted, one };
 }
 
 async function memory(volume: string, bytes: number, valueBytes: number) {
-  await saveOf(volume, bytes, valueBytes);
+  await saveSampleArchive(volume, bytes, valueBytes);
   const [found] = await listGenerations(volume);
   const map = found?.content.kind === "complete" ? found.content.manifest.maps[0] : undefined;
   const file = map?.files[0];
@@ -178,7 +190,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
   readOnly: () => readOnlyVolume(volume),
   workReadOnly: () => workReadOnly(volume),
   workFull: () => workFull(volume),
-  workWithoutFiles: () => workWithoutFiles(volume),
+  workWithoutFiles: () => workWithoutInodes(volume),
   workKeepFewer: () => workKeepFewer(volume),
   memory: () => memory(volume, Number(bytes), Number(valueBytes)),
 };

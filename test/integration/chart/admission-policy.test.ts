@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { finalizer } from "../../../src/api/names.ts";
+import { finalizer } from "../../../src/api/jetcluster/names.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { CommandFailed, until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
@@ -19,8 +19,11 @@ async function create(name: string, finalizers: readonly string[]): Promise<void
   await server.kubectl(["create", "-f", "-"], JSON.stringify(cluster));
 }
 
-/** @returns what the API server says against it, or undefined. */
-async function refusalOf(name: string, cascade: "foreground" | "background"): Promise<string | undefined> {
+/**
+ * Deletes a JetCluster as a dry run.
+ * @returns the API server's rejection message, or undefined if the deletion is allowed.
+ */
+async function tryDelete(name: string, cascade: "foreground" | "background"): Promise<string | undefined> {
   try {
     await server.kubectl(["delete", "jetcluster", name, "--dry-run=server", "--wait=false", `--cascade=${cascade}`]);
     return undefined;
@@ -29,14 +32,14 @@ async function refusalOf(name: string, cascade: "foreground" | "background"): Pr
   }
 }
 
-test("a JetCluster that is to be saved first cannot be deleted in the foreground, which would end all members at once", async () => {
+test("rejects foreground deletion of a JetCluster that must be saved first, because it would stop all members at once", async () => {
   await create("lossless", [finalizer]);
   await create("other", []);
-  // The API server takes up a new policy after a moment.
-  const says = await until("the policy to count", () => refusalOf("lossless", "foreground"), {
+  // The API server takes a moment to enforce a new policy.
+  const rejection = await until("the policy to count", () => tryDelete("lossless", "foreground"), {
     timeoutMillis: 120_000,
   });
-  expect(says).toContain("--cascade=background");
-  expect(await refusalOf("lossless", "background")).toBeUndefined();
-  expect(await refusalOf("other", "foreground")).toBeUndefined();
+  expect(rejection).toContain("--cascade=background");
+  expect(await tryDelete("lossless", "background")).toBeUndefined();
+  expect(await tryDelete("other", "foreground")).toBeUndefined();
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { createClusterMetrics } from "../../../src/observability/cluster-metrics.ts";
+import { createClusterMetrics } from "../../../src/jetcluster/metrics/cluster-metrics.ts";
 import { createMetrics } from "../../../src/observability/metrics.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { type PrometheusPrograms, prometheusPrograms } from "../../cluster/prometheus-package.ts";
@@ -30,13 +30,16 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test("the alerts are rules that Prometheus accepts", async () => {
-  const said = await run([programs.promtool, "check", "rules", "--lint=all", "--lint-fatal", rulesFile]);
-  expect(said).toContain(`SUCCESS: ${rules.groups.flatMap((group) => group.rules).length} rules found`);
+test("Prometheus accepts the alerting rules", async () => {
+  const output = await run([programs.promtool, "check", "rules", "--lint=all", "--lint-fatal", rulesFile]);
+  expect(output).toContain(`SUCCESS: ${rules.groups.flatMap((group) => group.rules).length} rules found`);
 });
 
 const orders = 'namespace="shop",name="orders"';
-/** The Lease is called as the release is: `jets` by these values. */
+/**
+ * The metrics of a healthy cluster and operator. The Lease is named after the release, which is `jets` with these chart
+ * values.
+ */
 const healthy = {
   'leader_election_master_status{name="jets",namespace="default"}': 1,
   [`jetcluster_members_wanted{${orders}}`]: 3,
@@ -48,21 +51,21 @@ const healthy = {
   'controller_runtime_reconcile_errors_total{controller="jetcluster"}': 0,
 };
 
-const short = (margin: number) => ({ [`jetcluster_quorum_margin{${orders}}`]: margin });
-const since = (operation: string, seconds: number) => ({
+const quorumMargin = (margin: number) => ({ [`jetcluster_quorum_margin{${orders}}`]: margin });
+const operationAge = (operation: string, seconds: number) => ({
   [`jetcluster_operation_age_seconds{${orders},operation="${operation}"}`]: seconds,
   [`jetcluster_operation_step_age_seconds{${orders},operation="${operation}"}`]: seconds,
 });
 const notReady = { [`jetcluster_condition{${orders},condition="Ready",status="True"}`]: 0 };
 
 /**
- * Fails unless exactly these alerts fire after 70 minutes of these values; `x` in front of a number means that it grows
- * by this much a minute.
+ * Asserts that exactly the given alerts fire after the metrics have had these values for 70 minutes. A value such as
+ * `x2` means that the metric grows by 2 every minute.
  */
 async function expectFiring(alerts: readonly string[], changes: Readonly<Record<string, Value>>): Promise<void> {
   const input_series = Object.entries({ ...healthy, ...changes })
     .filter(([, value]) => value !== undefined)
-    .map(([series, value]) => ({ series, values: `${growth(value)}x70` }));
+    .map(([series, value]) => ({ series, values: `${seriesNotation(value)}x70` }));
   const exp_samples = alerts.map((alertname) => ({ labels: `{alertname="${alertname}"}`, value: 1 }));
   const expr = 'count by (alertname) (ALERTS{alertstate="firing"})';
   const promql_expr_test = [{ expr, eval_time: "70m", exp_samples }];
@@ -74,7 +77,7 @@ async function expectFiring(alerts: readonly string[], changes: Readonly<Record<
 
 type Value = number | string | undefined;
 
-const growth = (value: Value) => (typeof value === "string" ? `0+${value.slice(1)}` : `${value}+0`);
+const seriesNotation = (value: Value) => (typeof value === "string" ? `0+${value.slice(1)}` : `${value}+0`);
 
 test.each<[string, Record<string, Value>, string[]]>([
   ["a healthy cluster and its operator raise none", {}, []],
@@ -119,12 +122,12 @@ test.each<[string, Record<string, Value>, string[]]>([
   ["a lost quorum", { [`jetcluster_quorum_margin{${orders}}`]: -1 }, ["JetClusterQuorumLost"]],
   [
     "an operator that reaches no member knows of no quorum that is lost",
-    { ...short(-2), [`jetcluster_views{${orders}}`]: 0, [`jetcluster_members_ready{${orders}}`]: 3 },
+    { ...quorumMargin(-2), [`jetcluster_views{${orders}}`]: 0, [`jetcluster_members_ready{${orders}}`]: 3 },
     [],
   ],
   [
     "members that are all gone have lost it",
-    { ...short(-2), [`jetcluster_views{${orders}}`]: 0, [`jetcluster_members_ready{${orders}}`]: 0 },
+    { ...quorumMargin(-2), [`jetcluster_views{${orders}}`]: 0, [`jetcluster_members_ready{${orders}}`]: 0 },
     ["JetClusterQuorumLost"],
   ],
   ["no margin", { [`jetcluster_quorum_margin{${orders}}`]: 0 }, ["JetClusterNoMargin"]],
@@ -139,11 +142,19 @@ test.each<[string, Record<string, Value>, string[]]>([
     [],
   ],
   ...["Form", "Start"].flatMap((operation): [string, Record<string, Value>, string[]][] => [
-    [`members that are not there yet raise none (${operation})`, { ...short(-2), ...since(operation, 900) }, []],
-    [`no margin yet raises none (${operation})`, { ...short(0), ...since(operation, 900) }, []],
+    [
+      `members that are not there yet raise none (${operation})`,
+      { ...quorumMargin(-2), ...operationAge(operation, 900) },
+      [],
+    ],
+    [`no margin yet raises none (${operation})`, { ...quorumMargin(0), ...operationAge(operation, 900) }, []],
   ]),
-  ["members that just come or go raise none", { ...short(-1), ...since("Grow", 300) }, []],
-  ["a quorum that a growth does not bring back", { ...short(-1), ...since("Grow", 900) }, ["JetClusterQuorumLost"]],
+  ["members that just come or go raise none", { ...quorumMargin(-1), ...operationAge("Grow", 300) }, []],
+  [
+    "a quorum that a growth does not bring back",
+    { ...quorumMargin(-1), ...operationAge("Grow", 900) },
+    ["JetClusterQuorumLost"],
+  ],
   [
     "jobs that do not run",
     { [`jetcluster_condition{${orders},condition="JobsHealthy",status="False"}`]: 1 },
@@ -175,12 +186,12 @@ test.each<[string, Record<string, Value>, string[]]>([
   await expectFiring(alerts, changes);
 });
 
-test("the cases above can fail", async () => {
+test("expectFiring fails on an unexpected or missing alert", async () => {
   await expect(expectFiring([], notReady)).rejects.toThrow("JetClusterNotReady");
   await expect(expectFiring(["JetClusterSplit"], {})).rejects.toThrow("JetClusterSplit");
 });
 
-test("every metric in an alert is one that the operator exports", async () => {
+test("every metric in an alert is exported by the operator", async () => {
   const source = rules.groups.flatMap((group) => group.rules.map(({ expr }) => expr)).join("\n");
   const used = new Set(source.match(/\b(jetcluster|leader_election|controller_runtime|workqueue)_\w+/g));
   const exported = await exportedNames();

@@ -8,15 +8,15 @@ import { chart, helm } from "../../cluster/helm.ts";
 import { CommandFailed } from "../../cluster/run.ts";
 import { objectsIn, ofKind } from "../../unit/chart/manifests.ts";
 
-const top = join(import.meta.dirname, "../../..");
-const repository = "--set=image.repository=registry.example.com/jet-operator";
+const repositoryRoot = join(import.meta.dirname, "../../..");
+const repositoryFlag = "--set=image.repository=registry.example.com/jet-operator";
 
 const template = (...args: string[]) => helm(["template", "blue", chart, "--kube-version=1.30.0", ...args]);
 
 const deploymentWith = async (...args: string[]) =>
-  ofKind(objectsIn(await template(repository, ...args)), "Deployment")[0] as unknown as V1Deployment;
+  ofKind(objectsIn(await template(repositoryFlag, ...args)), "Deployment")[0] as unknown as V1Deployment;
 
-async function refusalOf(...args: string[]): Promise<string> {
+async function renderErrorOutput(...args: string[]): Promise<string> {
   try {
     await template(...args);
   } catch (error) {
@@ -27,7 +27,7 @@ async function refusalOf(...args: string[]): Promise<string> {
 }
 
 describe("the chart", () => {
-  test.each(readdirSync(join(chart, "ci")))("has nothing that helm lint finds, with %s", async (values) => {
+  test.each(readdirSync(join(chart, "ci")))("passes helm lint with %s", async (values) => {
     const output = await helm(["lint", chart, "--strict", `--values=${join(chart, "ci", values)}`]);
     expect(output).toContain("0 chart(s) failed");
   });
@@ -42,7 +42,7 @@ describe("the chart", () => {
   test.each([
     [true, 1],
     [false, 0],
-  ])("is part of another chart by its condition: enabled=%s", async (enabled, operators) => {
+  ])("follows its condition as a subchart: enabled=%s", async (enabled, operators) => {
     const parent = mkdtempSync(join(tmpdir(), "jet-umbrella-"));
     onTestFinished(() => rmSync(parent, { recursive: true }));
     const dependency = { name: "jet-operator", version: ">=0-0", condition: "jet-operator.enabled" };
@@ -57,17 +57,17 @@ describe("the chart", () => {
     expect(ofKind(objectsIn(rendered), "Deployment")).toHaveLength(operators);
   });
 
-  test("needs Kubernetes 1.30", async () => {
-    await expect(helm(["template", "blue", chart, repository, "--kube-version=1.29.9"])).rejects.toThrow(
+  test("requires Kubernetes 1.30", async () => {
+    await expect(helm(["template", "blue", chart, repositoryFlag, "--kube-version=1.29.9"])).rejects.toThrow(
       "chart requires kubeVersion: >=1.30.0-0",
     );
   });
 
   test.each(manifestOutputs.map((output) => [output.file, output] as const))("renders %s", async (file, output) => {
-    expect(readFileSync(join(top, file), "utf8")).toBe(await output.content());
+    expect(readFileSync(join(repositoryRoot, file), "utf8")).toBe(await output.content());
   });
 
-  test("leaves pods alone that other releases of it run", async () => {
+  test("does not select the pods of other releases", async () => {
     const deployment = await deploymentWith();
     expect(deployment.metadata?.name).toBe("blue-jet-operator");
     expect(deployment.spec?.selector.matchLabels).toEqual({
@@ -76,14 +76,14 @@ describe("the chart", () => {
     });
   });
 
-  test("has names that Kubernetes takes also for the longest release name", async () => {
+  test("generates valid names even for the longest release name", async () => {
     const longest = "r".repeat(53);
-    const rendered = objectsIn(await helm(["template", longest, chart, repository, "--kube-version=1.30.0"]));
+    const rendered = objectsIn(await helm(["template", longest, chart, repositoryFlag, "--kube-version=1.30.0"]));
     const services = rendered.filter(({ kind }) => kind === "Service").map(({ metadata }) => metadata?.name ?? "");
     expect(services).toEqual([expect.stringMatching(/^r{53}.{0,2}-metrics$/)]);
   });
 
-  test("gives no label of the user precedence over those that selectors use", async () => {
+  test("does not let user labels override the selector labels", async () => {
     const deployment = await deploymentWith('--set-json=podLabels={"app.kubernetes.io/name":"x","team":"a"}');
     expect(deployment.spec?.template.metadata?.labels).toMatchObject({
       "app.kubernetes.io/name": "jet-operator",
@@ -96,7 +96,7 @@ describe("the chart", () => {
     ["1Gi", 614],
     ["500M", 286],
     ["1073741824", 614],
-  ])("gives the heap three fifths of a memory limit of %s", async (limit, heapMiB) => {
+  ])("sets the heap to 60 percent of a memory limit of %s", async (limit, heapMiB) => {
     const deployment = await deploymentWith(`--set-string=resources.limits.memory=${limit}`);
     expect(deployment.spec?.template.spec?.containers[0]?.env).toContainEqual({
       name: "NODE_OPTIONS",
@@ -104,32 +104,32 @@ describe("the chart", () => {
     });
   });
 
-  test("bounds the heap also by a limit that is a number", async () => {
+  test("also limits the heap when the memory limit is a number", async () => {
     const deployment = await deploymentWith("--set-json=resources.limits.memory=1073741824");
     const heap = { name: "NODE_OPTIONS", value: "--max-old-space-size=614" };
     expect(deployment.spec?.template.spec?.containers[0]?.env).toContainEqual(heap);
   });
 
-  test("admits nobody to the metrics when no client is declared", async () => {
-    const objects = objectsIn(await template(repository, "--set-json=metrics.clients=[]"));
+  test("denies all access to the metrics when no client is declared", async () => {
+    const objects = objectsIn(await template(repositoryFlag, "--set-json=metrics.clients=[]"));
     expect(ofKind(objects, "NetworkPolicy")[0]).toMatchObject({ spec: { policyTypes: ["Ingress"], ingress: [] } });
   });
 
-  test("takes a list whose entries are all commented out for an empty one", async () => {
-    const [deployment] = ofKind(objectsIn(await template(repository, "--set=metrics.clients=null")), "Deployment");
+  test("treats a list whose entries are all commented out as empty", async () => {
+    const [deployment] = ofKind(objectsIn(await template(repositoryFlag, "--set=metrics.clients=null")), "Deployment");
     expect(JSON.stringify(deployment)).toContain("--metrics-clients=[]");
   });
 
-  test("keeps namespaces and releases that are numbers what Kubernetes takes: text", async () => {
+  test("renders numeric namespace and release names as strings", async () => {
     const values = ["--namespace=2024", "--set-string=scope.namespaces={1234}", "--set=podMonitor.enabled=true"];
-    const objects = objectsIn(await template(repository, ...values));
+    const objects = objectsIn(await template(repositoryFlag, ...values));
     const namespaces = objects.map(({ metadata }) => metadata.namespace).filter((namespace) => namespace !== undefined);
     expect(new Set(namespaces)).toEqual(new Set(["2024", "1234"]));
     expect(JSON.stringify(objects)).not.toMatch(/[[:,](2024|1234)[\],}]/);
   });
 });
 
-describe("values that the chart does not know are refused by name", () => {
+describe("the chart rejects invalid values and names them", () => {
   test.each([
     ["--set=replica=2", "at '': additional properties 'replica' not allowed"],
     ["--set=image.repo=x", "at '/image': additional properties 'repo' not allowed"],
@@ -151,16 +151,16 @@ describe("values that the chart does not know are refused by name", () => {
     ["--set=podMonitor.enable=true", "at '/podMonitor': additional properties 'enable' not allowed"],
     ["--set=networkPolicy.egress.apiServerCIDRs={all}", "at '/networkPolicy/egress/apiServerCIDRs/0'"],
   ])("%s", async (value, message) => {
-    expect(await refusalOf(repository, value)).toContain(message);
+    expect(await renderErrorOutput(repositoryFlag, value)).toContain(message);
   });
 
-  test("and a scope whose namespaces are all commented out, which would be the whole cluster", async () => {
-    expect(await refusalOf(repository, "--set=scope.namespaces=null")).toContain(
+  test("a scope whose namespaces are all commented out, which would mean the whole cluster", async () => {
+    expect(await renderErrorOutput(repositoryFlag, "--set=scope.namespaces=null")).toContain(
       "scope.namespaces is empty: set it to",
     );
   });
 
-  test("and an image that is not named", async () => {
-    expect(await refusalOf()).toContain("image.repository is empty: set it to the repository that you pushed");
+  test("a missing image repository", async () => {
+    expect(await renderErrorOutput()).toContain("image.repository is empty: set it to the repository that you pushed");
   });
 });

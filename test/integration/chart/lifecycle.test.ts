@@ -4,12 +4,12 @@ import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;
 
-const run = (command: string, ...args: string[]) =>
+const helmOnRelease = (command: string, ...args: string[]) =>
   helm([command, "jets", ...args, "--namespace=jet-operator"], server.kubeconfig);
 
 const image = "--set=image.repository=registry.example.com/jet-operator";
 
-const names = async (...kinds: string[]) =>
+const listReleaseObjects = async (...kinds: string[]) =>
   (
     await server.kubectl([
       "get",
@@ -30,8 +30,8 @@ beforeAll(async () => {
 
 afterAll(() => server?.stop());
 
-test("installing, upgrading and uninstalling leave JetClusters as they are", async () => {
-  await run("install", chart, image, "--create-namespace");
+test("installing, upgrading and uninstalling leave JetClusters unchanged", async () => {
+  await helmOnRelease("install", chart, image, "--create-namespace");
   const cluster = {
     apiVersion: "jet-operator.io/v1beta1",
     kind: "JetCluster",
@@ -39,7 +39,7 @@ test("installing, upgrading and uninstalling leave JetClusters as they are", asy
     spec: { replicas: 3 },
   };
   await server.kubectl(["create", "--namespace=shop", "-f", "-"], JSON.stringify(cluster));
-  const version = () =>
+  const readUidAndGeneration = () =>
     server.kubectl([
       "get",
       "jetcluster",
@@ -48,24 +48,24 @@ test("installing, upgrading and uninstalling leave JetClusters as they are", asy
       "-o",
       "jsonpath={.metadata.uid} {.metadata.generation}",
     ]);
-  const before = await version();
+  const before = await readUidAndGeneration();
 
-  await run("upgrade", chart, image, "--set=image.tag=9.9.9,workers=8,scope.namespaces={shop}");
-  expect(await names("deployments")).toEqual(["deployment.apps/jets-jet-operator"]);
-  expect(await names("clusterroles", "roles")).toEqual([
+  await helmOnRelease("upgrade", chart, image, "--set=image.tag=9.9.9,workers=8,scope.namespaces={shop}");
+  expect(await listReleaseObjects("deployments")).toEqual(["deployment.apps/jets-jet-operator"]);
+  expect(await listReleaseObjects("clusterroles", "roles")).toEqual([
     "clusterrole.rbac.authorization.k8s.io/jets-jet-operator.jet-operator-edit",
     "clusterrole.rbac.authorization.k8s.io/jets-jet-operator.jet-operator-view",
     "role.rbac.authorization.k8s.io/jets-jet-operator-leader-election",
     "role.rbac.authorization.k8s.io/jets-jet-operator",
   ]);
-  expect(await version()).toBe(before);
+  expect(await readUidAndGeneration()).toBe(before);
 
-  await run("uninstall");
-  expect(await names("deployments", "services", "serviceaccounts", "clusterroles", "roles", "networkpolicies")).toEqual(
-    [],
-  );
-  expect(await version()).toBe(before);
+  await helmOnRelease("uninstall");
+  expect(
+    await listReleaseObjects("deployments", "services", "serviceaccounts", "clusterroles", "roles", "networkpolicies"),
+  ).toEqual([]);
+  expect(await readUidAndGeneration()).toBe(before);
 
-  await run("install", chart, image);
-  expect(await version()).toBe(before);
+  await helmOnRelease("install", chart, image);
+  expect(await readUidAndGeneration()).toBe(before);
 });

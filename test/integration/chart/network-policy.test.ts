@@ -3,7 +3,7 @@ import { chart, helm } from "../../cluster/helm.ts";
 import { objectsIn } from "../../unit/chart/manifests.ts";
 import { installation, reaching } from "../../unit/network-policy/installation.ts";
 
-async function installed(...values: string[]) {
+async function renderInstallation(...values: string[]) {
   const image = "--set=image.repository=registry.example.com/jet-operator";
   const namespace = "--namespace=jet-operator";
   const yaml = await helm(["template", "blue", chart, "--kube-version=1.30.0", namespace, image, ...values]);
@@ -11,20 +11,20 @@ async function installed(...values: string[]) {
 }
 
 test("an operator with restricted egress reaches members, DNS and the API server, and nothing else", async () => {
-  const place = await installed(
+  const topology = await renderInstallation(
     "--set=networkPolicy.egress.enabled=true",
     "--set=networkPolicy.egress.apiServerCIDRs={10.0.0.1/32}",
   );
-  const reached = ([to, port]: readonly [string, number]) => reaching(place, to, port).includes("operator");
-  const wanted = [
+  const reached = ([to, port]: readonly [string, number]) => reaching(topology, to, port).includes("operator");
+  const allowedTargets = [
     ["member", 5701],
     ["archive pod", 8081],
     ["DNS", 53],
     ["API server", 6443],
     ["API server", 443],
   ] as const;
-  expect(wanted.filter((target) => !reached(target))).toEqual([]);
-  const others = [
+  expect(allowedTargets.filter((target) => !reached(target))).toEqual([]);
+  const deniedTargets = [
     ["member", 22],
     ["archive pod", 22],
     ["outside", 6443],
@@ -32,19 +32,19 @@ test("an operator with restricted egress reaches members, DNS and the API server
     ["API server", 22],
     ["prometheus", 9090],
   ] as const;
-  expect(others.filter(reached)).toEqual([]);
+  expect(deniedTargets.filter(reached)).toEqual([]);
 });
 
-test("metrics clients of the chart reach operator and members alike", async () => {
+test("the chart's metrics clients reach both the operator and the members", async () => {
   const clients = JSON.stringify([{ podSelector: { matchLabels: { role: "client" } }, namespaceSelector: {} }]);
-  const place = await installed(`--set-json=metrics.clients=${clients}`);
+  const topology = await renderInstallation(`--set-json=metrics.clients=${clients}`);
   const expected = ["client", "client elsewhere"];
-  expect(reaching(place, "operator", 8080)).toEqual(expected);
-  expect(reaching(place, "member", 8080)).toEqual(expected);
+  expect(reaching(topology, "operator", 8080)).toEqual(expected);
+  expect(reaching(topology, "member", 8080)).toEqual(expected);
 });
 
-test("without metrics clients nobody reads metrics", async () => {
-  const place = await installed("--set-json=metrics.clients=[]");
-  expect(reaching(place, "operator", 8080)).toEqual([]);
-  expect(reaching(place, "member", 8080)).toEqual([]);
+test("nothing can read the metrics when there are no metrics clients", async () => {
+  const topology = await renderInstallation("--set-json=metrics.clients=[]");
+  expect(reaching(topology, "operator", 8080)).toEqual([]);
+  expect(reaching(topology, "member", 8080)).toEqual([]);
 });

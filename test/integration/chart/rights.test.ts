@@ -4,22 +4,22 @@ import { chart, helm } from "../../cluster/helm.ts";
 import { connect, type KubeApi } from "../../cluster/kube-watch.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
-type Right = readonly [verb: string, resource: string, namespace: string, name?: string];
+type Permission = readonly [verb: string, resource: string, namespace: string, name?: string];
 
 const user = "system:serviceaccount:jet-operator";
 let server: TestApiServer;
 let api: KubeApi;
 
-/** By the real Helm; nothing runs here, so no pod comes of it. */
+/** Installs the chart with the real Helm. No workload controllers run here, so no pod is created. */
 async function install(release: string, values: string, ...more: string[]): Promise<void> {
   const args = ["--namespace=jet-operator", `--values=${join(chart, "ci", `${values}-values.yaml`)}`];
-  // There are no custom resources of prometheus-operator here.
+  // The prometheus-operator CRDs are not installed here.
   const without = "--set=podMonitor.enabled=false,prometheusRule.enabled=false";
   await helm(["install", release, chart, ...args, without, ...more], server.kubeconfig);
 }
 
-/** The API server's own decision. */
-async function mayI(account: string, [verb, resource, namespace, name = ""]: Right): Promise<boolean> {
+/** Queries the API server with a SubjectAccessReview for whether the ServiceAccount has the permission. */
+async function isAllowed(account: string, [verb, resource, namespace, name = ""]: Permission): Promise<boolean> {
   const [plural = "", subresource = ""] = resource.split("/");
   const [kind = "", ...group] = plural.split(".");
   const review = {
@@ -31,61 +31,61 @@ async function mayI(account: string, [verb, resource, namespace, name = ""]: Rig
       resourceAttributes: { verb, group: group.join("."), resource: kind, subresource, namespace, name },
     },
   };
-  const answer = await api.request("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review);
-  return (answer as { status: { allowed: boolean } }).status.allowed;
+  const response = await api.request("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review);
+  return (response as { status: { allowed: boolean } }).status.allowed;
 }
 
-const rights = (resource: string, namespace: string, ...verbs: string[]): Right[] =>
+const permissionsOn = (resource: string, namespace: string, ...verbs: string[]): Permission[] =>
   verbs.map((verb) => [verb, resource, namespace]);
 
-/** What the operator does in a namespace that it looks after. */
-const needed = (namespace: string): Right[] => [
-  ...rights("jetclusters.jet-operator.io", namespace, "list", "watch", "patch"),
-  ...rights("jetclusters.jet-operator.io/status", namespace, "patch"),
-  ...rights("jetclusters.jet-operator.io/finalizers", namespace, "update"),
-  ...rights("statefulsets.apps", namespace, "get", "list", "watch", "create", "patch"),
+/** The permissions that the operator needs in a namespace that it manages. */
+const requiredPermissions = (namespace: string): Permission[] => [
+  ...permissionsOn("jetclusters.jet-operator.io", namespace, "list", "watch", "patch"),
+  ...permissionsOn("jetclusters.jet-operator.io/status", namespace, "patch"),
+  ...permissionsOn("jetclusters.jet-operator.io/finalizers", namespace, "update"),
+  ...permissionsOn("statefulsets.apps", namespace, "get", "list", "watch", "create", "patch"),
   ...[
     "services",
     "configmaps",
     "serviceaccounts",
     "poddisruptionbudgets.policy",
     "networkpolicies.networking.k8s.io",
-  ].flatMap((resource) => rights(resource, namespace, "get", "list", "watch", "create", "patch")),
-  ...rights("networkpolicies.networking.k8s.io", namespace, "delete"),
-  ...rights("pods", namespace, "list", "watch", "delete"),
-  ...rights("persistentvolumeclaims", namespace, "list", "watch", "create", "patch"),
-  ...rights("jobs.batch", namespace, "get", "list", "watch", "create", "delete"),
-  ...rights("cronjobs.batch", namespace, "get", "list", "watch", "create", "patch", "delete"),
-  ...rights("events", namespace, "list", "create", "patch"),
+  ].flatMap((resource) => permissionsOn(resource, namespace, "get", "list", "watch", "create", "patch")),
+  ...permissionsOn("networkpolicies.networking.k8s.io", namespace, "delete"),
+  ...permissionsOn("pods", namespace, "list", "watch", "delete"),
+  ...permissionsOn("persistentvolumeclaims", namespace, "list", "watch", "create", "patch"),
+  ...permissionsOn("jobs.batch", namespace, "get", "list", "watch", "create", "delete"),
+  ...permissionsOn("cronjobs.batch", namespace, "get", "list", "watch", "create", "patch", "delete"),
+  ...permissionsOn("events", namespace, "list", "create", "patch"),
   ["get", "namespaces", namespace, namespace],
 ];
 
-/** What would do harm in wrong hands, anywhere. */
-const forbidden = (namespace: string): Right[] => [
-  ...rights("secrets", namespace, "get", "list", "watch", "create", "patch", "update", "delete"),
-  ...rights("pods/exec", namespace, "create", "get"),
-  ...rights("pods/portforward", namespace, "create"),
-  ...rights("pods/ephemeralcontainers", namespace, "patch", "update"),
-  ...rights("pods/eviction", namespace, "create"),
-  ...rights("pods", namespace, "create", "patch", "update", "deletecollection"),
-  ...rights("statefulsets.apps", namespace, "delete", "deletecollection", "update"),
-  ...rights("persistentvolumeclaims", namespace, "deletecollection", "update"),
-  ...rights("jetclusters.jet-operator.io", namespace, "create", "delete", "deletecollection", "update"),
-  ...rights("jetclusters.jet-operator.io/scale", namespace, "patch", "update"),
-  ...rights("serviceaccounts/token", namespace, "create"),
-  ...rights("serviceaccounts", namespace, "impersonate", "delete"),
-  ...rights("roles.rbac.authorization.k8s.io", namespace, "create", "patch", "bind", "escalate"),
-  ...rights("deployments.apps", namespace, "create", "patch", "get"),
-  ...rights("jobs.batch", namespace, "patch", "update", "deletecollection"),
-  ...rights("cronjobs.batch", namespace, "update", "deletecollection"),
-  ...rights("events", namespace, "get", "watch", "update", "delete"),
-  ...rights("configmaps", namespace, "delete", "deletecollection"),
-  ...rights("services", namespace, "delete", "deletecollection"),
-  ...rights("customresourcedefinitions.apiextensions.k8s.io", "", "get", "create", "patch", "delete"),
-  ...rights("clusterroles.rbac.authorization.k8s.io", "", "create", "bind", "escalate"),
-  ...rights("nodes", "", "get", "list", "patch"),
-  ...rights("persistentvolumes", "", "get", "delete"),
-  ...rights("namespaces", "", "list", "watch", "patch", "delete"),
+/** Permissions that would be dangerous in the wrong hands, in any namespace. */
+const dangerousPermissions = (namespace: string): Permission[] => [
+  ...permissionsOn("secrets", namespace, "get", "list", "watch", "create", "patch", "update", "delete"),
+  ...permissionsOn("pods/exec", namespace, "create", "get"),
+  ...permissionsOn("pods/portforward", namespace, "create"),
+  ...permissionsOn("pods/ephemeralcontainers", namespace, "patch", "update"),
+  ...permissionsOn("pods/eviction", namespace, "create"),
+  ...permissionsOn("pods", namespace, "create", "patch", "update", "deletecollection"),
+  ...permissionsOn("statefulsets.apps", namespace, "delete", "deletecollection", "update"),
+  ...permissionsOn("persistentvolumeclaims", namespace, "deletecollection", "update"),
+  ...permissionsOn("jetclusters.jet-operator.io", namespace, "create", "delete", "deletecollection", "update"),
+  ...permissionsOn("jetclusters.jet-operator.io/scale", namespace, "patch", "update"),
+  ...permissionsOn("serviceaccounts/token", namespace, "create"),
+  ...permissionsOn("serviceaccounts", namespace, "impersonate", "delete"),
+  ...permissionsOn("roles.rbac.authorization.k8s.io", namespace, "create", "patch", "bind", "escalate"),
+  ...permissionsOn("deployments.apps", namespace, "create", "patch", "get"),
+  ...permissionsOn("jobs.batch", namespace, "patch", "update", "deletecollection"),
+  ...permissionsOn("cronjobs.batch", namespace, "update", "deletecollection"),
+  ...permissionsOn("events", namespace, "get", "watch", "update", "delete"),
+  ...permissionsOn("configmaps", namespace, "delete", "deletecollection"),
+  ...permissionsOn("services", namespace, "delete", "deletecollection"),
+  ...permissionsOn("customresourcedefinitions.apiextensions.k8s.io", "", "get", "create", "patch", "delete"),
+  ...permissionsOn("clusterroles.rbac.authorization.k8s.io", "", "create", "bind", "escalate"),
+  ...permissionsOn("nodes", "", "get", "list", "patch"),
+  ...permissionsOn("persistentvolumes", "", "get", "delete"),
+  ...permissionsOn("namespaces", "", "list", "watch", "patch", "delete"),
 ];
 
 const lease = "leases.coordination.k8s.io";
@@ -102,69 +102,70 @@ beforeAll(async () => {
 
 afterAll(() => server?.stop());
 
-async function unlike(account: string, list: readonly Right[], allowed: boolean): Promise<string[]> {
+async function findMismatches(account: string, list: readonly Permission[], allowed: boolean): Promise<string[]> {
   const wrong: string[] = [];
-  for (const right of list) if ((await mayI(account, right)) !== allowed) wrong.push(right.join(" "));
+  for (const permission of list)
+    if ((await isAllowed(account, permission)) !== allowed) wrong.push(permission.join(" "));
   return wrong;
 }
 
 describe("an operator for all namespaces", () => {
-  test("may do what it needs, in any of them", async () => {
-    expect(await unlike("jet-operator", needed("other"), true)).toEqual([]);
+  test("has the required permissions in any namespace", async () => {
+    expect(await findMismatches("jet-operator", requiredPermissions("other"), true)).toEqual([]);
   });
 
-  test("may not do what would do harm", async () => {
-    expect(await unlike("jet-operator", forbidden("other"), false)).toEqual([]);
+  test("has no dangerous permissions", async () => {
+    expect(await findMismatches("jet-operator", dangerousPermissions("other"), false)).toEqual([]);
   });
 
-  test("may delete claims only where the installation says so", async () => {
-    const deletion = rights("persistentvolumeclaims", "shop", "delete");
-    expect(await unlike("jet-operator", deletion, false)).toEqual([]);
-    expect(await unlike("jets-operator", deletion, true)).toEqual([]);
+  test("may delete PVCs only if the chart values allow it", async () => {
+    const deletion = permissionsOn("persistentvolumeclaims", "shop", "delete");
+    expect(await findMismatches("jet-operator", deletion, false)).toEqual([]);
+    expect(await findMismatches("jets-operator", deletion, true)).toEqual([]);
   });
 
-  test("may hold its own Lease, and touch no other", async () => {
-    const own: Right[] = [
+  test("may hold its own Lease but not modify any other", async () => {
+    const own: Permission[] = [
       ["create", lease, "jet-operator"],
       ["get", lease, "jet-operator", "jet-operator"],
       ["update", lease, "jet-operator", "jet-operator"],
     ];
-    expect(await unlike("jet-operator", own, true)).toEqual([]);
-    const others: Right[] = [
+    expect(await findMismatches("jet-operator", own, true)).toEqual([]);
+    const others: Permission[] = [
       ["update", lease, "jet-operator", "somebody-else"],
       ["delete", lease, "jet-operator", "jet-operator"],
       ["create", lease, "kube-system"],
       ["update", lease, "kube-system", "kube-scheduler"],
     ];
-    expect(await unlike("jet-operator", others, false)).toEqual([]);
+    expect(await findMismatches("jet-operator", others, false)).toEqual([]);
   });
 });
 
 describe("an operator for named namespaces", () => {
-  test.each(["shop", "bank"])("may do what it needs in %s", async (namespace) => {
-    expect(await unlike("jets-operator", needed(namespace), true)).toEqual([]);
+  test.each(["shop", "bank"])("has the required permissions in %s", async (namespace) => {
+    expect(await findMismatches("jets-operator", requiredPermissions(namespace), true)).toEqual([]);
   });
 
-  test("may not do what would do harm, there either", async () => {
-    expect(await unlike("jets-operator", forbidden("shop"), false)).toEqual([]);
+  test("has no dangerous permissions in those namespaces", async () => {
+    expect(await findMismatches("jets-operator", dangerousPermissions("shop"), false)).toEqual([]);
   });
 
-  test("may do nothing elsewhere, not even look", async () => {
-    expect(await unlike("jets-operator", needed("other"), false)).toEqual([]);
-    expect(await unlike("jets-operator", needed(""), false)).toEqual([]);
+  test("has no permissions in other namespaces, not even to read", async () => {
+    expect(await findMismatches("jets-operator", requiredPermissions("other"), false)).toEqual([]);
+    expect(await findMismatches("jets-operator", requiredPermissions(""), false)).toEqual([]);
   });
 });
 
 test.each([
   ["nodes", ["patch pods shop", "get nodes "]],
   ["externalAccess", ["patch pods shop", "delete services shop"]],
-])("rbac.%s adds %j, and nothing else that is denied", async (value, added) => {
+])("rbac.%s adds %j and no other denied permission", async (value, added) => {
   const name = value.toLowerCase();
   await install(name, "cluster-wide", `--set=fullnameOverride=${name},rbac.${value}=true`);
-  expect(await unlike(name, forbidden("shop"), false)).toEqual(added);
+  expect(await findMismatches(name, dangerousPermissions("shop"), false)).toEqual(added);
 });
 
-test("who may view a namespace sees JetClusters, who may edit it changes and scales them, neither writes status", async () => {
+test("the view role reads JetClusters, the edit role changes and scales them, and neither writes the status", async () => {
   for (const role of ["view", "edit"]) {
     await server.kubectl([
       "create",
@@ -176,14 +177,16 @@ test("who may view a namespace sees JetClusters, who may edit it changes and sca
     ]);
   }
   const clusters = "jetclusters.jet-operator.io";
-  const looking = rights(clusters, "shop", "get", "list", "watch");
-  const changing = [
-    ...rights(clusters, "shop", "create", "update", "patch", "delete"),
-    ...rights(`${clusters}/scale`, "shop", "update", "patch"),
+  const readPermissions = permissionsOn(clusters, "shop", "get", "list", "watch");
+  const writePermissions = [
+    ...permissionsOn(clusters, "shop", "create", "update", "patch", "delete"),
+    ...permissionsOn(`${clusters}/scale`, "shop", "update", "patch"),
   ];
-  // The controller that adds our rules to Kubernetes' own roles takes its time.
-  await expect.poll(() => unlike("editer", changing, true), { timeout: 60_000 }).toEqual([]);
-  await expect.poll(() => unlike("viewer", looking, true), { timeout: 60_000 }).toEqual([]);
-  expect(await unlike("viewer", changing, false)).toEqual([]);
-  expect(await unlike("editer", rights(`${clusters}/status`, "shop", "update", "patch"), false)).toEqual([]);
+  // The controller that aggregates the chart's rules into the built-in roles takes some time.
+  await expect.poll(() => findMismatches("editer", writePermissions, true), { timeout: 60_000 }).toEqual([]);
+  await expect.poll(() => findMismatches("viewer", readPermissions, true), { timeout: 60_000 }).toEqual([]);
+  expect(await findMismatches("viewer", writePermissions, false)).toEqual([]);
+  expect(await findMismatches("editer", permissionsOn(`${clusters}/status`, "shop", "update", "patch"), false)).toEqual(
+    [],
+  );
 });

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
-import { annotation } from "../../../src/api/names.ts";
-import { annotate, edit } from "../../../src/cli/edit.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../src/api/jetcluster/names.ts";
+import { annotationPatch, editCluster } from "../../../src/cli/edit-cluster.ts";
 import { openSession, type Session } from "../../../src/cli/session.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
 
 let api: JetClusterServer;
@@ -20,8 +20,8 @@ afterAll(async () => {
 
 const kubectl = (...args: readonly string[]) => api.server.kubectl(args);
 
-/** A session in which this happens right before the first write reaches the API server. */
-function disturbed(disturb: () => Promise<unknown>): Session {
+/** Returns a session that runs `disturb` just before its first write reaches the API server. */
+function sessionWithConcurrentChange(disturb: () => Promise<unknown>): Session {
   let isFirst = true;
   const jsonPatch: typeof session.client.jsonPatch = async (...request) => {
     if (isFirst) await disturb();
@@ -31,34 +31,36 @@ function disturbed(disturb: () => Promise<unknown>): Session {
   return { ...session, client: { ...session.client, jsonPatch } };
 }
 
-const restart = (cluster: JetCluster) => annotate(cluster, annotation.restartAt, "now");
+const restart = (cluster: JetCluster) => annotationPatch(cluster, annotation.restartAt, "now");
 
-test("the first annotation of a JetCluster leaves one alone that came a moment before", async () => {
+test("adding the first annotation to a JetCluster preserves one that was added concurrently", async () => {
   await api.make("annotated", {});
-  const during = disturbed(() => kubectl("annotate", "jetcluster", "annotated", "theirs=kept"));
-  const { cluster, changed } = await edit(during, "annotated", restart);
+  const racingSession = sessionWithConcurrentChange(() =>
+    kubectl("annotate", "jetcluster", "annotated", "theirs=kept"),
+  );
+  const { cluster, changed } = await editCluster(racingSession, "annotated", restart);
   expect({ changed, annotations: cluster.metadata.annotations }).toEqual({
     changed: true,
     annotations: { theirs: "kept", [annotation.restartAt]: "now" },
   });
 });
 
-test("a JetCluster that was deleted and made again is looked at again before anything is written to it", async () => {
+test("a JetCluster that was deleted and recreated is read again before it is written", async () => {
   await api.make("again", {});
-  const seen: string[] = [];
-  const during = disturbed(async () => {
+  const seenUids: string[] = [];
+  const racingSession = sessionWithConcurrentChange(async () => {
     await kubectl("delete", "jetcluster", "again");
     await api.make("again", {});
   });
-  await edit(during, "again", (cluster) => {
-    seen.push(cluster.metadata.uid);
+  await editCluster(racingSession, "again", (cluster) => {
+    seenUids.push(cluster.metadata.uid);
     return restart(cluster);
   });
-  expect(new Set(seen).size).toBe(2);
+  expect(new Set(seenUids).size).toBe(2);
 });
 
-test("what the schema refuses is refused at once, in the server's words", async () => {
+test("an edit that violates the schema fails immediately with the API server's message", async () => {
   await api.make("even", {});
-  const change = edit(session, "even", () => [{ op: "add", path: "/spec/replicas", value: 4 }]);
+  const change = editCluster(session, "even", () => [{ op: "add", path: "/spec/replicas", value: 4 }]);
   await expect(change).rejects.toThrow(/replicas must be odd/);
 });

@@ -6,9 +6,9 @@ import { parse } from "yaml";
 import { fixture, importText, runImport } from "../../unit/cli/import/plugin.ts";
 import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
 import { codeBlocks } from "../../unit/docs/pages.ts";
-import { fileOfEngine } from "../api/engine-schemas.ts";
+import { readEngineJarFile } from "../api/engine-schemas.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
-import { startRendered } from "../desired/rendered-member.ts";
+import { startRenderedMember } from "../desired/rendered-member.ts";
 
 let api: JetClusterServer;
 let directory: string;
@@ -23,7 +23,7 @@ afterAll(async () => {
 });
 
 /** Applies the output as a user would, and returns the spec that the API server stored. */
-async function applied({ code, printed, complained }: Awaited<ReturnType<typeof runImport>>) {
+async function applyImportOutput({ code, printed, complained }: Awaited<ReturnType<typeof runImport>>) {
   expect(code, complained).toBe(0);
   const { spec } = JSON.parse(
     await api.server.kubectl(["apply", "--validate=strict", "-o", "json", "-f", "-"], printed),
@@ -32,27 +32,27 @@ async function applied({ code, printed, complained }: Awaited<ReturnType<typeof 
   return spec;
 }
 
-describe("the imported JetCluster applies at the first try, and a real member starts with its configuration", () => {
+describe("the imported JetCluster applies on the first try, and a real member starts with its configuration", () => {
   test.each([
     ["hazelcast", { snapshotBackups: "2", user: "31" }],
     ["chart-values", { snapshotBackups: "1", user: "31" }],
     ["jet-chart-values", { snapshotBackups: "2" }],
   ])("for %s.yaml", async (name, expected) => {
-    const spec = await applied(await runImport([fixture(`${name}.yaml`), `--name=${name}`]));
-    await using member = await startRendered(desiredContext({ version: spec.version, spec }));
+    const spec = await applyImportOutput(await runImport([fixture(`${name}.yaml`), `--name=${name}`]));
+    await using member = await startRenderedMember(desiredContext({ version: spec.version, spec }));
     expect(await member.started()).toMatchObject({ cluster: "shop", userBackups: "2", ...expected });
   });
 
   test("for the default configuration in the engine's jar", async () => {
-    const text = await fileOfEngine("com.hazelcast:hazelcast:5.7.0", "hazelcast-default.yaml");
-    const spec = await applied(await importText(text, "--name=engine-default"));
-    await using member = await startRendered(desiredContext({ version: spec.version, spec }));
+    const text = await readEngineJarFile("com.hazelcast:hazelcast:5.7.0", "hazelcast-default.yaml");
+    const spec = await applyImportOutput(await importText(text, "--name=engine-default"));
+    await using member = await startRenderedMember(desiredContext({ version: spec.version, spec }));
     expect(await member.started()).toMatchObject({ cluster: "dev" });
   });
 });
 
 test("a real member reads an integer in spec.config.properties", async () => {
-  await using member = await startRendered(
+  await using member = await startRenderedMember(
     desiredContext({ spec: { config: { properties: { "hazelcast.partition.count": 31 } } } }),
   );
   expect(await member.started()).toMatchObject({ user: "31" });
@@ -76,11 +76,11 @@ describe("docs/migration.md", () => {
       printed: manifest,
       complained: blocks.find(({ language }) => language === "text")?.code,
     });
-    await applied(result);
+    await applyImportOutput(result);
   });
 
   test("has a working command for Helm values", async () => {
-    const spec = await applied(await runImport(chartCommand.trim().split(" "), [Buffer.from(chartValues)]));
+    const spec = await applyImportOutput(await runImport(chartCommand.trim().split(" "), [Buffer.from(chartValues)]));
     expect(spec).toMatchObject({ version: "5.5.0", replicas: 5, resources: { limits: { memory: "4Gi" } } });
   });
 });

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { until } from "../../cluster/run.ts";
 import { crdFile } from "../api/jet-cluster-server.ts";
-import { jetClustersServed } from "../api/served.ts";
+import { waitForJetClusterApi } from "../api/served.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 import { type UserShell, userShell } from "./user-shell.ts";
 
-/** The real kubectl with the plugin, a real API server and the operator's own process; there is no node. */
+/** Tests the plugin with the real kubectl, a real API server and the operator process. The cluster has no nodes. */
 let server: TestApiServer;
 let shell: UserShell;
 let operator: ChildProcess;
@@ -15,7 +15,7 @@ let operator: ChildProcess;
 beforeAll(async () => {
   server = await startTestApiServer({ controllers: ["statefulset-controller", "resourcequota-controller"] });
   await server.kubectl(["create", "-f", crdFile]);
-  await jetClustersServed(server.kubectl);
+  await waitForJetClusterApi(server.kubectl);
   shell = userShell(server.kubeconfig);
 });
 afterAll(async () => {
@@ -34,7 +34,7 @@ const jetCluster = (name: string) =>
   });
 const inDefault = (name: string) => ({ namespace: "default", name });
 
-test("a JetCluster that no operator looks after is told from one that waits", async () => {
+test("distinguishes a JetCluster that no operator manages from one that is waiting", async () => {
   await jetCluster("orders");
   expect(await shell.commandFor(inDefault("orders"), "NotSeenByOperator", /./)).toMatch(/^kubectl get deployments/);
   const program = join(import.meta.dirname, "../../../src/main.ts");
@@ -44,18 +44,18 @@ test("a JetCluster that no operator looks after is told from one that waits", as
   };
   const argv = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   operator = spawn("setpriv", ["--pdeathsig", "KILL", "--", process.execPath, program, ...argv], { stdio: "ignore" });
-  const seen = async () => {
+  const isSeenByOperator = async () => {
     const obstacles = await shell.why("default", "orders");
     return obstacles.some(({ check }) => check === "NotSeenByOperator") ? undefined : true;
   };
-  await until("the operator to write a status", seen, { timeoutMillis: 180_000, everyMillis: 2_000 });
+  await until("the operator to write a status", isSeenByOperator, { timeoutMillis: 180_000, everyMillis: 2_000 });
 });
 
-test("kubectl completes the plugin's words", async () => {
+test("kubectl completes the plugin's arguments", async () => {
   expect(await shell.run("kubectl __complete jet -n default stop ord 2>/dev/null")).toBe("orders\n:4\n");
 });
 
-test("a name that another object has is named, and the command shows whose it is", async () => {
+test("reports a name conflict and suggests a command that describes the conflicting object", async () => {
   await create({ apiVersion: "v1", kind: "Service", metadata: { name: "taken" }, spec: { ports: [{ port: 80 }] } });
   await jetCluster("taken");
   expect(await shell.run(await shell.commandFor(inDefault("taken"), "NameTaken", /Service\/taken/))).toMatch(
@@ -63,13 +63,13 @@ test("a name that another object has is named, and the command shows whose it is
   );
 });
 
-test("a pause is named, and the command ends it", async () => {
+test("reports a pause and suggests a command that ends it", async () => {
   await server.kubectl(["annotate", "jetcluster", "orders", "jet-operator.io/paused=true"]);
   await shell.run(await shell.commandFor(inDefault("orders"), "Paused", /paused/));
   expect(await server.kubectl(["get", "jetcluster", "orders", "-o", "jsonpath={.metadata.annotations}"])).toBe("");
 });
 
-test("a quota is named, and the command opens it", async () => {
+test("reports an exceeded quota and suggests a command that edits it", async () => {
   await create({
     apiVersion: "v1",
     kind: "ResourceQuota",
@@ -81,6 +81,6 @@ test("a quota is named, and the command opens it", async () => {
     await shell.commandFor(inDefault("crowded"), "ChildRefused", /exceeded quota: few/),
     "/services:/s/3/9/",
   );
-  const made = () => server.kubectl(["get", "service", "crowded", "-o", "name"]);
-  await until("the Service", made, { timeoutMillis: 120_000, everyMillis: 1_000 });
+  const getService = () => server.kubectl(["get", "service", "crowded", "-o", "name"]);
+  await until("the Service", getService, { timeoutMillis: 120_000, everyMillis: 1_000 });
 });

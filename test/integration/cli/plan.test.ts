@@ -3,14 +3,17 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
-import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { readManifest } from "../../../src/cli/plan/manifest.ts";
 import type { Terminal } from "../../../src/cli/terminal.ts";
 import { CommandFailed } from "../../cluster/run.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
 import { type UserShell, userShell } from "./user-shell.ts";
 
-/** What a real API server makes of an edit. There is no operator: each cluster is one that it has not taken up yet. */
+/**
+ * Tests how `kubectl jet plan` evaluates an edit on a real API server. No operator runs, so none of the clusters has
+ * been reconciled yet.
+ */
 let api: JetClusterServer;
 let shell: UserShell;
 let file: string;
@@ -30,25 +33,25 @@ function write(name: string, spec: JetClusterSpecInput | object): void {
   writeFileSync(file, stringify(object, { version: "1.1" }));
 }
 
-interface Answer {
+interface PlanOutput {
   readonly exists: boolean;
   readonly steps: readonly { readonly members: readonly string[] }[];
 }
 
-async function members(): Promise<readonly string[]> {
-  const { steps } = JSON.parse(await shell.run(`kubectl jet plan -f ${file} -o json`)) as Answer;
+async function plannedMembers(): Promise<readonly string[]> {
+  const { steps } = JSON.parse(await shell.run(`kubectl jet plan -f ${file} -o json`)) as PlanOutput;
   return steps.flatMap((step) => step.members);
 }
 
-const refusal = async () => {
+const expectPlanToFail = async () => {
   const error = await shell.run(`kubectl jet plan -f ${file}`).catch((caught: unknown) => caught);
   expect(error).toBeInstanceOf(CommandFailed);
   return error as CommandFailed;
 };
 
-test("a JetCluster that does not exist would be created, and is not", async () => {
+test("plans the creation of a new JetCluster without creating it", async () => {
   write("fresh", { replicas: 1 });
-  expect(await members()).toEqual(["fresh-0"]);
+  expect(await plannedMembers()).toEqual(["fresh-0"]);
   expect(await api.server.kubectl(["get", "jetclusters", "-o", "name"])).not.toContain("fresh");
 });
 
@@ -56,21 +59,21 @@ test.each([
   ["kubectl apply", "applied"],
   ["kubectl apply --server-side", "owned"],
   ["kubectl apply --server-side --field-manager=kustomize-controller", "flux"],
-])("a field that the manifest of %s had before, and has no more, goes back to its default", async (apply, name) => {
+])("a field that is removed from a manifest applied with %s returns to its default", async (apply, name) => {
   write(name, { replicas: 1, network: { policy: "None" } });
   await shell.run(`${apply} -f ${file}`);
   write(name, { network: { policy: "None" } });
-  expect(await members()).toEqual([0, 1, 2].map((ordinal) => `${name}-${ordinal}`));
+  expect(await plannedMembers()).toEqual([0, 1, 2].map((ordinal) => `${name}-${ordinal}`));
 });
 
-test("a field that somebody else has set stays", async () => {
+test("a field that another client has set is preserved", async () => {
   write("scaled", { network: { policy: "None" } });
   await shell.run(`kubectl apply -f ${file}`);
   await shell.run("kubectl scale jetcluster scaled --replicas=1");
-  expect(await members()).toEqual(["scaled-0"]);
+  expect(await plannedMembers()).toEqual(["scaled-0"]);
 });
 
-test("what the API server refuses is told in its words, and ends with 1", async () => {
+test("prints the API server's rejection message and exits with code 1", async () => {
   write("refused", { replicas: 3 });
   await shell.run(`kubectl apply -f ${file}`);
   const refused: [object, RegExp][] = [
@@ -78,20 +81,20 @@ test("what the API server refuses is told in its words, and ends with 1", async 
     [{ replicsa: 3 }, /unknown field "spec.replicsa"/],
     [{ licenseKeySecretRef: { name: "a", key: "b" }, losslessRestart: { mode: "HotRestart" } }, /HotRestart/],
   ];
-  for (const [spec, says] of refused) {
+  for (const [spec, expectedMessage] of refused) {
     write("refused", spec);
-    expect(await refusal()).toMatchObject({ exitCode: 1, message: expect.stringMatching(says) });
+    expect(await expectPlanToFail()).toMatchObject({ exitCode: 1, message: expect.stringMatching(expectedMessage) });
   }
 });
 
-test("a namespace that does not exist is named", async () => {
+test("reports a namespace that does not exist", async () => {
   write("homeless", { replicas: 3 });
   const error = await shell.run(`kubectl jet plan -n nowhere -f ${file}`).catch((caught: unknown) => caught);
   expect(error).toMatchObject({ exitCode: 1, message: expect.stringContaining('namespaces "nowhere" not found') });
 });
 
-test("YAML is read as kubectl reads it", async () => {
-  const odd = `apiVersion: jet-operator.io/v1beta1
+test("parses YAML in the same way as kubectl", async () => {
+  const ambiguousYaml = `apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata: {name: odd}
 spec:
@@ -101,10 +104,10 @@ spec:
     two
     lines
 `;
-  writeFileSync(file, odd);
-  const said = await shell.run(`kubectl create -f ${file} --dry-run=client --validate=false -o json`);
+  writeFileSync(file, ambiguousYaml);
+  const output = await shell.run(`kubectl create -f ${file} --dry-run=client --validate=false -o json`);
   const { spec } = await readManifest("-", {
-    input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(odd)]),
+    input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(ambiguousYaml)]),
   } as Terminal);
-  expect(spec).toEqual((JSON.parse(said) as { spec: object }).spec);
+  expect(spec).toEqual((JSON.parse(output) as { spec: object }).spec);
 });

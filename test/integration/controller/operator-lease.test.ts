@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Lease } from "../../../src/kube/lease.ts";
-import { Hopeless, until } from "../../cluster/run.ts";
+import type { Lease } from "../../../src/kube/leader/lease.ts";
+import { PermanentFailure, until } from "../../cluster/run.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
 
-/** The operator's own process, as its image starts it: what it makes of its lease. */
+/** Tests how the operator process, started as in its image, handles its Lease. */
 let api: JetClusterServer;
 const started: ChildProcess[] = [];
 
@@ -17,7 +17,7 @@ afterAll(async () => {
   await api?.stop();
 });
 
-function operator(name: string, lease: { readonly seconds: number }) {
+function spawnOperator(name: string, lease: { readonly seconds: number }) {
   const options = {
     ...{ kubeconfig: api.server.kubeconfig, "pod-name": name, "pod-namespace": "default" },
     "leader-election-lease-duration": `${lease.seconds}s`,
@@ -30,43 +30,43 @@ function operator(name: string, lease: { readonly seconds: number }) {
   const argv = ["--pdeathsig", "KILL", "--", process.execPath, program, ...flags];
   const child = spawn("setpriv", argv, { stdio: ["ignore", "ignore", "pipe"] });
   started.push(child);
-  let said = "";
+  let logOutput = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
-    said += text;
+    logOutput += text;
   });
-  const says = (text: string) => async () => {
-    if (child.exitCode !== null) throw new Hopeless(`${name} ended with ${child.exitCode}:\n${said}`);
-    return said.includes(text) ? true : undefined;
+  const hasLogged = (text: string) => async () => {
+    if (child.exitCode !== null) throw new PermanentFailure(`${name} ended with ${child.exitCode}:\n${logOutput}`);
+    return logOutput.includes(text) ? true : undefined;
   };
   return {
     child,
     exit: new Promise<number | null>((resolve) => child.once("exit", resolve)),
-    waits: () => until(`${name} to wait`, says("waiting to lead"), { timeoutMillis: 120_000 }),
-    leads: () => until(`${name} to lead`, says(" leading"), { timeoutMillis: 180_000 }),
+    waits: () => until(`${name} to wait`, hasLogged("waiting to lead"), { timeoutMillis: 120_000 }),
+    leads: () => until(`${name} to lead`, hasLogged(" leading"), { timeoutMillis: 180_000 }),
   };
 }
 
-const holder = async () => {
+const readLeaseHolder = async () => {
   const text = await api.server.kubectl(["get", "lease", "jet-operator", "-o", "json"]);
   return (JSON.parse(text) as Lease).spec?.holderIdentity ?? "";
 };
 
-test("an operator whose lease was taken while it stood still ends with 1; one that is told to end gives its lease back", async () => {
-  const first = operator("first", { seconds: 20 });
+test("an operator exits with code 1 if it lost its Lease while frozen, and releases the Lease on SIGTERM", async () => {
+  const first = spawnOperator("first", { seconds: 20 });
   await first.leads();
-  // An hour: who comes after it within minutes cannot have waited for the lease to run out.
-  const second = operator("second", { seconds: 3_600 });
+  // The Lease lasts an hour, so a successor that leads within minutes cannot have waited for it to expire.
+  const second = spawnOperator("second", { seconds: 3_600 });
   await second.waits();
   first.child.kill("SIGSTOP");
   await second.leads();
   first.child.kill("SIGCONT");
   expect(await first.exit).toBe(1);
-  expect(await holder()).toMatch(/^second_/);
+  expect(await readLeaseHolder()).toMatch(/^second_/);
 
-  const third = operator("third", { seconds: 3_600 });
+  const third = spawnOperator("third", { seconds: 3_600 });
   await third.waits();
   second.child.kill("SIGTERM");
   expect(await second.exit).toBe(0);
   await third.leads();
-  expect(await holder()).toMatch(/^third_/);
+  expect(await readLeaseHolder()).toMatch(/^third_/);
 });

@@ -1,19 +1,22 @@
 import type { V1Service, V1StatefulSet } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { annotation, fieldManager } from "../../../src/api/names.ts";
-import { desiredStatefulSet, driftOf } from "../../../src/controller/stateful-set-drift.ts";
-import { type Child, undisruptiveChildren } from "../../../src/core/desired/children.ts";
-import type { DesiredContext } from "../../../src/core/desired/context.ts";
-import { podTemplate } from "../../../src/core/desired/pod-template.ts";
-import { clientService, headlessService, withFamiliesOf } from "../../../src/core/desired/services.ts";
-import { statefulSet } from "../../../src/core/desired/stateful-set.ts";
-import { annotationPath } from "../../../src/kube/annotation-path.ts";
-import { createApplier } from "../../../src/kube/apply.ts";
-import { createKubeClient, type KubeClient, type ObjectRef } from "../../../src/kube/client.ts";
+import { annotation, fieldManager } from "../../../src/api/jetcluster/names.ts";
+import {
+  desiredStatefulSet,
+  detectStatefulSetDrift,
+} from "../../../src/jetcluster/controller/apply/stateful-set-drift.ts";
+import { type Child, nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/children.ts";
+import type { DesiredContext } from "../../../src/jetcluster/core/desired/context.ts";
+import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import { clientService, headlessService, withLiveIpFamilies } from "../../../src/jetcluster/core/desired/services.ts";
+import { statefulSet } from "../../../src/jetcluster/core/desired/stateful-set.ts";
+import { annotationPath } from "../../../src/kube/client/annotation-path.ts";
+import { createApplier } from "../../../src/kube/client/apply.ts";
+import { createKubeClient, type KubeClient, type ObjectRef } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
 import { InvalidError } from "../../../src/kube/errors.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
-import { ownedFieldsDiffer } from "../../../src/kube/owned-fields.ts";
 import { desiredContext, everyFlavour, hotRestart } from "../../unit/core/desired/desired-fixture.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
@@ -31,7 +34,7 @@ afterAll(async () => {
   await server?.stop();
 });
 
-/** The context in a new namespace that admits restricted pods only. */
+/** Creates a namespace that enforces the restricted Pod Security Standard, and returns the context moved into it. */
 async function inNewNamespace(context: DesiredContext): Promise<DesiredContext> {
   const namespace = `children-${++count}`;
   await server.kubectl(["create", "namespace", namespace]);
@@ -46,14 +49,17 @@ async function inNewNamespace(context: DesiredContext): Promise<DesiredContext> 
   return { ...context, cluster: { ...cluster, metadata: { ...cluster.metadata, namespace } } };
 }
 
-const refOf = ({ resource, object }: Child): ObjectRef => ({
+const childRef = ({ resource, object }: Child): ObjectRef => ({
   resource: resources[resource],
   namespace: object.metadata?.namespace ?? "",
   name: object.metadata?.name ?? "",
 });
-const apply = (child: Child) => client.apply<KubeObject>(refOf(child), child.object, { fieldManager, force: true });
-/** The client's types know times as objects; here all is JSON. */
-const plain = (object: object) => object as KubeObject;
+const apply = (child: Child) => client.apply<KubeObject>(childRef(child), child.object, { fieldManager, force: true });
+/**
+ * Casts an object to `KubeObject`. The client's types model timestamps as Date objects, but everything here is plain
+ * JSON.
+ */
+const asKubeObject = (object: object) => object as KubeObject;
 const differs = (child: Child, live: KubeObject) => ownedFieldsDiffer(child.object, live, child.ownedWhole);
 
 const cases: readonly (readonly [string, DesiredContext])[] = [
@@ -76,56 +82,58 @@ const cases: readonly (readonly [string, DesiredContext])[] = [
 ];
 
 describe.each(cases)("the children of %s on a real API server", (_, given) => {
-  test("are accepted, differ in nothing afterwards, and applying them again changes nothing", async () => {
+  test("are accepted, show no drift afterward, and do not change when applied again", async () => {
     const context = await inNewNamespace(given);
     const applier = createApplier(client, fieldManager);
-    for (const child of undisruptiveChildren(context, undefined)) {
+    for (const child of nonDisruptiveChildren(context, undefined)) {
       const written = await apply(child);
-      const live = await client.get<KubeObject>(refOf(child));
+      const live = await client.get<KubeObject>(childRef(child));
       expect(differs(child, live), JSON.stringify(live)).toBe(false);
-      expect(await applier.ensure({ ref: refOf(child), desired: plain(child.object), live })).toBeUndefined();
+      expect(await applier.ensure({ ref: childRef(child), desired: asKubeObject(child.object), live })).toBeUndefined();
       expect((await apply(child)).metadata.resourceVersion).toBe(written.metadata.resourceVersion);
     }
   });
 
-  test("include a StatefulSet that keeps its fields as rendered, and a pod that Pod Security admits", async () => {
+  test("include a StatefulSet that is stored as rendered, and a pod that Pod Security admits", async () => {
     const context = await inNewNamespace(given);
     const { namespace, name } = context.cluster.metadata;
     const body = statefulSet(context, { replicas: 3, ledger: '{"v":1}' });
     const ref = { resource: resources.statefulSets, namespace, name };
-    const created = await client.create<KubeObject>(ref, plain(body), { fieldManager });
+    const created = await client.create<KubeObject>(ref, asKubeObject(body), { fieldManager });
     expect(ownedFieldsDiffer(body, created)).toBe(false);
-    expect(driftOf(created as unknown as V1StatefulSet, desiredStatefulSet(context))).toBeUndefined();
-    const pod = { apiVersion: "v1", kind: "Pod", ...podOf(context, `${name}-0`) };
+    expect(detectStatefulSetDrift(created as unknown as V1StatefulSet, desiredStatefulSet(context))).toBeUndefined();
+    const pod = { apiVersion: "v1", kind: "Pod", ...buildMemberPod(context, `${name}-0`) };
     const podRef = { resource: resources.pods, namespace, name: `${name}-0` };
-    const made = await client.create<KubeObject>(podRef, plain(pod), { fieldManager });
+    const made = await client.create<KubeObject>(podRef, asKubeObject(pod), { fieldManager });
     expect(ownedFieldsDiffer(pod, made)).toBe(false);
   });
 });
 
-/** As the StatefulSet's controller makes it, volumes of claims included. */
-function podOf(context: DesiredContext, name: string) {
+/** Builds a pod as the StatefulSet controller would, including its PVC volumes. */
+function buildMemberPod(context: DesiredContext, name: string) {
   const { metadata, spec } = podTemplate(context);
-  const claimed = spec?.containers[0]?.volumeMounts?.some((mount) => mount.name === "data");
+  const mountsDataVolume = spec?.containers[0]?.volumeMounts?.some((mount) => mount.name === "data");
   const data = { name: "data", persistentVolumeClaim: { claimName: `data-${name}` } };
   return {
     metadata: { ...metadata, name, namespace: context.cluster.metadata.namespace },
-    spec: { ...spec, volumes: [...(spec?.volumes ?? []), ...(claimed ? [data] : [])] },
+    spec: { ...spec, volumes: [...(spec?.volumes ?? []), ...(mountsDataVolume ? [data] : [])] },
   };
 }
 
-describe("the namespace of these tests", () => {
-  test("refuses a pod that is not restricted, so that admitting ours means something", async () => {
+describe("the test namespace", () => {
+  test("rejects a pod that is not restricted, which shows that the admission tests can fail", async () => {
     const context = await inNewNamespace(desiredContext());
     const { namespace } = context.cluster.metadata;
-    const { metadata, spec } = podOf(context, "loose");
+    const { metadata, spec } = buildMemberPod(context, "loose");
     const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, securityContext: {} } };
     const ref = { resource: resources.pods, namespace, name: "loose" };
-    await expect(client.create(ref, plain(pod), { fieldManager })).rejects.toThrow(/violates PodSecurity "restricted/);
+    await expect(client.create(ref, asKubeObject(pod), { fieldManager })).rejects.toThrow(
+      /violates PodSecurity "restricted/,
+    );
   });
 });
 
-describe("a person's edit of a child", () => {
+describe("a manual edit of a child", () => {
   const edits: readonly (readonly [string, string, string, readonly string[]])[] = [
     ["the client Service's selector", "services", "orders", ["/spec/selector/extra", '"x"']],
     ["a rule added to the network policy", "networkPolicies", "orders", ["/spec/ingress/-", "{}"]],
@@ -146,32 +154,36 @@ describe("a person's edit of a child", () => {
     ],
   ];
 
-  test.each(edits)("%s is seen and undone", async (_, resource, name, [path = "", value = ""]) => {
+  test.each(edits)("%s is detected and reverted", async (_, resource, name, [path = "", value = ""]) => {
     const context = await inNewNamespace(desiredContext());
-    const children = undisruptiveChildren(context, undefined);
+    const children = nonDisruptiveChildren(context, undefined);
     const child = children.find((one) => one.resource === resource && one.object.metadata?.name === name);
     if (!child) throw new Error(`no ${resource}/${name}`);
     await apply(child);
-    const edited = await client.jsonPatch<KubeObject>(refOf(child), [{ op: "add", path, value: JSON.parse(value) }], {
-      fieldManager: "kubectl-edit",
-    });
+    const edited = await client.jsonPatch<KubeObject>(
+      childRef(child),
+      [{ op: "add", path, value: JSON.parse(value) }],
+      {
+        fieldManager: "kubectl-edit",
+      },
+    );
     expect(differs(child, edited)).toBe(true);
     expect(differs(child, await apply(child))).toBe(false);
   });
 });
 
-describe("a person's edit of the StatefulSet", () => {
+describe("a manual edit of the StatefulSet", () => {
   async function made() {
     const context = await inNewNamespace(desiredContext({ spec: hotRestart }));
     const { namespace, name } = context.cluster.metadata;
     const ref = { resource: resources.statefulSets, namespace, name };
     const body = statefulSet(context, { replicas: 3, ledger: '{"v":1}' });
-    const created = await client.create<KubeObject>(ref, plain(body), { fieldManager });
+    const created = await client.create<KubeObject>(ref, asKubeObject(body), { fieldManager });
     const live = async () => (await client.get<KubeObject>(ref)) as unknown as V1StatefulSet;
     const mend = async () => {
-      const mending = driftOf(await live(), desiredStatefulSet(context));
-      if (mending) await client.jsonPatch(ref, mending.operations, { fieldManager });
-      return mending?.of;
+      const drift = detectStatefulSetDrift(await live(), desiredStatefulSet(context));
+      if (drift) await client.jsonPatch(ref, drift.operations, { fieldManager });
+      return drift?.of;
     };
     return { ref, created: created as unknown as V1StatefulSet, live, mend, kubectl: kubectlIn(namespace) };
   }
@@ -202,16 +214,16 @@ describe("a person's edit of the StatefulSet", () => {
     ["the first ordinal", "spec.ordinals", patch({ spec: { ordinals: { start: 1 } } })],
   ];
 
-  test.each(edits)("%s is seen and undone", async (_, of, edit) => {
+  test.each(edits)("%s is detected and reverted", async (_, driftedPath, edit) => {
     const { created, live, mend, kubectl } = await made();
     await kubectl(...edit);
     expect((await live()).spec).not.toEqual(created.spec);
-    expect(await mend()).toEqual([of]);
+    expect(await mend()).toEqual([driftedPath]);
     expect((await live()).spec).toEqual(created.spec);
     expect(await mend()).toBeUndefined();
   });
 
-  test("its owner taken away, as by a backup that is restored: it comes back", async () => {
+  test("a removed owner reference, as after a restore from a backup, is added again", async () => {
     const { created, live, mend, kubectl } = await made();
     await kubectl(...patch({ metadata: { ownerReferences: null } }));
     expect((await live()).metadata?.ownerReferences).toBeUndefined();
@@ -219,7 +231,7 @@ describe("a person's edit of the StatefulSet", () => {
     expect((await live()).metadata?.ownerReferences).toEqual(created.metadata?.ownerReferences);
   });
 
-  test("all annotations taken away: a patch of one has no place then, until they are there again", async () => {
+  test("after all annotations are removed, patching one fails until the annotations are repaired", async () => {
     const { ref, created, live, mend, kubectl } = await made();
     const names = Object.keys(created.metadata?.annotations ?? {});
     await kubectl("annotate", "statefulset", "orders", ...names.map((name) => `${name}-`));
@@ -240,7 +252,7 @@ describe("a person's edit of the StatefulSet", () => {
   });
 });
 
-describe("in a dual stack that begins with IPv6", () => {
+describe("in a dual-stack cluster that prefers IPv6", () => {
   let dual: TestApiServer;
   let api: typeof client;
   beforeAll(async () => {
@@ -252,7 +264,7 @@ describe("in a dual stack that begins with IPv6", () => {
     await dual?.stop();
   });
 
-  test("Services have IPv4, which members speak, also those that were made without", async () => {
+  test("Services get IPv4, which the members use, even if they were created without it", async () => {
     const context = desiredContext();
     const { namespace } = context.cluster.metadata;
     await dual.kubectl(["create", "namespace", namespace]);
@@ -263,25 +275,25 @@ describe("in a dual stack that begins with IPv6", () => {
     for (const [service, families] of made) {
       const ref = { resource: resources.services, namespace, name: service.metadata?.name ?? "" };
       const write = async (body: V1Service): Promise<V1Service> =>
-        api.apply<object>(ref, plain(body), { fieldManager, force: true });
+        api.apply<object>(ref, asKubeObject(body), { fieldManager, force: true });
       expect((await write(service)).spec?.ipFamilies).toEqual(["IPv4"]);
       await dual.kubectl(["delete", "service", ref.name, "--namespace", namespace]);
       const { ipFamilies: _, ...spec } = service.spec ?? {};
       const old = await write({ ...service, spec });
       expect(old.spec?.ipFamilies).toEqual(["IPv6"]);
-      const mended = await write(withFamiliesOf(old.spec, service));
-      expect(mended.spec?.ipFamilies).toEqual(families);
-      expect(ownedFieldsDiffer(withFamiliesOf(mended.spec, service), mended)).toBe(false);
+      const repaired = await write(withLiveIpFamilies(old.spec, service));
+      expect(repaired.spec?.ipFamilies).toEqual(families);
+      expect(ownedFieldsDiffer(withLiveIpFamilies(repaired.spec, service), repaired)).toBe(false);
     }
   });
 });
 
-describe("the gate", () => {
-  test("opens and closes without leaving anything behind", async () => {
+describe("the client access gate", () => {
+  test("opens and closes without leaving stale fields", async () => {
     const open = await inNewNamespace(desiredContext({ spec: { network: { clients: [{ podSelector: {} }] } } }));
     const closed = { ...open, clientAccess: "closed" as const };
     for (const context of [closed, open, closed, open]) {
-      for (const child of undisruptiveChildren(context, undefined)) {
+      for (const child of nonDisruptiveChildren(context, undefined)) {
         expect(differs(child, await apply(child))).toBe(false);
       }
     }

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { classPathParts } from "../../../src/core/desired/class-path.ts";
+import { classPathParts } from "../../../src/jetcluster/core/desired/pod/class-path.ts";
 import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
 
 /** Runs the init container's command with a PATH that has neither curl nor wget, against servers on the loopback address. */
@@ -83,12 +83,12 @@ test("gives up when the server stops sending", async () => {
   expect((await download(`http://${origin}/stalls`, env)).output).toMatch(/^[^\n]*SocketTimeoutException[^\n]*\n$/);
 });
 
-test("logs in to the proxy that http_proxy names", async () => {
+test("authenticates to the proxy in http_proxy", async () => {
   const env = { http_proxy: `http://me:p%40ss+@${proxy}` };
   expect(await download(`http://${origin}/missing`, env)).toMatchObject({ code: 0, files: ["own.jar"] });
 });
 
-test("asks the proxy that HTTPS_PROXY names for a tunnel", async () => {
+test("requests a tunnel from the proxy in HTTPS_PROXY", async () => {
   const tunnels: unknown[] = [];
   servers.at(-1)?.once("connect", ({ url }, socket) => {
     tunnels.push(url);

@@ -1,14 +1,14 @@
 import type { V1CronJob, V1Job, V1Pod, V1PodTemplateSpec } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
-import { fieldManager } from "../../../src/api/names.ts";
-import { backupCronJob } from "../../../src/core/desired/backup-cron-job.ts";
-import { podTemplate } from "../../../src/core/desired/pod-template.ts";
-import { createApplier } from "../../../src/kube/apply.ts";
-import { createKubeClient, type KubeClient } from "../../../src/kube/client.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { fieldManager } from "../../../src/api/jetcluster/names.ts";
+import { backupCronJob } from "../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import { createApplier } from "../../../src/kube/client/apply.ts";
+import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
-import { ownedFieldsDiffer } from "../../../src/kube/owned-fields.ts";
 import { until } from "../../cluster/run.ts";
 import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
 import { backupSource, helperKinds, helperPod, withAllHelpers } from "../../unit/core/desired/helper-pods.ts";
@@ -17,10 +17,10 @@ import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 let server: TestApiServer;
 let client: KubeClient & { close(): Promise<void> };
 
-const contextOf = (spec: JetClusterSpecInput) => desiredContext({ spec: { ...withAllHelpers, ...spec } });
-const cronJobOf = (spec: JetClusterSpecInput) => backupCronJob(contextOf(spec), backupSource);
+const contextWithHelpers = (spec: JetClusterSpecInput) => desiredContext({ spec: { ...withAllHelpers, ...spec } });
+const renderCronJob = (spec: JetClusterSpecInput) => backupCronJob(contextWithHelpers(spec), backupSource);
 
-/** The real API server runs no scheduler here, so a policy stands in for the taint. */
+/** No scheduler runs in this test, so an admission policy stands in for the taint. */
 const requirements = [
   "object.spec.tolerations.exists(t, t.key == 'dedicated')",
   "object.metadata.labels['team'] == 'data'",
@@ -61,7 +61,7 @@ beforeAll(async () => {
   for (const name of ["orders", "members"]) await server.kubectl(["create", "serviceaccount", "-n", "shop", name]);
   for (const object of [policy, binding]) await server.kubectl(["create", "-f", "-"], JSON.stringify(object));
   const isEnforced = async () => {
-    const answer = await admit(podTemplate(contextOf({}))).catch(String);
+    const answer = await admit(podTemplate(contextWithHelpers({}))).catch(String);
     return answer.includes("ValidatingAdmissionPolicy") || undefined;
   };
   await until("the policy to be enforced", isEnforced, { timeoutMillis: 60_000 });
@@ -78,7 +78,7 @@ test.each(helperKinds)("a policy that admits members because of podTemplate also
     securityContext: { runAsUser: 2000 },
     serviceAccountName: "members",
   };
-  const context = contextOf({ podTemplate: { metadata: { labels: { team: "data" } }, spec } });
+  const context = contextWithHelpers({ podTemplate: { metadata: { labels: { team: "data" } }, spec } });
   expect(await admit(podTemplate(context))).toContain("created");
   expect(await admit(helperPod(context, kind))).toContain("created");
 });
@@ -87,19 +87,19 @@ test("a node selector that is removed from the spec is removed from the backup C
   const applier = createApplier(client, fieldManager);
   const ref = { resource: resources.cronJobs, namespace: "shop", name: "orders-backup" };
   const ensure = async (spec: JetClusterSpecInput, live: KubeObject | undefined) => {
-    await applier.ensure({ ref, desired: cronJobOf(spec) as object as KubeObject, live });
+    await applier.ensure({ ref, desired: renderCronJob(spec) as object as KubeObject, live });
     return client.get<KubeObject & V1CronJob>(ref);
   };
   const before = await ensure({ scheduling: { nodeSelector: { pool: "old" } } }, undefined);
   const after = await ensure({}, before);
   expect(after.spec?.jobTemplate.spec?.template.spec).not.toHaveProperty("nodeSelector");
-  expect(ownedFieldsDiffer(cronJobOf({}), after)).toBe(false);
+  expect(ownedFieldsDiffer(renderCronJob({}), after)).toBe(false);
 });
 
 test.each(["@daily", "@every 1h30m", "0 2 ? * mon-fri"])(
   "the API server accepts the CronJob for %s",
   async (schedule) => {
-    const cronJob = JSON.stringify({ ...cronJobOf({ backup: { schedule } }), metadata: { name: "scheduled" } });
+    const cronJob = JSON.stringify({ ...renderCronJob({ backup: { schedule } }), metadata: { name: "scheduled" } });
     expect(await server.kubectl(["create", "--dry-run=server", "-f", "-"], cronJob)).toContain("dry run");
   },
 );
@@ -112,7 +112,7 @@ describe("a backup Job with a bucket", () => {
   beforeAll(async () => {
     await server.kubectl(["create", "namespace", "backups"]);
     await kubectl("create", "serviceaccount", "default");
-    const cronJob = cronJobOf({});
+    const cronJob = renderCronJob({});
     const metadata = { ...cronJob.metadata, namespace: "backups" };
     await server.kubectl(["create", "-f", "-"], JSON.stringify({ ...cronJob, metadata }));
   });

@@ -3,28 +3,34 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { DesiredContext } from "../../../src/core/desired/context.ts";
-import { engineFiles } from "../../../src/core/desired/engine-config.ts";
+import type { DesiredContext } from "../../../src/jetcluster/core/desired/context.ts";
+import { engineFiles } from "../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
 import { run } from "../../cluster/run.ts";
 import { cachedPath } from "../../images/image-cache.ts";
 import { contentKey } from "../../images/image-writer.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 
-/** Generous: several Java processes of other tests may be starting on the same two cores. */
-const endMillis = 100_000;
+/** The timeout is generous, because other tests may be starting several JVMs on the same two cores. */
+const memberTimeoutMillis = 100_000;
 
-/** A real member of this network namespace, which must be one of its own, started with rendered files. */
+/** A real member that runs with the rendered configuration files. The test must run in its own network namespace. */
 export interface RenderedMember extends AsyncDisposable {
-  /** What the engine made of the files, by name. @throws Error with the end of its log when it ended first. */
+  /**
+   * Waits until the member has started, and returns its effective settings by name.
+   * @throws Error with the member's log if it exits first.
+   */
   started(): Promise<Readonly<Record<string, string>>>;
-  /** How it ended. @throws Error when it still runs after a while. */
+  /**
+   * Waits until the member exits, and returns its exit code and log.
+   * @throws Error if it is still running after the timeout.
+   */
   ended(): Promise<{ readonly code: number | null; readonly log: string }>;
   terminate(): void;
 }
 
-/** The files are written exactly as they would stand in the ConfigMap. */
-export async function startRendered(context: DesiredContext): Promise<RenderedMember> {
-  const classPath = await classPathOf(context.engine.version);
+/** Starts a member with exactly the files that the ConfigMap would contain. */
+export async function startRenderedMember(context: DesiredContext): Promise<RenderedMember> {
+  const classPath = await buildClassPath(context.engine.version);
   const directory = mkdtempSync(join(tmpdir(), "jet-rendered-"));
   for (const [file, text] of Object.entries(engineFiles(context))) writeFileSync(join(directory, file), text);
   const main =
@@ -32,12 +38,12 @@ export async function startRendered(context: DesiredContext): Promise<RenderedMe
       ? "com.hazelcast.core.server.HazelcastMemberStarter"
       : "com.hazelcast.jet.server.JetMemberStarter";
   const argv = ["java", ...javaFlags(directory), "-cp", classPath, "RenderedMember", main];
-  return watched(spawn("setpriv", ["--pdeathsig", "KILL", "--", ...argv]), directory);
+  return monitorMember(spawn("setpriv", ["--pdeathsig", "KILL", "--", ...argv]), directory);
 }
 
-function watched(child: ChildProcess, directory: string): RenderedMember {
+function monitorMember(child: ChildProcess, directory: string): RenderedMember {
   const lines: string[] = [];
-  const said: Record<string, string> = {};
+  const reportedSettings: Record<string, string> = {};
   const log = () => lines.join("\n");
   const end = new Promise<{ code: number | null; log: string }>((resolve, reject) => {
     child.once("error", reject);
@@ -49,7 +55,7 @@ function watched(child: ChildProcess, directory: string): RenderedMember {
       createInterface({ input }).on("line", (line) => {
         lines.push(line);
         const [, name, value] = /^> (\w+)=(.*)$/.exec(line) ?? [];
-        if (name !== undefined && value !== undefined) said[name] = value;
+        if (name !== undefined && value !== undefined) reportedSettings[name] = value;
         if (line === "> done") resolve();
       });
     }
@@ -57,10 +63,10 @@ function watched(child: ChildProcess, directory: string): RenderedMember {
   return {
     async started() {
       const failed = end.then(({ code }) => Promise.reject(new Error(`it ended with ${code}\n${log()}`)));
-      await within(Promise.race([done, failed]), () => `it has not started\n${log()}`);
-      return said;
+      await withTimeout(Promise.race([done, failed]), () => `it has not started\n${log()}`);
+      return reportedSettings;
     },
-    ended: () => within(end, () => `it still runs\n${log()}`),
+    ended: () => withTimeout(end, () => `it still runs\n${log()}`),
     terminate: () => void child.kill("SIGTERM"),
     async [Symbol.asyncDispose]() {
       child.kill("SIGKILL");
@@ -70,10 +76,13 @@ function watched(child: ChildProcess, directory: string): RenderedMember {
   };
 }
 
-async function within<T>(promise: Promise<T>, what: () => string): Promise<T> {
+async function withTimeout<T>(promise: Promise<T>, describeFailure: () => string): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`after ${endMillis / 1000} s: ${what()}`)), endMillis);
+    timer = setTimeout(
+      () => reject(new Error(`after ${memberTimeoutMillis / 1000} s: ${describeFailure()}`)),
+      memberTimeoutMillis,
+    );
   });
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }
@@ -95,7 +104,7 @@ function javaFlags(directory: string): string[] {
   ];
 }
 
-async function classPathOf(version: string): Promise<string> {
+async function buildClassPath(version: string): Promise<string> {
   const artifact = version.startsWith("4.") ? "com.hazelcast.jet:hazelcast-jet" : "com.hazelcast:hazelcast";
   const jar = await mavenArtifact(`${artifact}:${version}`, console.log);
   const source = join(import.meta.dirname, "java", "RenderedMember.java");

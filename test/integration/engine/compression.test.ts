@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { run } from "../../cluster/run.ts";
 import { engineClassPath } from "./members.ts";
 
-/** Why a change of `enable-compression` is refused while there is state (docs/decisions/0004). */
+/** Shows why the operator refuses to change `enable-compression` while the cluster has state (docs/decisions/0004). */
 test.each(["5.7.0", "4.5.4"])(
-  "no save can be read by members of %s both with and without compression",
+  "%s members cannot read data that was written with the opposite compression setting",
   async (version) => {
     const source = join(import.meta.dirname, "java/Compression.java");
-    const said = await run(["java", "-cp", await engineClassPath(version), source], { timeoutMillis: 180_000 });
-    const [ofPlain, ofCompressed, key] = said.trim().split("\n");
+    const output = await run(["java", "-cp", await engineClassPath(version), source], { timeoutMillis: 180_000 });
+    const [ofPlain, ofCompressed, key] = output.trim().split("\n");
     expect({ ofPlain, ofCompressed, key }).toEqual({
       ofPlain: "read unreadable",
       ofCompressed: "unreadable read",

@@ -1,14 +1,17 @@
-/** Asks again until what it gets is accepted. @throws the last answer, when `millis` are over. */
+/**
+ * Calls `poll` repeatedly until `accept` returns true for its result, and returns that result.
+ * @throws Error with the last result after `millis` have passed.
+ */
 export async function eventually<T>(
-  ask: () => Promise<T>,
-  accept: (answer: T) => boolean,
+  poll: () => Promise<T>,
+  accept: (result: T) => boolean,
   millis = 120_000,
 ): Promise<T> {
-  const until = performance.now() + millis;
+  const deadline = performance.now() + millis;
   for (;;) {
-    const answer = await ask();
-    if (accept(answer)) return answer;
-    if (performance.now() > until) throw new Error(`not within ${millis} ms; last: ${JSON.stringify(answer)}`);
+    const result = await poll();
+    if (accept(result)) return result;
+    if (performance.now() > deadline) throw new Error(`not within ${millis} ms; last: ${JSON.stringify(result)}`);
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
 }

@@ -1,3 +1,8 @@
+/**
+ * Starts clusters of real engine members for tests. Each member is a JVM that runs TestMember.java and takes commands
+ * on its standard input.
+ */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,34 +14,40 @@ import { cachedPath } from "../../images/image-cache.ts";
 import { contentKey } from "../../images/image-writer.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 
-/** Engines to test against: the newest alone, unless JET_TEST_ENGINES names others (`5.7.0,5.5.0,4.5.4`). */
+/**
+ * Returns the engine versions to test: only the newest, unless JET_TEST_ENGINES lists others, such as
+ * `5.7.0,5.5.0,4.5.4`.
+ */
 export function enginesToTest(): string[] {
   const { JET_TEST_ENGINES: chosen = "5.7.0" } = process.env;
-  const wanted = chosen.split(",").map((version) => version.trim());
-  for (const version of wanted) {
+  const versions = chosen.split(",").map((version) => version.trim());
+  for (const version of versions) {
     if (!/^\d+\.\d+\.\d+$/.test(version)) throw new RangeError(`JET_TEST_ENGINES: "${version}" is no version`);
   }
-  return wanted;
+  return versions;
 }
 
 export const clusterName = "orders";
-const answerMillis = 60_000;
+const commandTimeoutMillis = 60_000;
 const stopMillis = 30_000;
 
-/** One real member in a Java process of its own. */
+/** A real member in its own JVM. */
 export interface TestMember {
   readonly address: MemberAddress;
   readonly pid: number;
-  /** Sends one command (TestMember.java names them) and gives its answer. */
+  /** Sends one command and returns the response. TestMember.java lists the commands. */
   command(line: string): Promise<string>;
-  /** Ends it by SIGKILL: for the others, a member that died. */
+  /** Kills the member with SIGKILL, which the other members see as a crash. */
   kill(): Promise<void>;
 }
 
 export interface TestCluster extends AsyncDisposable {
   readonly name: string;
   readonly members: TestMember[];
-  /** One more member, at the next address, or in the place of one that ended; with other `sections` than the first ones. */
+  /**
+   * Adds a member at the next free address, or at `host` to replace a stopped member. `sections` overrides those that
+   * the cluster was started with.
+   */
   add(host?: string, sections?: ClusterOptions["sections"]): Promise<TestMember>;
 }
 
@@ -44,27 +55,30 @@ export interface ClusterOptions {
   readonly name?: string;
   readonly version: string;
   readonly size: number;
-  /** Java's own words for it, as `192m`. */
+  /** The maximum heap size in JVM notation, such as `192m`. */
   readonly heap?: string;
-  /** Default: the engine's 271. */
+  /** The partition count. Defaults to the engine's 271. */
   readonly partitions?: number;
-  /** Jars and directories of classes that the members have beside the engine. */
+  /** Jars and class directories to put on the members' class path in addition to the engine. */
   readonly classPath?: readonly string[];
-  /** The first three numbers of the members' addresses, which this network namespace must have. Default: of loopback. */
+  /**
+   * The first three octets of the members' addresses, which must exist in this network namespace. Defaults to a
+   * loopback range.
+   */
   readonly network?: string;
-  /** Configurations of maps by their names. */
+  /** Map configurations, by name. */
   readonly maps?: Readonly<Record<string, object>>;
-  /** Further sections of `hazelcast.yaml`. */
+  /** Additional sections of `hazelcast.yaml`. */
   readonly sections?: Readonly<Record<string, object>>;
-  /** How Java compiles and collects. Default: what starts fastest, which is not what runs fastest. */
+  /** JVM options for the compiler and the garbage collector. The default favors startup time over throughput. */
   readonly javaOptions?: readonly string[];
-  /** How long each member may take to start. Default: two minutes. */
+  /** How long each member may take to start. Defaults to two minutes. */
   readonly startMillis?: number;
 }
 
 /**
- * Starts a cluster on 127.0.1.1, .2 … of this network namespace, which must be one of its own. Every process ends with
- * the cluster, and with this process at the latest.
+ * Starts a cluster on 127.0.1.1, 127.0.1.2 and so on. The test must run in its own network namespace. The members are
+ * killed when the cluster is disposed of, or at the latest when this process exits.
  */
 export async function startCluster(options: ClusterOptions): Promise<TestCluster> {
   const { name = clusterName, version, size, heap = "192m", partitions = 271, network = "127.0.1" } = options;
@@ -105,12 +119,12 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   return { name, members, add, [Symbol.asyncDispose]: stop };
 }
 
-interface Start {
+interface MemberStartOptions {
   readonly name: string;
   readonly host: string;
   readonly network: string;
   readonly version: string;
-  /** Its flags. */
+  /** The JVM flags. */
   readonly java: readonly string[];
   readonly partitions: number;
   readonly classPath: string;
@@ -130,7 +144,7 @@ async function startMember({
   directory,
   startMillis,
   sections,
-}: Start): Promise<TestMember> {
+}: MemberStartOptions): Promise<TestMember> {
   const config = join(directory, host);
   mkdirSync(config);
   writeFileSync(
@@ -140,13 +154,13 @@ async function startMember({
       .join("")}`,
   );
   writeFileSync(join(config, "hazelcast-jet.yaml"), "hazelcast-jet:\n  instance:\n    cooperative-thread-count: 2\n");
-  // The kernel ends it with the thread that started it, even when that is killed.
+  // With `--pdeathsig`, the kernel kills the member when the thread that started it ends, even by SIGKILL.
   const argv = ["setpriv", "--pdeathsig", "KILL", "--", "java", ...java, "-cp", classPath, "TestMember"];
   const [program = "", ...args] = argv;
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
-  const console_ = consoleOf(child);
+  const memberConsole = attachConsole(child);
   try {
-    await console_.next(startMillis);
+    await memberConsole.next(startMillis);
   } catch (error) {
     child.kill("SIGKILL");
     throw error;
@@ -156,11 +170,11 @@ async function startMember({
     pid: child.pid ?? 0,
     async command(line) {
       child.stdin?.write(`${line}\n`);
-      const answer = await console_.next(answerMillis);
-      if (answer.startsWith("error ")) throw new Error(`${line}: ${answer}`);
-      return answer;
+      const response = await memberConsole.next(commandTimeoutMillis);
+      if (response.startsWith("error ")) throw new Error(`${line}: ${response}`);
+      return response;
     },
-    kill: () => killed(child),
+    kill: () => killAndWait(child),
   };
 }
 
@@ -186,7 +200,7 @@ function hazelcastYaml({
   version,
   network,
   partitions,
-}: Pick<Start, "name" | "version" | "network" | "partitions">): string {
+}: Pick<MemberStartOptions, "name" | "version" | "network" | "partitions">): string {
   const members = [1, 2, 3, 4].map((number) => `${network}.${number}`).join(", ");
   const jet = version.startsWith("4.")
     ? ""
@@ -218,11 +232,14 @@ function hazelcastYaml({
 `;
 }
 
-/** Lines that start with `> ` are TestMember's; all others are the engine's log, kept for errors. */
-function consoleOf(child: ChildProcess) {
+/**
+ * Reads a member's output. Lines that start with `> ` are responses from TestMember. All other lines are the engine's
+ * log, which is kept for error messages.
+ */
+function attachConsole(child: ChildProcess) {
   const log: string[] = [];
-  const answers: string[] = [];
-  let waiting: { resolve(answer: string): void; reject(error: Error): void } | undefined;
+  const responses: string[] = [];
+  let waiting: { resolve(response: string): void; reject(error: Error): void } | undefined;
   const tail = () => log.slice(-30).join("\n");
   const keep = (line: string) => log.push(line) > 500 && log.shift();
   if (child.stderr) createInterface({ input: child.stderr }).on("line", keep);
@@ -230,7 +247,7 @@ function consoleOf(child: ChildProcess) {
     createInterface({ input: child.stdout }).on("line", (line) => {
       if (!line.startsWith("> ")) keep(line);
       else if (waiting) waiting.resolve(line.slice(2));
-      else answers.push(line.slice(2));
+      else responses.push(line.slice(2));
     });
   }
   child.once("error", (error) => waiting?.reject(error));
@@ -238,10 +255,10 @@ function consoleOf(child: ChildProcess) {
     waiting?.reject(new Error(`the member ended with ${signal ?? code}\n${tail()}`)),
   );
   return {
-    /** The next answer, within so many milliseconds. */
+    /** Waits up to `millis` for the next response. */
     next(millis: number): Promise<string> {
-      const come = answers.shift();
-      if (come !== undefined) return Promise.resolve(come);
+      const buffered = responses.shift();
+      if (buffered !== undefined) return Promise.resolve(buffered);
       let timer: NodeJS.Timeout | undefined;
       return new Promise<string>((resolve, reject) => {
         timer = setTimeout(() => reject(new Error(`no answer within ${millis} ms\n${tail()}`)), millis);
@@ -254,19 +271,19 @@ function consoleOf(child: ChildProcess) {
   };
 }
 
-async function killed(child: ChildProcess): Promise<void> {
+async function killAndWait(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   child.kill("SIGKILL");
   await Promise.race([gone, new Promise((resolve) => setTimeout(resolve, stopMillis).unref())]);
 }
 
-/** The engine and the program that runs it, from the cache or made now. */
+/** Returns the class path with the engine and TestMember. It is built on first use and then cached. */
 export async function engineClassPath(version: string): Promise<string> {
-  const quiet = () => undefined;
+  const ignoreProgress = () => undefined;
   const jar = await mavenArtifact(
     version.startsWith("4.") ? `com.hazelcast.jet:hazelcast-jet:${version}` : `com.hazelcast:hazelcast:${version}`,
-    quiet,
+    ignoreProgress,
   );
   const java = join(import.meta.dirname, "java");
   const sources = readdirSync(java).map((name) => join(java, name));

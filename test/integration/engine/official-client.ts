@@ -1,10 +1,11 @@
 import { createRequire } from "node:module";
 import { Client } from "hazelcast-client";
-import { jobIdOf } from "../../../src/engine/job-id.ts";
+import { formatJobId } from "../../../src/engine/jobs/job-id.ts";
 import type { TestMember } from "./members.ts";
 import { clusterName } from "./members.ts";
 
-// Its codec and invocations are internal; the tests pin its version and use them as a second opinion on the same bytes.
+// The client's codecs and invocation service are internal APIs. The tests pin its version and use it as an independent
+// decoder of the same messages.
 const require = createRequire(import.meta.url);
 const { ClientMessage, Frame } = require("hazelcast-client/lib/protocol/ClientMessage.js");
 const { FixSizedTypesCodec } = require("hazelcast-client/lib/codec/builtin/FixSizedTypesCodec.js");
@@ -17,7 +18,7 @@ const { CodecUtil } = require("hazelcast-client/lib/codec/builtin/CodecUtil.js")
 interface OfficialJob {
   readonly id: string;
   readonly status: number;
-  /** Not asked of 4.x. */
+  /** Undefined on 4.x, where the name is not requested. */
   readonly nameOrId: string | undefined;
 }
 
@@ -25,14 +26,19 @@ export interface OfficialClient extends AsyncDisposable {
   jobs(): Promise<OfficialJob[]>;
 }
 
-/** Connects the official Node client of Hazelcast to one member. */
+/** Connects the official Hazelcast Node.js client to one member. */
 export async function officialClient(member: TestMember, version: string): Promise<OfficialClient> {
   const client = await Client.newHazelcastClient({
     clusterName,
     network: { clusterMembers: [`${member.address.host}:${member.address.port}`], smartRouting: false },
     properties: { "hazelcast.logging.level": "OFF" },
   });
-  const ask = <T>(type: number, parameters: (content: Buffer) => void, size: number, read: (answer: unknown) => T) => {
+  const invoke = <T>(
+    type: number,
+    parameters: (content: Buffer) => void,
+    size: number,
+    read: (response: unknown) => T,
+  ) => {
     const message = ClientMessage.createForEncode();
     const frame = Frame.createInitialFrame(16 + size);
     parameters(frame.content);
@@ -45,48 +51,50 @@ export async function officialClient(member: TestMember, version: string): Promi
     return internal.getInvocationService().invokeOnRandomTarget(message, read);
   };
   return {
-    jobs: () => (version.startsWith("4.") ? jobsOneByOne(ask) : ask(0xfe0f00, () => {}, 0, readSummaries)),
+    jobs: () => (version.startsWith("4.") ? jobsOneByOne(invoke) : invoke(0xfe0f00, () => {}, 0, readSummaries)),
     [Symbol.asyncDispose]: () => client.shutdown(),
   };
 }
 
-type Ask = <T>(
+type Invoke = <T>(
   type: number,
   parameters: (content: Buffer) => void,
   size: number,
-  read: (answer: unknown) => T,
+  read: (response: unknown) => T,
 ) => Promise<T>;
 
-interface Reading {
+interface FrameReader {
   nextFrame(): { content: Buffer };
 }
 
-async function jobsOneByOne(ask: Ask): Promise<OfficialJob[]> {
-  const ids = await ask(
+async function jobsOneByOne(invoke: Invoke): Promise<OfficialJob[]> {
+  const ids = await invoke(
     0xfe0400,
     () => {},
     0,
-    (answer) => {
-      (answer as Reading).nextFrame();
-      return ListLongCodec.decode(answer).map(String) as string[];
+    (response) => {
+      (response as FrameReader).nextFrame();
+      return ListLongCodec.decode(response).map(String) as string[];
     },
   );
   return Promise.all(
     ids.map(async (id) => {
       const write = (content: Buffer) => void content.writeBigInt64LE(BigInt(id), 16);
-      const status = await ask(0xfe0300, write, 8, (answer) => (answer as Reading).nextFrame().content.readInt32LE(13));
-      return { id: jobIdOf(BigInt(id)), status, nameOrId: undefined };
+      const status = await invoke(0xfe0300, write, 8, (response) =>
+        (response as FrameReader).nextFrame().content.readInt32LE(13),
+      );
+      return { id: formatJobId(BigInt(id)), status, nameOrId: undefined };
     }),
   );
 }
 
-function readSummaries(answer: unknown): OfficialJob[] {
-  (answer as Reading).nextFrame();
-  return ListMultiFrameCodec.decode(answer, (message: Reading) => {
+function readSummaries(response: unknown): OfficialJob[] {
+  (response as FrameReader).nextFrame();
+  return ListMultiFrameCodec.decode(response, (message: FrameReader) => {
     message.nextFrame();
     const { content } = message.nextFrame();
     const job = {
-      id: jobIdOf(BigInt(FixSizedTypesCodec.decodeLong(content, 1).toString())),
+      id: formatJobId(BigInt(FixSizedTypesCodec.decodeLong(content, 1).toString())),
       status: FixSizedTypesCodec.decodeInt(content, 17) as number,
       nameOrId: StringCodec.decode(message) as string,
     };

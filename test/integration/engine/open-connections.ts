@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
 
-/** Connections from 127.0.0.1 to this port; the members' own come from their own addresses. By the kernel's table. */
-export function openConnections(port: number): number {
+/**
+ * Counts the established connections from 127.0.0.1 to `port` in the kernel's TCP table. Connections between members
+ * are not counted, because they come from the members' own addresses.
+ */
+export function countOpenConnections(port: number): number {
   const remotePort = port.toString(16).toUpperCase().padStart(4, "0");
   return readFileSync("/proc/self/net/tcp", "utf8")
     .split("\n")

@@ -1,133 +1,133 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { isDamaged } from "../../../src/core/evidence/jobs.ts";
-import type { JobFacts } from "../../../src/core/evidence/observation.ts";
-import { wasLossSuspended } from "../../../src/core/evidence/suspension.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createEngineJobs } from "../../../src/engine/jobs.ts";
+import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
+import { hasDamagedSnapshot } from "../../../src/jetcluster/core/model/jobs/jobs.ts";
+import { wasSuspendedByMemberLoss } from "../../../src/jetcluster/core/model/jobs/suspension.ts";
+import type { JobFacts } from "../../../src/jetcluster/core/model/observation.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster, type TestMember } from "./members.ts";
-import { lookingAtJobs } from "./seen-jobs.ts";
+import { createTestJobObserver } from "./seen-jobs.ts";
 
 const engine = createEngineJobs({ addresses: podOrLoopbackAddresses() });
 const signal = new AbortController().signal;
 
-describe.each(enginesToTest())("jobs without auto-scaling, on three members of %s", (version) => {
+describe.each(enginesToTest())("jobs without auto-scaling on three %s members", (version) => {
   let cluster: TestCluster;
-  let living: TestMember[];
-  let look = lookingAtJobs();
+  let liveMembers: TestMember[];
+  let observeJobFacts = createTestJobObserver();
   const jobs = { fixed: "", mine: "" };
 
-  const factsOf = async (id: string): Promise<JobFacts | undefined> => {
-    const facts = await look(living);
+  const readJobFacts = async (id: string): Promise<JobFacts | undefined> => {
+    const facts = await observeJobFacts(liveMembers);
     return facts.known ? facts.jobs.find((job) => job.id === id) : undefined;
   };
-  const comesTo = async (id: string, accept: (job: JobFacts) => boolean) =>
+  const waitForJob = async (id: string, accept: (job: JobFacts) => boolean) =>
     (await eventually(
-      () => factsOf(id),
+      () => readJobFacts(id),
       (job) => job !== undefined && accept(job),
     )) as JobFacts;
-  const reaches = (id: string, status: JobFacts["status"]) => comesTo(id, (job) => job.status === status);
-  const asked = () => ({ address: living.at(-1)!.address, clusterName });
-  const submit = (name: string) => living[1]!.command(`submit ${name} EXACTLY_ONCE false false 13000 10 100`);
-  const loses = async (member: TestMember, how: "kill" | "leave") => {
-    living = living.filter((each) => each !== member);
+  const waitForStatus = (id: string, status: JobFacts["status"]) => waitForJob(id, (job) => job.status === status);
+  const target = () => ({ address: liveMembers.at(-1)!.address, clusterName });
+  const submit = (name: string) => liveMembers[1]!.command(`submit ${name} EXACTLY_ONCE false false 13000 10 100`);
+  const removeMember = async (member: TestMember, how: "kill" | "leave") => {
+    liveMembers = liveMembers.filter((each) => each !== member);
     if (how === "kill") await member.kill();
     else await member.command("leave");
   };
-  const resumes = async (id: string) => {
-    await engine.resume(asked(), id, signal);
-    await reaches(id, "RUNNING");
+  const resumeAndWait = async (id: string) => {
+    await engine.resume(target(), id, signal);
+    await waitForStatus(id, "RUNNING");
   };
-  /** Well after a snapshot and well before the next. */
-  const isBetweenSnapshots = (id: string) =>
-    comesTo(id, ({ snapshot }) => {
+  /** Waits until the last snapshot is well in the past and the next one is not due yet. */
+  const waitUntilBetweenSnapshots = (id: string) =>
+    waitForJob(id, ({ snapshot }) => {
       const age = Date.now() - (snapshot?.endedAt ?? 0);
       return age > 8_200 && age < 11_000;
     });
 
   beforeAll(async () => {
     cluster = await startCluster({ version, size: 3 });
-    living = [...cluster.members];
+    liveMembers = [...cluster.members];
     jobs.fixed = await submit("fixed");
     jobs.mine = await submit("mine");
-    await reaches(jobs.fixed, "RUNNING");
-    await reaches(jobs.mine, "RUNNING");
+    await waitForStatus(jobs.fixed, "RUNNING");
+    await waitForStatus(jobs.mine, "RUNNING");
   }, 600_000);
 
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-  test("one that its user suspends has taken a last snapshot, and is taken for the user's", async () => {
-    const before = await isBetweenSnapshots(jobs.mine);
-    await engine.suspend(asked(), jobs.mine, signal);
-    const after = await reaches(jobs.mine, "SUSPENDED");
+  test("a job that the user suspends takes a final snapshot, and the suspension is attributed to the user", async () => {
+    const before = await waitUntilBetweenSnapshots(jobs.mine);
+    await engine.suspend(target(), jobs.mine, signal);
+    const after = await waitForStatus(jobs.mine, "SUSPENDED");
     expect(after).toMatchObject({ suspension: "", autoScaling: false, keepsState: true });
     expect(after.snapshot!.id).toBe(before.snapshot!.id + 1);
-    expect(wasLossSuspended(after)).toBe(false);
+    expect(wasSuspendedByMemberLoss(after)).toBe(false);
   });
 
-  test("the loss of a member suspends one, which the engine says in the same words", async () => {
-    const before = await isBetweenSnapshots(jobs.fixed);
-    await loses(living[2]!, "kill");
-    const after = await reaches(jobs.fixed, "SUSPENDED");
+  test("losing a member suspends a job, and the engine reports it like a suspension by the user", async () => {
+    const before = await waitUntilBetweenSnapshots(jobs.fixed);
+    await removeMember(liveMembers[2]!, "kill");
+    const after = await waitForStatus(jobs.fixed, "SUSPENDED");
     expect(after).toMatchObject({ suspension: "", snapshot: before.snapshot });
-    expect(wasLossSuspended(after)).toBe(true);
-    expect(wasLossSuspended((await factsOf(jobs.mine))!)).toBe(false);
+    expect(wasSuspendedByMemberLoss(after)).toBe(true);
+    expect(wasSuspendedByMemberLoss((await readJobFacts(jobs.mine))!)).toBe(false);
   });
 
-  test("an operator that was just started tells them apart as well", async () => {
-    look = lookingAtJobs();
-    const fixed = await reaches(jobs.fixed, "SUSPENDED");
+  test("a newly started operator also distinguishes the two suspensions", async () => {
+    observeJobFacts = createTestJobObserver();
+    const fixed = await waitForStatus(jobs.fixed, "SUSPENDED");
     expect(fixed.lastActive).toBeUndefined();
-    expect(wasLossSuspended(fixed)).toBe(true);
-    expect(wasLossSuspended((await factsOf(jobs.mine))!)).toBe(false);
+    expect(wasSuspendedByMemberLoss(fixed)).toBe(true);
+    expect(wasSuspendedByMemberLoss((await readJobFacts(jobs.mine))!)).toBe(false);
   });
 
-  test("a resumed one goes on, and is told of by a later snapshot from then on", async () => {
-    const before = (await factsOf(jobs.fixed))!;
-    await resumes(jobs.fixed);
-    await comesTo(jobs.fixed, ({ snapshot }) => snapshot!.id > before.snapshot!.id);
+  test("a resumed job continues and reports a newer snapshot", async () => {
+    const before = (await readJobFacts(jobs.fixed))!;
+    await resumeAndWait(jobs.fixed);
+    await waitForJob(jobs.fixed, ({ snapshot }) => snapshot!.id > before.snapshot!.id);
   });
 
-  test("a master that leaves as it should leaves it suspended, too", async () => {
-    living.push(await cluster.add());
-    const before = await reaches(jobs.fixed, "RUNNING");
-    await loses(living[0]!, "leave");
-    const after = await reaches(jobs.fixed, "SUSPENDED");
+  test("a graceful shutdown of the master also suspends the job", async () => {
+    liveMembers.push(await cluster.add());
+    const before = await waitForStatus(jobs.fixed, "RUNNING");
+    await removeMember(liveMembers[0]!, "leave");
+    const after = await waitForStatus(jobs.fixed, "SUSPENDED");
     expect(after.suspension).toBe("");
     expect(after.snapshot!.id).toBeGreaterThan(before.snapshot!.id);
-    await resumes(jobs.fixed);
+    await resumeAndWait(jobs.fixed);
   });
 
-  test("a damaged snapshot suspends it with a cause of its own", async () => {
-    await engine.suspend(asked(), jobs.fixed, signal);
-    await reaches(jobs.fixed, "SUSPENDED");
-    expect(await living[0]!.command(`damage ${jobs.fixed}`)).toBe("1");
-    await engine.resume(asked(), jobs.fixed, signal);
-    const after = await comesTo(jobs.fixed, (job) => job.status === "SUSPENDED" && job.suspension !== "");
-    // Whichever of its checks finds it first.
+  test("a damaged snapshot suspends the job with a specific cause", async () => {
+    await engine.suspend(target(), jobs.fixed, signal);
+    await waitForStatus(jobs.fixed, "SUSPENDED");
+    expect(await liveMembers[0]!.command(`damage ${jobs.fixed}`)).toBe("1");
+    await engine.resume(target(), jobs.fixed, signal);
+    const after = await waitForJob(jobs.fixed, (job) => job.status === "SUSPENDED" && job.suspension !== "");
+    // The message depends on which of the engine's checks detects the damage first.
     expect(after.suspension).toMatch(/is corrupted: it should have \d+ entries|is damaged/);
-    expect(wasLossSuspended(after)).toBe(false);
-    expect(isDamaged(after)).toBe(true);
+    expect(wasSuspendedByMemberLoss(after)).toBe(false);
+    expect(hasDamagedSnapshot(after)).toBe(true);
   });
 
-  test("a damaged snapshot ends one that may not be suspended, in the same words where the engine says them", async () => {
-    const frail = await living[0]!.command("submit frail EXACTLY_ONCE false false 5000 10 100 false");
-    await reaches(frail, "RUNNING");
-    await engine.suspend(asked(), frail, signal);
-    await reaches(frail, "SUSPENDED");
-    expect(await living[0]!.command(`damage ${frail}`)).toBe("1");
-    await engine.resume(asked(), frail, signal);
-    const after = await reaches(frail, "FAILED");
-    expect(isDamaged(after)).toBe(!version.startsWith("4."));
+  test("a damaged snapshot fails a job without suspend-on-failure, with the same cause if the engine reports one", async () => {
+    const frail = await liveMembers[0]!.command("submit frail EXACTLY_ONCE false false 5000 10 100 false");
+    await waitForStatus(frail, "RUNNING");
+    await engine.suspend(target(), frail, signal);
+    await waitForStatus(frail, "SUSPENDED");
+    expect(await liveMembers[0]!.command(`damage ${frail}`)).toBe("1");
+    await engine.resume(target(), frail, signal);
+    const after = await waitForStatus(frail, "FAILED");
+    expect(hasDamagedSnapshot(after)).toBe(!version.startsWith("4."));
   });
 
-  test("a master that dies suspends it some seconds later, on the snapshot that it had", async () => {
+  test("a crash of the master suspends the job a few seconds later with its existing snapshot", async () => {
     const third = await submit("third");
-    const before = await comesTo(third, (job) => job.status === "RUNNING" && job.snapshot !== undefined);
-    await loses(living[0]!, "kill");
-    const after = await reaches(third, "SUSPENDED");
+    const before = await waitForJob(third, (job) => job.status === "RUNNING" && job.snapshot !== undefined);
+    await removeMember(liveMembers[0]!, "kill");
+    const after = await waitForStatus(third, "SUSPENDED");
     expect(after.suspension).toBe("");
     expect(after.snapshot!.id - before.snapshot!.id).toBeLessThanOrEqual(1);
-    expect(wasLossSuspended(after)).toBe(true);
+    expect(wasSuspendedByMemberLoss(after)).toBe(true);
   });
 });

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createApplier } from "../../../src/kube/apply.ts";
-import { createKubeClient, type KubeClient } from "../../../src/kube/client.ts";
+import { createApplier } from "../../../src/kube/client/apply.ts";
+import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { type FullyOwnedPaths, ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
 import { ConflictError } from "../../../src/kube/errors.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
 import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/objects.ts";
-import { ownedFieldsDiffer, type WholePaths } from "../../../src/kube/owned-fields.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;
@@ -25,11 +25,14 @@ const child = (resource: Resource, name: string, rest: object): Child => ({
   metadata: { name, namespace, labels: { app: name } },
   ...rest,
 });
-const refOf = (resource: Resource, { metadata }: KubeObject) => ({ resource, namespace, name: metadata.name });
+const objectRefFor = (resource: Resource, { metadata }: KubeObject) => ({ resource, namespace, name: metadata.name });
 const memberPods = { matchLabels: { cluster: "orders" } };
 
-/** What defaults, normalises or drops the most among the kinds that the operator writes. */
-const children: readonly [string, Resource, object, WholePaths][] = [
+/**
+ * Examples of the kinds that the operator writes, chosen for the fields that the API server defaults, normalizes or
+ * drops.
+ */
+const children: readonly [string, Resource, object, FullyOwnedPaths][] = [
   [
     "a Service",
     resources.services,
@@ -95,17 +98,14 @@ const children: readonly [string, Resource, object, WholePaths][] = [
   ],
 ];
 
-describe("what the API server makes of an applied object", () => {
-  test.each(children)(
-    "%s does not differ from what was asked for, however it was defaulted",
-    async (name, resource, rest, whole) => {
-      const desired = child(resource, name.replaceAll(" ", "-").toLowerCase(), rest);
-      const ref = refOf(resource, desired);
-      const written = await client.apply<Child>(ref, desired, { fieldManager: "ours", force: true });
-      expect(ownedFieldsDiffer(desired, written, whole)).toBe(false);
-      expect(ownedFieldsDiffer(desired, await client.get<Child>(ref), whole)).toBe(false);
-    },
-  );
+describe("an applied object after API server defaulting", () => {
+  test.each(children)("%s does not differ from the desired object", async (name, resource, rest, whole) => {
+    const desired = child(resource, name.replaceAll(" ", "-").toLowerCase(), rest);
+    const ref = objectRefFor(resource, desired);
+    const written = await client.apply<Child>(ref, desired, { fieldManager: "ours", force: true });
+    expect(ownedFieldsDiffer(desired, written, whole)).toBe(false);
+    expect(ownedFieldsDiffer(desired, await client.get<Child>(ref), whole)).toBe(false);
+  });
 });
 
 describe("the applier on a real API server", () => {
@@ -113,11 +113,11 @@ describe("the applier on a real API server", () => {
     child(resources.services, name, { spec: { selector, ports: [{ port: 5701 }] } });
   const whole = [["spec", "selector"]];
 
-  test("takes a key away from a selector, and reverts one that somebody adds", async () => {
+  test("removes a key from a selector, and reverts a key that another client adds", async () => {
     const applier = createApplier(client, "ours");
     const closed = service("gate", { cluster: "orders", gate: "closed" });
     const open = service("gate", { cluster: "orders" });
-    const ref = refOf(resources.services, open);
+    const ref = objectRefFor(resources.services, open);
     const live = () => client.get<Child>(ref);
     await applier.ensure({ ref, desired: closed, live: undefined, whole });
     expect(await applier.ensure({ ref, desired: closed, live: await live(), whole })).toBeUndefined();
@@ -133,24 +133,24 @@ describe("the applier on a real API server", () => {
     ["Service", resources.services, { spec: { ports: [{ port: 1 }] } }],
     ["PodDisruptionBudget", resources.podDisruptionBudgets, { spec: { maxUnavailable: 1, selector: memberPods } }],
     ["ConfigMap", resources.configMaps, { data: { whose: "ours" } }],
-  ])("makes a %s, and leaves one alone that it does not know of", async (_, resource, rest) => {
+  ])("creates a %s, and does not overwrite an existing one that it has not observed", async (_, resource, rest) => {
     const applier = createApplier(client, "ours");
     const request = (name: string) => {
       const desired = child(resource, name, rest);
-      return { ref: refOf(resource, desired), desired, live: undefined };
+      return { ref: objectRefFor(resource, desired), desired, live: undefined };
     };
     expect(await applier.ensure(request("made"))).toMatchObject({ metadata: { name: "made" } });
     const theirs = { ...child(resource, "theirs", rest), metadata: { name: "theirs", namespace } };
-    const ref = refOf(resource, theirs);
+    const ref = objectRefFor(resource, theirs);
     const before = await client.create<Child>(ref, theirs, { fieldManager: "theirs" });
     await expect(applier.ensure(request("theirs"))).rejects.toBeInstanceOf(ConflictError);
     expect(await client.get<Child>(ref)).toEqual(before);
   });
 
-  test("is quiet although a key that somebody else added to a ConfigMap cannot be taken away by apply", async () => {
+  test("stops writing even though apply cannot remove a key that another client added to a ConfigMap", async () => {
     const applier = createApplier(client, "ours");
     const desired = child(resources.configMaps, "shared", { data: { mine: "1" } });
-    const ref = refOf(resources.configMaps, desired);
+    const ref = objectRefFor(resources.configMaps, desired);
     await applier.ensure({ ref, desired, live: undefined });
     await server.kubectl(["patch", "configmap", "shared", "--type=merge", "-p", '{"data":{"foreign":"x","mine":"2"}}']);
     const ensure = async () => {
@@ -162,10 +162,10 @@ describe("the applier on a real API server", () => {
     expect(await ensure()).toBeUndefined();
   });
 
-  test("an apply that changes nothing does not move the object's version", async () => {
+  test("an apply that changes nothing keeps the object's resourceVersion", async () => {
     const desired = service("same", { cluster: "orders" });
     const apply = () =>
-      client.apply<Child>(refOf(resources.services, desired), desired, { fieldManager: "ours", force: true });
+      client.apply<Child>(objectRefFor(resources.services, desired), desired, { fieldManager: "ours", force: true });
     expect((await apply()).metadata.resourceVersion).toBe((await apply()).metadata.resourceVersion);
   });
 });

@@ -1,8 +1,11 @@
-/** A process that writes as fast as it can while it leads: `candidate.ts KUBECONFIG IDENTITY`. */
-import { createKubeClient } from "../../../src/kube/client.ts";
-import { guardWrites } from "../../../src/kube/guard.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
-import { createLeaderElection } from "../../../src/kube/leader-election.ts";
+/**
+ * A leader election candidate that writes continuously while it is the leader. Usage: `candidate.ts KUBECONFIG
+ * IDENTITY`.
+ */
+import { createKubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { guardWrites } from "../../../src/kube/client/write-guard.ts";
+import { createLeaderElection } from "../../../src/kube/leader/leader-election.ts";
 import { resources } from "../../../src/kube/objects.ts";
 
 const [kubeconfig = "", identity = ""] = process.argv.slice(2);
@@ -11,7 +14,7 @@ const election = createLeaderElection(client, {
   namespace: "default",
   name: "test",
   identity,
-  // So that a machine which stands still for a while ends nobody.
+  // The Lease is long, so that a temporary stall of the test machine does not cost the leader its Lease.
   leaseMillis: 30_000,
   renewDeadlineMillis: 25_000,
   retryMillis: 1_000,
@@ -26,7 +29,8 @@ process.on("SIGTERM", () => {
 await election.lead(stop.signal);
 console.log("leads");
 election.lost.addEventListener("abort", () => {
-  // Some more rounds after the loss: what is tested is that the writes themselves are refused.
+  // Keep trying to write for a while after losing the Lease, because the test checks that the writes themselves are
+  // refused.
   setTimeout(() => process.exit(1), 2_000);
 });
 for (let round = 0; !stop.signal.aborted; round += 1) {

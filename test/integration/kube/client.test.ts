@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createKubeClient, type KubeClient } from "../../../src/kube/client.ts";
+import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import {
   AlreadyExistsError,
   ConflictError,
   ForbiddenError,
   GoneError,
   InvalidError,
-  isRefusal,
+  isWriteRejection,
   NotFoundError,
 } from "../../../src/kube/errors.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
-import { tried, triedInSimulation } from "./dry-run.ts";
+import { runDryRunWrites, runDryRunWritesInSimulation } from "./dry-run.ts";
 
 let server: TestApiServer;
 let client: KubeClient;
@@ -58,7 +58,7 @@ beforeAll(async () => {
 afterAll(() => server?.stop());
 
 describe("the client on a real API server", () => {
-  test("creates, reads, replaces and deletes; fields that no type of ours knows survive", async () => {
+  test("creates, reads, replaces and deletes objects, and preserves fields that its types do not declare", async () => {
     const created = await client.create<ConfigMap>(configMap("a"), body("a", { k: "1" }), { fieldManager });
     expect(created.metadata.uid).toBeTruthy();
     const read = await client.get<ConfigMap & { metadata: { managedFields?: unknown[] } }>(configMap("a"));
@@ -69,14 +69,14 @@ describe("the client on a real API server", () => {
     await expect(client.get(configMap("a"))).rejects.toThrow(NotFoundError);
   });
 
-  test("a second object of the same name is AlreadyExists, a replacement of an old version is a Conflict", async () => {
+  test("creating a duplicate fails with AlreadyExists, and replacing a stale version fails with Conflict", async () => {
     const first = await client.create<ConfigMap>(configMap("b"), body("b", {}), { fieldManager });
     await expect(client.create(configMap("b"), body("b", {}), { fieldManager })).rejects.toThrow(AlreadyExistsError);
     await client.replace(configMap("b"), { ...first, data: { k: "new" } }, { fieldManager });
     await expect(client.replace(configMap("b"), first, { fieldManager })).rejects.toThrow(ConflictError);
   });
 
-  test("a JSON patch whose test fails is Invalid and changes nothing, one whose test holds is carried out", async () => {
+  test("a JSON patch fails with Invalid and changes nothing if its test fails, and is applied if its test succeeds", async () => {
     await client.create(configMap("c"), body("c", { k: "1" }), { fieldManager });
     const patch = (seen: string) =>
       client.jsonPatch<ConfigMap>(
@@ -89,34 +89,34 @@ describe("the client on a real API server", () => {
       );
     const failed = await patch("other").catch((caught: unknown) => caught);
     expect(failed).toBeInstanceOf(InvalidError);
-    expect(isRefusal(failed)).toBe(false);
+    expect(isWriteRejection(failed)).toBe(false);
     expect((await client.get<ConfigMap>(configMap("c"))).data).toEqual({ k: "1" });
     expect((await patch("1")).data).toEqual({ k: "changed" });
   });
 
-  test("a JSON patch that tests a path that is not there is Invalid, too", async () => {
+  test("a JSON patch that tests a missing path also fails with Invalid", async () => {
     await client.create(configMap("c2"), body("c2", {}), { fieldManager });
     const operations = [{ op: "test" as const, path: "/metadata/annotations/ledger", value: "x" }];
     await expect(client.jsonPatch(configMap("c2"), operations, { fieldManager })).rejects.toThrow(InvalidError);
   });
 
-  test("a dry run is refused as the write would be, and keeps nothing: so the simulation has it, too", async () => {
-    const real = await tried(client);
+  test("a dry run is rejected like the real write and stores nothing, as in the simulation", async () => {
+    const real = await runDryRunWrites(client);
     expect(real).toEqual({
       ...{ patched: { data: { k: "changed" }, isNew: false }, patchedOther: 422, createdAgain: 409 },
       ...{ created: { data: { k: "1" }, isNew: true }, left: { data: { k: "1" }, isNew: false }, leftOther: 404 },
     });
-    expect(await triedInSimulation()).toEqual(real);
+    expect(await runDryRunWritesInSimulation()).toEqual(real);
   });
 
-  test("a delete with another object's uid is a Conflict and deletes nothing", async () => {
+  test("a delete with another object's UID fails with Conflict and deletes nothing", async () => {
     await client.create(configMap("d"), body("d", {}), { fieldManager });
     const wrong = client.delete(configMap("d"), { uid: "00000000-0000-0000-0000-000000000000" });
     await expect(wrong).rejects.toThrow(ConflictError);
     await expect(client.get(configMap("d"))).resolves.toBeDefined();
   });
 
-  test("server-side apply owns its fields, takes over with force, and leaves others' fields alone", async () => {
+  test("server-side apply owns its fields, takes over with force, and preserves the fields of other managers", async () => {
     const apply = (manager: string, data: Record<string, string>, force: boolean) =>
       client.apply<ConfigMap>(configMap("e"), body("e", data), { fieldManager: manager, force });
     await apply("ours", { mine: "1", shared: "ours" }, true);
@@ -127,7 +127,7 @@ describe("the client on a real API server", () => {
     expect(back.data).toEqual({ shared: "ours", foreign: "1" });
   });
 
-  test("an apply that names another uid than the live object's is a Conflict", async () => {
+  test("an apply with a UID that differs from the live object's fails with Conflict", async () => {
     await client.create(configMap("f"), body("f", {}), { fieldManager });
     const other = { ...body("f", {}), metadata: { name: "f", namespace, uid: "00000000-0000-0000-0000-000000000000" } };
     await expect(client.apply(configMap("f"), other, { fieldManager, force: true })).rejects.toThrow(ConflictError);
@@ -135,15 +135,15 @@ describe("the client on a real API server", () => {
     await expect(client.apply(configMap("f"), other, { fieldManager, force: true })).rejects.toThrow(ConflictError);
   });
 
-  test("a schema violation is Invalid and names the field", async () => {
+  test("a schema violation fails with Invalid and names the field", async () => {
     const bad = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "Not Valid", namespace }, data: {} };
     const error = await client.create(configMap("x"), bad, { fieldManager }).catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(InvalidError);
     expect((error as InvalidError).details?.causes?.[0]?.field).toBe("metadata.name");
-    expect(isRefusal(error)).toBe(true);
+    expect(isWriteRejection(error)).toBe(true);
   });
 
-  test("what an admission policy denies is a refusal with the policy's message, of a create and of a JSON patch", async () => {
+  test("a create or JSON patch that an admission policy denies is a rejection with the policy's message", async () => {
     await client.create(configMap("held"), body("held", {}), { fieldManager });
     await server.kubectl(["create", "-f", "-"], JSON.stringify(policy));
     await server.kubectl(["create", "-f", "-"], JSON.stringify(binding));
@@ -151,21 +151,23 @@ describe("the client on a real API server", () => {
     const patch = () => client.jsonPatch(configMap("held"), operations, { fieldManager });
     const denied = async (write: () => Promise<unknown>) => {
       const error = await write().catch((caught: unknown) => caught);
-      return isRefusal(error) && error.said.includes("not these data");
+      return isWriteRejection(error) && error.said.includes("not these data");
     };
-    // The API server takes a policy up within some seconds.
+    // The API server takes a few seconds to enforce a new policy.
     await expect.poll(() => denied(patch), { timeout: 60_000 }).toBe(true);
     expect(await denied(() => client.create(configMap("g"), body("g", { refuse: "me" }), { fieldManager }))).toBe(true);
     await server.kubectl(["delete", "validatingadmissionpolicybinding,validatingadmissionpolicy", "no-such-data"]);
   });
 
-  test("without the right, every verb is Forbidden", async () => {
+  test("every verb fails with Forbidden without the permission", async () => {
     const config = loadKubeConfig(await server.kubeconfigFor("nobody"));
-    const nobody = createKubeClient({ config, userAgent: "test" });
-    await expect(nobody.get(configMap("a"))).rejects.toThrow(ForbiddenError);
-    await expect(nobody.list(resources.configMaps)).rejects.toThrow(ForbiddenError);
-    await expect(nobody.create(configMap("g"), body("g", {}), { fieldManager })).rejects.toThrow(ForbiddenError);
-    await expect(nobody.delete(configMap("g"))).rejects.toThrow(ForbiddenError);
+    const unauthorizedClient = createKubeClient({ config, userAgent: "test" });
+    await expect(unauthorizedClient.get(configMap("a"))).rejects.toThrow(ForbiddenError);
+    await expect(unauthorizedClient.list(resources.configMaps)).rejects.toThrow(ForbiddenError);
+    await expect(unauthorizedClient.create(configMap("g"), body("g", {}), { fieldManager })).rejects.toThrow(
+      ForbiddenError,
+    );
+    await expect(unauthorizedClient.delete(configMap("g"))).rejects.toThrow(ForbiddenError);
   });
 
   test("lists by page and by label", async () => {
@@ -179,7 +181,7 @@ describe("the client on a real API server", () => {
     expect([...first.items, ...next.items].map((item) => item.metadata.name)).toEqual(["p1", "p2", "p3"]);
   });
 
-  test("a watch tells changes, deletions and nothing of other labels", async () => {
+  test("a watch reports changes and deletions, but not objects with other labels", async () => {
     const { metadata } = await client.list(resources.configMaps, { namespace });
     const query = {
       namespace,
@@ -206,13 +208,13 @@ describe("the client on a real API server", () => {
     expect(seen).toEqual(["ADDED w", "MODIFIED w", "DELETED w"]);
   });
 
-  test("a watch from a version that is no longer kept is Gone", async () => {
-    // A new API server's watch cache begins at the newest version.
+  test("a watch from an expired resourceVersion fails with Gone", async () => {
+    // The watch cache of a restarted API server begins at the newest resourceVersion.
     await server.restartApiServer();
     const query = { namespace, resourceVersion: "1", timeoutSeconds: 20 };
     const stream = client.stream<{ code?: number }>(resources.configMaps, query, { silenceMillis: 60_000 });
     const outcome = await first(stream).catch((error: unknown) => error);
-    // Newer servers answer 410, older ones send it as the first event of the watch.
+    // Newer servers respond with status 410. Older servers send the error as the first watch event.
     if (outcome instanceof Error) expect(outcome).toBeInstanceOf(GoneError);
     else expect(outcome).toMatchObject({ type: "ERROR", object: { code: 410 } });
   });

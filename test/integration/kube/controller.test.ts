@@ -1,18 +1,18 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { createApplier } from "../../../src/kube/apply.ts";
-import { createKubeClient, type KubeClient } from "../../../src/kube/client.ts";
-import { createController } from "../../../src/kube/controller.ts";
-import { createEventRecorder } from "../../../src/kube/events.ts";
-import { createExpectations } from "../../../src/kube/expectations.ts";
-import { createInformer } from "../../../src/kube/informer.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
+import { createExpectations } from "../../../src/kube/cache/expectations.ts";
+import { createInformer } from "../../../src/kube/cache/informer.ts";
+import { createApplier } from "../../../src/kube/client/apply.ts";
+import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { createEventRecorder } from "../../../src/kube/events/recorder.ts";
 import { type KubeObject, keyOf, resources } from "../../../src/kube/objects.ts";
-import { backgroundPriority, livePriority } from "../../../src/kube/workqueue.ts";
+import { createController } from "../../../src/kube/queue/controller.ts";
+import { backgroundPriority, livePriority } from "../../../src/kube/queue/workqueue.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;
-/** The test's own client, as a user has one. */
+/** The client with which the test acts as a user. */
 let user: KubeClient;
 let operator: ReturnType<typeof startOperator>;
 
@@ -22,12 +22,12 @@ interface ConfigMap extends KubeObject {
 
 const namespace = "default";
 const annotation = "says";
-const source = (name: string) => ({ resource: resources.configMaps, namespace, name });
-const mirror = (name: string) => ({ resource: resources.serviceAccounts, namespace, name });
+const sourceRef = (name: string) => ({ resource: resources.configMaps, namespace, name });
+const mirrorRef = (name: string) => ({ resource: resources.serviceAccounts, namespace, name });
 
 /**
- * The smallest operator from all the parts: for each labelled ConfigMap a ServiceAccount with the same name, whose
- * annotation says what the ConfigMap says.
+ * Starts a minimal operator that uses all the controller building blocks. For each labeled ConfigMap it maintains a
+ * ServiceAccount of the same name, with the ConfigMap's value in an annotation.
  */
 function startOperator() {
   const requests: string[] = [];
@@ -59,11 +59,11 @@ function startOperator() {
   const reconcile = async (key: string, signal: AbortSignal) => {
     if (!expectations.satisfied(key)) return { requeueAfterMillis: 100 };
     const [, name = ""] = key.split("/");
-    const wanted = sources.get(namespace, name);
+    const sourceObject = sources.get(namespace, name);
     const live = mirrors.get(namespace, name);
-    if (!wanted) {
+    if (!sourceObject) {
       if (!live) return {};
-      await client.delete(mirror(name), { uid: live.metadata.uid }, { signal });
+      await client.delete(mirrorRef(name), { uid: live.metadata.uid }, { signal });
       expectations.expectGone(key, live);
       return {};
     }
@@ -71,13 +71,18 @@ function startOperator() {
       name,
       namespace,
       labels: { mirror: "yes" },
-      annotations: { [annotation]: wanted.data?.k ?? "" },
+      annotations: { [annotation]: sourceObject.data?.k ?? "" },
     };
     const desired = { apiVersion: "v1", kind: "ServiceAccount", metadata };
-    const written = await applier.ensure({ ref: mirror(name), desired, live }, { signal });
+    const written = await applier.ensure({ ref: mirrorRef(name), desired, live }, { signal });
     if (!written) return {};
     expectations.expect(key, written);
-    events.record({ involved: wanted, type: "Normal", reason: "Mirrored", message: `now says ${wanted.data?.k}` });
+    events.record({
+      involved: sourceObject,
+      type: "Normal",
+      reason: "Mirrored",
+      message: `now says ${sourceObject.data?.k}`,
+    });
     return {};
   };
   const controller = createController({
@@ -104,12 +109,12 @@ beforeAll(async () => {
 afterAll(() => server?.stop());
 afterEach(() => operator?.stop());
 
-const say = (name: string, k: string) => {
+const applySource = (name: string, k: string) => {
   const metadata = { name, namespace, labels: { mirror: "yes" } };
   const body = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { k } };
-  return user.apply(source(name), body, { fieldManager: "user", force: true });
+  return user.apply(sourceRef(name), body, { fieldManager: "user", force: true });
 };
-const mirrored = (name: string, k: string | undefined) =>
+const waitForMirror = (name: string, k: string | undefined) =>
   until(
     `${name} to be mirrored as ${k}`,
     async () => {
@@ -122,13 +127,13 @@ const mirrored = (name: string, k: string | undefined) =>
     { timeoutMillis: 90_000, everyMillis: 100 },
   );
 
-describe("an operator made of these parts, on a real API server", () => {
-  test("does what it is told, and tells it as one event each", async () => {
+describe("a minimal operator on a real API server", () => {
+  test("reconciles each change and records one event for it", async () => {
     operator = startOperator();
-    await say("a", "1");
-    await mirrored("a", "1");
-    await say("a", "2");
-    await mirrored("a", "2");
+    await applySource("a", "1");
+    await waitForMirror("a", "1");
+    await applySource("a", "2");
+    await waitForMirror("a", "2");
     const described = () => server.kubectl(["describe", "configmap", "a"]);
     await until("both events", async () => /now says 2/.test(await described()) || undefined, {
       timeoutMillis: 60_000,
@@ -138,53 +143,53 @@ describe("an operator made of these parts, on a real API server", () => {
     );
   });
 
-  test("puts right what somebody changes or deletes, and takes away what nobody wants any more", async () => {
+  test("reverts external changes and deletions, and removes objects that are no longer desired", async () => {
     operator = startOperator();
-    await say("b", "1");
-    await mirrored("b", "1");
+    await applySource("b", "1");
+    await waitForMirror("b", "1");
     await server.kubectl(["annotate", "serviceaccount", "b", "says=nonsense", "--overwrite"]);
-    await mirrored("b", "1");
-    await user.delete(mirror("b"));
-    await mirrored("b", "1");
-    await user.delete(source("b"));
-    await mirrored("b", undefined);
+    await waitForMirror("b", "1");
+    await user.delete(mirrorRef("b"));
+    await waitForMirror("b", "1");
+    await user.delete(sourceRef("b"));
+    await waitForMirror("b", undefined);
   });
 
-  test("goes on after a restart of the API server, of etcd, and of both, with what changed meanwhile", async () => {
+  test("keeps reconciling changes after a restart of the API server, of etcd, and of both", async () => {
     operator = startOperator();
-    await say("c", "1");
-    await mirrored("c", "1");
+    await applySource("c", "1");
+    await waitForMirror("c", "1");
     await server.restartApiServer();
-    await say("c", "2");
-    await mirrored("c", "2");
+    await applySource("c", "2");
+    await waitForMirror("c", "2");
     await server.restartEtcd();
-    await say("c", "3");
-    await mirrored("c", "3");
+    await applySource("c", "3");
+    await waitForMirror("c", "3");
     await server.stopApiServer("SIGKILL");
     await server.restartEtcd();
     await server.startApiServer();
-    await say("c", "4");
-    await mirrored("c", "4");
+    await applySource("c", "4");
+    await waitForMirror("c", "4");
   });
 
-  test("finds after its own restart what changed while it was away", async () => {
+  test("reconciles the changes that were made while it was stopped", async () => {
     operator = startOperator();
-    await say("d", "1");
-    await say("e", "1");
-    await mirrored("d", "1");
-    await mirrored("e", "1");
+    await applySource("d", "1");
+    await applySource("e", "1");
+    await waitForMirror("d", "1");
+    await waitForMirror("e", "1");
     await operator.stop();
-    await user.delete(source("d"));
-    await say("e", "2");
+    await user.delete(sourceRef("d"));
+    await applySource("e", "2");
     operator = startOperator();
-    await mirrored("d", undefined);
-    await mirrored("e", "2");
+    await waitForMirror("d", undefined);
+    await waitForMirror("e", "2");
   });
 
-  test("makes no request at all once everything is as it should be", async () => {
+  test("makes no requests in the steady state", async () => {
     operator = startOperator();
-    await say("f", "1");
-    await mirrored("f", "1");
+    await applySource("f", "1");
+    await waitForMirror("f", "1");
     await new Promise((resolve) => setTimeout(resolve, 3_000));
     const before = operator.requests.length;
     await new Promise((resolve) => setTimeout(resolve, 15_000));

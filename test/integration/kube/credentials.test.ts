@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { createKubeClient, type KubeClient } from "../../../src/kube/client.ts";
+import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
 import { TransportError, UnauthorizedError } from "../../../src/kube/errors.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { until } from "../../cluster/run.ts";
@@ -14,7 +14,7 @@ let client: KubeClient;
 let tokenFile: string;
 let caFile: string;
 
-/** A service account's files as the kubelet mounts them, and the environment of a pod. */
+/** Sets up the ServiceAccount files as the kubelet mounts them, and the environment variables of a pod. */
 beforeAll(async () => {
   server = await startTestApiServer({ controllers: ["serviceaccount-controller", "serviceaccount-token-controller"] });
   const mount = join(server.directory, "pod/var/run/secrets/kubernetes.io/serviceaccount");
@@ -26,7 +26,7 @@ beforeAll(async () => {
   const binding = ["create", "rolebinding", "reader", "--role=reader", "--serviceaccount=default:operator"];
   await server.kubectl(binding);
   for (const secret of ["first", "second"]) await server.kubectl(["create", "secret", "generic", secret]);
-  writeFileSync(tokenFile, await tokenOf("first"));
+  writeFileSync(tokenFile, await createBoundToken("first"));
   const { hostname, port } = new URL(server.url);
   vi.stubEnv("KUBERNETES_SERVICE_HOST", hostname);
   vi.stubEnv("KUBERNETES_SERVICE_PORT", port);
@@ -40,31 +40,32 @@ afterAll(async () => {
   await server?.stop();
 });
 
-/** A token that is worth nothing once the Secret is deleted. */
-const tokenOf = (secret: string) =>
+/** Creates a token that becomes invalid when the Secret is deleted. */
+const createBoundToken = (secret: string) =>
   server.kubectl(["create", "token", "operator", "--bound-object-kind=Secret", `--bound-object-name=${secret}`]);
 const read = () => client.list(resources.configMaps, { namespace: "default" });
-/** Requests of one second share what was read. */
-const aSecondLater = () => new Promise((resolve) => setTimeout(resolve, 1_001));
+/** Requests within the same second share the cached credentials. */
+const waitOneSecond = () => new Promise((resolve) => setTimeout(resolve, 1_001));
 
-test("a pod's client goes on when the kubelet renews token and authority in their files", async () => {
+test("an in-cluster client keeps working when the kubelet rotates the token and CA files", async () => {
   await read();
-  const second = await tokenOf("second");
+  const second = await createBoundToken("second");
   writeFileSync(tokenFile, second);
   await server.kubectl(["delete", "secret", "first"]);
-  // Proves that the old token is worth nothing now, so that what works afterwards is the new one. Like client-go,
-  // client-node reads the file again after a minute.
-  const refused = async () => (await read().catch((error: unknown) => error)) instanceof UnauthorizedError || undefined;
-  await until("the old token to be refused", refused, { timeoutMillis: 45_000 });
+  // Confirm that the old token is now invalid, so that a later success must come from the new one. Like client-go,
+  // client-node reads the token file again after a minute.
+  const isUnauthorized = async () =>
+    (await read().catch((error: unknown) => error)) instanceof UnauthorizedError || undefined;
+  await until("the old token to be refused", isUnauthorized, { timeoutMillis: 45_000 });
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 61_000 });
-  await aSecondLater();
+  await waitOneSecond();
   await read();
-  const authority = readFileSync(caFile);
-  // Somebody else's: were the file not read again, the server would still be trusted.
+  const caCertificate = readFileSync(caFile);
+  // Write an unrelated CA certificate. If the client did not read the file again, it would still trust the server.
   writeFileSync(caFile, rootCertificates[0] ?? "");
-  await aSecondLater();
+  await waitOneSecond();
   await expect(read()).rejects.toThrow(TransportError);
-  writeFileSync(caFile, authority);
-  await aSecondLater();
+  writeFileSync(caFile, caCertificate);
+  await waitOneSecond();
   await read();
 });

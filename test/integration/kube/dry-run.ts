@@ -1,4 +1,4 @@
-import type { KubeClient } from "../../../src/kube/client.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { ApiError } from "../../../src/kube/errors.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
 import { ApiServer } from "../../sim/model/api-server.ts";
@@ -7,15 +7,15 @@ import { Timeline } from "../../sim/model/timeline.ts";
 
 type ConfigMap = KubeObject & { readonly data?: object };
 
-const dry = { fieldManager: "test", dryRun: "All" } as const;
+const dryRunOptions = { fieldManager: "test", dryRun: "All" } as const;
 
-/** Writes that are only tried: what each is answered, and what is there afterwards. */
-export async function tried(client: KubeClient): Promise<unknown> {
+/** Sends several dry-run writes, and returns the response to each and the stored state afterward. */
+export async function runDryRunWrites(client: KubeClient): Promise<unknown> {
   const ref = { resource: resources.configMaps, namespace: "default", name: "tried" };
-  const wanted = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "tried" }, data: { k: "1" } };
-  const before = await client.create<ConfigMap>(ref, wanted, { fieldManager: "test" });
-  const told = (answer: Promise<ConfigMap>) =>
-    answer.then(
+  const desired = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "tried" }, data: { k: "1" } };
+  const before = await client.create<ConfigMap>(ref, desired, { fieldManager: "test" });
+  const summarize = (response: Promise<ConfigMap>) =>
+    response.then(
       ({ metadata, data }) => ({ data, isNew: metadata.resourceVersion !== before.metadata.resourceVersion }),
       (error: unknown) => (error instanceof ApiError ? error.status : error),
     );
@@ -26,30 +26,32 @@ export async function tried(client: KubeClient): Promise<unknown> {
         { op: "test", path: "/data/k", value: seen },
         { op: "replace", path: "/data/k", value: "changed" },
       ],
-      dry,
+      dryRunOptions,
     );
   const other = { ...ref, name: "other" };
   return {
-    patched: await told(patch("1")),
-    patchedOther: await told(patch("other")),
-    createdAgain: await told(client.create<ConfigMap>(ref, wanted, dry)),
-    created: await told(client.create<ConfigMap>(other, { ...wanted, metadata: { name: "other" } }, dry)),
-    left: await told(client.get<ConfigMap>(ref)),
-    leftOther: await told(client.get<ConfigMap>(other)),
+    patched: await summarize(patch("1")),
+    patchedOther: await summarize(patch("other")),
+    createdAgain: await summarize(client.create<ConfigMap>(ref, desired, dryRunOptions)),
+    created: await summarize(
+      client.create<ConfigMap>(other, { ...desired, metadata: { name: "other" } }, dryRunOptions),
+    ),
+    left: await summarize(client.get<ConfigMap>(ref)),
+    leftOther: await summarize(client.get<ConfigMap>(other)),
   };
 }
 
-/** The same on the simulation's API server. */
-export async function triedInSimulation(): Promise<unknown> {
+/** Sends the same dry-run writes to the simulated API server. */
+export async function runDryRunWritesInSimulation(): Promise<unknown> {
   const timeline = new Timeline(0);
   const parts = { fateOf: () => "ok" as const, latency: () => 1, onWrite: () => undefined, alive: () => true };
   const client = createSimClient(new ApiServer(timeline), timeline, { author: "operator-1", ...parts });
-  let answers: unknown;
+  let responses: unknown;
   timeline.beside(
-    tried(client).then((all) => {
-      answers = all;
+    runDryRunWrites(client).then((all) => {
+      responses = all;
     }),
   );
   await timeline.advance(60_000);
-  return answers;
+  return responses;
 }

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createKubeClient, type KubeClient } from "../../../src/kube/client.ts";
-import { loadKubeConfig } from "../../../src/kube/kube-config.ts";
-import type { Lease } from "../../../src/kube/lease.ts";
+import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import type { Lease } from "../../../src/kube/leader/lease.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
@@ -21,7 +21,7 @@ afterAll(async () => {
   await server?.stop();
 });
 
-function candidate(identity: string) {
+function startCandidate(identity: string) {
   const program = join(import.meta.dirname, "candidate.ts");
   const argv = ["--pdeathsig", "KILL", "--", process.execPath, program, server.kubeconfig, identity];
   const child = spawn("setpriv", argv, { stdio: ["ignore", "pipe", "inherit"] });
@@ -38,8 +38,8 @@ function candidate(identity: string) {
   };
 }
 
-/** Who made each write, in the order in which the API server took them. */
-async function writers(): Promise<string[]> {
+/** Returns the author of each write, in the order in which the API server stored the writes. */
+async function listWriters(): Promise<string[]> {
   const { items } = await client.list<KubeObject>(resources.configMaps, {
     namespace: "default",
     labelSelector: "writer",
@@ -48,38 +48,41 @@ async function writers(): Promise<string[]> {
   return items.sort((a, b) => version(a) - version(b)).map((item) => item.metadata.name.replace(/-\d+$/, ""));
 }
 
-/** Who else wrote once this one had begun to. */
-const intruders = async (writer: string) => {
-  const all = await writers();
+/** Returns the authors of the writes that other candidates made after this writer's first write. */
+const otherWritersAfter = async (writer: string) => {
+  const all = await listWriters();
   return all.slice(all.indexOf(writer)).filter((other) => other !== writer);
 };
 
-const holder = async () =>
+const readLeaseHolder = async () =>
   (await client.get<Lease>({ resource: resources.leases, namespace: "default", name: "test" })).spec?.holderIdentity;
 
-test("a leader that is stopped and wakes up after its lease was taken writes nothing more and ends", async () => {
-  const first = candidate("first");
+test("a frozen leader that wakes up after losing its Lease stops writing and exits", async () => {
+  const first = startCandidate("first");
   await first.leads();
-  await until("a write of the first", async () => (await writers()).length > 0 || undefined, { timeoutMillis: 60_000 });
-  const second = candidate("second");
+  await until("a write of the first", async () => (await listWriters()).length > 0 || undefined, {
+    timeoutMillis: 60_000,
+  });
+  const second = startCandidate("second");
   first.child.kill("SIGSTOP");
   await second.leads();
-  await until("a write of the second", async () => (await writers()).includes("second") || undefined, {
+  await until("a write of the second", async () => (await listWriters()).includes("second") || undefined, {
     timeoutMillis: 60_000,
   });
   first.child.kill("SIGCONT");
   expect(await first.exit).toBe(1);
-  // The one that was on its way when it was stopped: no check can call it back (preconditions are for that).
-  expect((await intruders("second")).length).toBeLessThanOrEqual(1);
-  expect(await holder()).toBe("second");
+  // One write may have been in flight when the leader was frozen. No check can cancel it, which is why writes have
+  // preconditions.
+  expect((await otherWritersAfter("second")).length).toBeLessThanOrEqual(1);
+  expect(await readLeaseHolder()).toBe("second");
 
-  // Asked to end, the leader gives the lease back: the next one need not wait for it to run out.
-  const third = candidate("third");
+  // On SIGTERM the leader releases the Lease, so the next candidate does not have to wait for it to expire.
+  const third = startCandidate("third");
   second.child.kill("SIGTERM");
   expect(await second.exit).toBe(0);
   await third.leads();
-  await until("a write of the third", async () => (await writers()).includes("third") || undefined, {
+  await until("a write of the third", async () => (await listWriters()).includes("third") || undefined, {
     timeoutMillis: 60_000,
   });
-  expect(await intruders("third")).toEqual([]);
+  expect(await otherWritersAfter("third")).toEqual([]);
 });

@@ -9,13 +9,13 @@ beforeAll(async () => {
 });
 afterAll(() => server?.stop());
 
-test("the test's API server is of the version that was asked for", async () => {
+test("the test API server has the requested version", async () => {
   const { serverVersion, clientVersion } = JSON.parse(await server.kubectl(["version", "-o", "json"]));
   expect(serverVersion.gitVersion).toBe(`v${kubernetesVersion}`);
   expect(serverVersion.gitVersion).toBe(clientVersion.gitVersion);
 });
 
-test("a user with a certificate of the authority is known but may do nothing", async () => {
+test("a user with a certificate from the CA is authenticated but has no permissions", async () => {
   const kubeconfig = await server.kubeconfigFor("stranger");
   await expect(server.kubectl([`--kubeconfig=${kubeconfig}`, "get", "pods"])).rejects.toThrow(
     /User "stranger" cannot list/,

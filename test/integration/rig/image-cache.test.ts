@@ -23,7 +23,7 @@ afterAll(() => {
 const write = (text: string) => async (target: string) => writeFileSync(target, text);
 
 describe("a cached file", () => {
-  test("is made once, also when two ask at once", async () => {
+  test("is built only once, even for two concurrent requests", async () => {
     const maker = vi.fn(write("x"));
     const [first, second] = await Promise.all([
       make("once", "0123456789ab", ".txt", maker),
@@ -34,7 +34,7 @@ describe("a cached file", () => {
     expect(readFileSync(first, "utf8")).toBe("x");
   });
 
-  test("is not there when making it failed, nor is anything of the attempt", async () => {
+  test("leaves no partial files behind when the build fails", async () => {
     const broken = async (target: string) => {
       writeFileSync(target, "half");
       throw new Error("no space");
@@ -45,7 +45,7 @@ describe("a cached file", () => {
     expect(readFileSync(path, "utf8")).toBe("whole");
   });
 
-  test("replaces older keys of its name that nobody asked for in a day, and no other name's", async () => {
+  test("evicts older keys of the same name that were unused for a day, and keeps those of other names", async () => {
     const old = await make("thing", "aaaaaaaaaaaa", ".txt", write("old"));
     const recent = await make("thing", "bbbbbbbbbbbb", ".txt", write("recent"));
     const other = await make("thing-else", "aaaaaaaaaaaa", ".txt", write("other"));

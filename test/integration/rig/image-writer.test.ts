@@ -21,8 +21,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(work, { recursive: true, force: true }));
 
-/** A directory with a file, a program and a link, its times and modes chosen by the test. */
-function tree(name: string, seconds: number): string {
+/** Creates a directory with a file, an executable and a symbolic link. The test controls the timestamps and modes. */
+function createFileTree(name: string, seconds: number): string {
   const root = join(work, name);
   mkdirSync(join(root, "bin"), { recursive: true });
   writeFileSync(join(root, "text"), "hello\n");
@@ -41,8 +41,8 @@ interface Manifest {
   readonly layers: readonly { digest: string; size: number }[];
 }
 
-/** Unpacks the image; reading a blob checks its digest. */
-async function unpacked(tar: string) {
+/** Unpacks the image. The returned `blob` function verifies the digest of each blob that it reads. */
+async function unpackImage(tar: string) {
   const directory = join(work, "unpacked");
   mkdirSync(directory);
   await run(["tar", "-xf", tar, "-C", directory]);
@@ -64,9 +64,9 @@ describe("an image", () => {
     tar: join(work, "image.tar"),
   });
 
-  test("names itself in full, and every blob is what its digest says", async () => {
-    await writeImage(content(tree("root", 1)));
-    const { blob, index, manifest } = await unpacked(join(work, "image.tar"));
+  test("carries its full reference, and every blob matches its digest", async () => {
+    await writeImage(content(createFileTree("root", 1)));
+    const { blob, index, manifest } = await unpackImage(join(work, "image.tar"));
     expect(index.manifests[0].annotations["io.containerd.image.name"]).toBe("example.local/thing:1.2");
     const config = JSON.parse(blob(manifest.config.digest).toString());
     expect(config).toMatchObject({ os: "linux", config: { Entrypoint: ["/bin/program"], User: "1000" } });
@@ -74,35 +74,35 @@ describe("an image", () => {
     for (const layer of manifest.layers) expect(blob(layer.digest)).toHaveLength(layer.size);
   });
 
-  test("has the shared layer below its own", async () => {
-    const base = await packLayer(tree("base", 1), join(work, "base.tar"));
-    const own = tree("own", 1);
+  test("has the shared base layer below its own layer", async () => {
+    const base = await packLayer(createFileTree("base", 1), join(work, "base.tar"));
+    const own = createFileTree("own", 1);
     writeFileSync(join(own, "text"), "other\n");
     await writeImage({ ...content(own), base });
-    const { manifest } = await unpacked(join(work, "image.tar"));
+    const { manifest } = await unpackImage(join(work, "image.tar"));
     expect(manifest.layers.map(({ digest }) => digest)).toEqual([base.digest, expect.not.stringMatching(base.digest)]);
     expect(readFileSync(base.file)).toHaveLength(base.size);
   });
 
-  test("keeps modes and links, and is root's whoever makes it", async () => {
-    const layer = await packLayer(tree("root", 1), join(work, "layer.tar"));
+  test("preserves modes and links, and its files are owned by root whoever builds it", async () => {
+    const layer = await packLayer(createFileTree("root", 1), join(work, "layer.tar"));
     const listed = await run(["tar", "--numeric-owner", "-tvf", layer.file]);
     expect(listed).toMatch(/^-rwxr-xr-x 0\/0 .* \.\/bin\/program$/m);
     expect(listed).toMatch(/^l\S+ 0\/0 .* \.\/bin\/link -> program$/m);
   });
 
-  test("is the same for the same content, whenever its files were made, and another for other content", async () => {
+  test("has a digest that depends on the content but not on file timestamps", async () => {
     const pack = (root: string) => packLayer(root, join(work, "layer.tar"));
-    const first = await pack(tree("one", 1_000));
-    expect((await pack(tree("two", 2_000))).digest).toBe(first.digest);
-    const changed = tree("three", 1_000);
+    const first = await pack(createFileTree("one", 1_000));
+    expect((await pack(createFileTree("two", 2_000))).digest).toBe(first.digest);
+    const changed = createFileTree("three", 1_000);
     chmodSync(join(changed, "text"), 0o600);
     expect((await pack(changed)).digest).not.toBe(first.digest);
   });
 });
 
 describe("a copied program", () => {
-  test("runs with what was copied alone", async () => {
+  test("runs with only the copied libraries", async () => {
     const root = join(work, "root");
     await copyProgram("/bin/ls", root, "bin/ls");
     const [loader = ""] = (await sharedLibraries("/bin/ls")).filter((library) => library.includes("ld-linux"));
@@ -112,13 +112,13 @@ describe("a copied program", () => {
     ).toBe("ls\n");
   });
 
-  test("that is not there is named", async () => {
+  test("is named in the error if it does not exist", async () => {
     await expect(copyProgram("/bin/no-such-program", work, "x")).rejects.toThrow("/bin/no-such-program is not there");
   });
 });
 
-describe("a key", () => {
-  test("changes with each text and file, and with where one text ends", () => {
+describe("a content key", () => {
+  test("changes with each string, each file and the boundaries between strings", () => {
     const file = join(work, "file");
     writeFileSync(file, "1");
     const key = contentKey(["a", "b"], [file]);

@@ -13,7 +13,7 @@ vi.hoisted(async () => {
 });
 afterAll(() => rmSync(dirname(cacheDirectory), { recursive: true, force: true }));
 
-test("work under one lock is done one after the other, and under two at once", async () => {
+test("work under the same lock runs sequentially, and different locks can be held at once", async () => {
   const events: string[] = [];
   const work = (name: string, lock: string) =>
     withLock(lock, async () => {
@@ -29,12 +29,12 @@ test("work under one lock is done one after the other, and under two at once", a
   expect(await inside).toBe("both");
 });
 
-test("a lock is free again when the work failed", async () => {
+test("a lock is released when the work fails", async () => {
   await expect(withLock("failing", async () => Promise.reject(new Error("no")))).rejects.toThrow("no");
   expect(await withLock("failing", async () => "free")).toBe("free");
 });
 
-test("the lock of a process that was killed is free", async () => {
+test("a lock is released when its process is killed", async () => {
   const module = join(import.meta.dirname, "../../cluster/lock.ts");
   const program = `const { withLock } = await import(${JSON.stringify(module)});
     await withLock("killed", () => { console.log("locked"); return new Promise((resolve) => setTimeout(resolve, 600_000)); });`;

@@ -20,24 +20,24 @@ beforeAll(async () => {
 afterAll(() => rmSync(classes, { recursive: true, force: true }));
 
 async function replay(...events: (number | string)[]): Promise<string[]> {
-  const said = await run(["java", "-Xshare:auto", "-cp", classes, "sample.Replay", "2", ...events.map(String)]);
-  return said.trim().split("\n");
+  const output = await run(["java", "-Xshare:auto", "-cp", classes, "sample.Replay", "2", ...events.map(String)]);
+  return output.trim().split("\n");
 }
 
-describe("the sample job's state of a key", () => {
-  test("is right when every number came once", async () => {
+describe("the sample job's state for a key", () => {
+  test("is correct if every number arrived exactly once", async () => {
     expect(await replay(0, 1, 2, 3, 4)).toEqual(["0:1:ok", "1:1:ok", "2:2:ok", "3:2:ok", "4:3:ok"]);
   });
 
-  test("is wrong for ever once a number was lost", async () => {
+  test("stays incorrect after a number was lost", async () => {
     expect(await replay(0, 4, 6)).toEqual(["0:1:ok", "4:2:BAD", "6:3:BAD"]);
   });
 
-  test("is wrong for ever once a number came twice", async () => {
+  test("stays incorrect after a number was repeated", async () => {
     expect(await replay(0, 2, 2, 4)).toEqual(["0:1:ok", "2:2:ok", "2:3:BAD", "4:4:BAD"]);
   });
 
-  test("is wrong for ever once it was lost itself, and the other key's is not", async () => {
+  test("stays incorrect after the state itself was lost, without affecting the other key", async () => {
     expect(await replay(0, 1, 2, 3, "forget:0", 4, 5, 6)).toEqual(
       expect.arrayContaining(["4:1:BAD", "5:3:ok", "6:2:BAD"]),
     );

@@ -1,25 +1,25 @@
-import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { splitNetwork } from "../model/divide.ts";
 import type { Random } from "../model/random.ts";
 import { deletePod, loseRecord, setState, submit, suspendJob, wipeStatus } from "../person.ts";
 import { clusterName, type World } from "../world.ts";
 
-/** What makes a condition untrue, or tries to, without a word to the operator. */
+/** An event that may make a condition wrong, and of which the operator is not notified. */
 export interface Situation {
   readonly name: string;
   readonly strike: (world: World) => void;
-  /** How long the operator has at least before the next one, in milliseconds. */
+  /** The minimum time until the next situation, in milliseconds. */
   readonly lasts?: number;
 }
 
 const situations: readonly Situation[] = [
-  { name: "the network splits", strike: splitOff },
+  { name: "the network splits", strike: splitRandomly },
   { name: "a member crashes", strike: (world) => crashSome(world, 1) },
-  { name: "a member crashes and finds no room", strike: crashWithoutRoom },
+  { name: "a member crashes and finds no room", strike: crashAndLeaveUnschedulable },
   { name: "two members crash at once", strike: (world) => crashSome(world, 2) },
   { name: "all members crash at once", strike: (world) => crashSome(world, Number.POSITIVE_INFINITY) },
-  { name: "a member is killed for lack of memory", strike: starveOne },
+  { name: "a member is killed for lack of memory", strike: oomKillOneMember },
   {
     name: "a node is lost",
     strike: (world) => world.pods[0] && world.kubelet.loseNodeOf(world.random.pick(world.pods)),
@@ -29,7 +29,8 @@ const situations: readonly Situation[] = [
     name: "a job without a processing guarantee comes",
     strike: submit("forgetful", { protected: true, guaranteed: false }).act,
   },
-  // Whoever suspends one that no operator has seen at work is not known (docs/decisions/0015-who-suspended-a-job.md).
+  // If a job is suspended before the operator has seen it run, the operator cannot know who suspended it
+  // (docs/decisions/0015-who-suspended-a-job.md).
   {
     name: "a job without auto-scaling comes",
     strike: submit("fixed", { protected: true, autoScaling: false }).act,
@@ -57,18 +58,18 @@ export function randomSpec(random: Random): JetClusterSpecInput {
   };
 }
 
-/** Where the scheduler finds room: mostly each pod has a node of its own. */
+/** Returns a random assignment of pods to nodes. In most assignments each pod has its own node. */
 export function randomNodes(random: Random): (ordinal: number) => string {
   const nodes = random.pick([99, 99, 99, 2, 1]);
   return (ordinal) => `10.0.0.${ordinal % nodes}`;
 }
 
-/** One to three of them, in a random order. */
+/** Picks one to three situations in random order. */
 export function randomSituations(random: Random): Situation[] {
   return Array.from({ length: random.between(1, 3) }, () => random.pick(situations));
 }
 
-function splitOff({ engine, random }: World): void {
+function splitRandomly({ engine, random }: World): void {
   const addresses = engine.joined.map(({ address }) => address);
   if (addresses.length < 2) return;
   const few = addresses.slice(0, random.between(1, addresses.length - 1));
@@ -79,11 +80,11 @@ function crashSome({ engine }: World, count: number): void {
   for (const member of engine.joined.slice(0, count)) engine.crash(member);
 }
 
-function starveOne({ kubelet, pods, random }: World): void {
+function oomKillOneMember({ kubelet, pods, random }: World): void {
   if (pods.length > 0) kubelet.killForMemory(random.pick(pods));
 }
 
-function crashWithoutRoom(world: World): void {
+function crashAndLeaveUnschedulable(world: World): void {
   world.kubelet.noRoomFor = 0;
   deletePod(0).act(world);
   crashSome(world, 1);

@@ -1,68 +1,68 @@
 import { resources } from "../../../src/kube/objects.ts";
-import type { Loss } from "../model/engine.ts";
+import type { PartitionLoss } from "../model/engine.ts";
 import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
-import { isIn } from "../model/member.ts";
-import { ordinalOf, replicasOf } from "../model/stateful-set-controller.ts";
+import { isInCluster } from "../model/member.ts";
+import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
 import { clusterName, type World } from "../world.ts";
 
-/** What a condition's good value claims, judged by the models alone. */
-export interface Claim {
+/** Checks a condition's healthy value against the actual state of the models. */
+export interface ConditionCheck {
   readonly type: string;
-  /** The value that says that all is well. */
+  /** The status that means healthy. */
   readonly good: "True" | "False";
-  /** What contradicts it; undefined while it is true. */
+  /** Describes what contradicts the healthy value, or returns undefined if the value is correct. */
   readonly contradiction: (world: World) => string | undefined;
 }
 
-export const claims: readonly Claim[] = [
-  { type: "Ready", good: "True", contradiction: (world) => notWhole(world) ?? notSafe(world) },
-  { type: "SingleView", good: "True", contradiction: notWhole },
-  { type: "PartitionsSafe", good: "True", contradiction: notSafe },
+export const conditionChecks: readonly ConditionCheck[] = [
+  { type: "Ready", good: "True", contradiction: (world) => membershipProblem(world) ?? partitionProblem(world) },
+  { type: "SingleView", good: "True", contradiction: membershipProblem },
+  { type: "PartitionsSafe", good: "True", contradiction: partitionProblem },
   { type: "QuorumMet", good: "True", contradiction: withoutMajority },
-  { type: "JobsHealthy", good: "True", contradiction: jobAtFault },
+  { type: "JobsHealthy", good: "True", contradiction: unhealthyJobs },
   { type: "JobsProtected", good: "True", contradiction: unprotectedJob },
   { type: "MinorityLossSafe", good: "True", contradiction: tooFewBackups },
   { type: "LosslessReady", good: "True", contradiction: withoutVolume },
-  { type: "AllStateKept", good: "True", contradiction: forgetfulJob },
+  { type: "AllStateKept", good: "True", contradiction: jobsWithoutGuarantee },
   { type: "MemorySafe", good: "True", contradiction: tooLittleMemory },
   { type: "StateLost", good: "False", contradiction: lostPartition },
   { type: "Suspended", good: "True", contradiction: ({ pods }) => (pods.length > 0 ? "pods are there" : undefined) },
 ];
 
-function notWhole({ engine, statefulSet }: World): string | undefined {
-  const sizes = engine.islands.map(({ members }) => members.filter(isIn).length);
-  const replicas = replicasOf(statefulSet);
+function membershipProblem({ engine, statefulSet }: World): string | undefined {
+  const sizes = engine.islands.map(({ members }) => members.filter(isInCluster).length);
+  const replicas = specReplicas(statefulSet);
   return sizes.length === 1 && sizes[0] === replicas
     ? undefined
     : `clusters of ${sizes.join(" and ") || "no"} members, ${replicas} replicas`;
 }
 
-function notSafe({ engine }: World): string | undefined {
-  const missing = engine.islands.flatMap((island) => island.table.outOfPlace(uuidsOf(island)));
+function partitionProblem({ engine }: World): string | undefined {
+  const missing = engine.islands.flatMap((island) => island.table.outOfPlace(joinedUuids(island)));
   return missing.length > 0 ? `${missing.length} partitions lack a copy` : undefined;
 }
 
-function uuidsOf({ members }: Island): string[] {
+function joinedUuids({ members }: Island): string[] {
   return members.filter(({ phase }) => phase === "joined").map(({ uuid }) => uuid);
 }
 
-/** More than half of the replicas: nobody scales in these stories. */
+/** The majority is more than half of the replicas, because these tests never scale the cluster. */
 function withoutMajority({ engine, statefulSet }: World): string | undefined {
-  const most = Math.max(0, ...engine.islands.map(({ members }) => members.filter(isIn).length));
-  return 2 * most > replicasOf(statefulSet) ? undefined : `${most} of ${replicasOf(statefulSet)} members together`;
+  const most = Math.max(0, ...engine.islands.map(({ members }) => members.filter(isInCluster).length));
+  return 2 * most > specReplicas(statefulSet) ? undefined : `${most} of ${specReplicas(statefulSet)} members together`;
 }
 
-function jobAtFault({ engine }: World): string | undefined {
+function unhealthyJobs({ engine }: World): string | undefined {
   const jobs = engine.largest?.jobs;
   const vanished = [...(jobs?.vanished ?? [])].map((id) => `${id} is gone`);
   const idle = (jobs?.all() ?? [])
-    .filter((job) => !isAsItsUserWants(job))
+    .filter((job) => !isInDesiredState(job))
     .map(({ id, status }) => `${id} is ${status}`);
   return [...vanished, ...idle].join(", ") || undefined;
 }
 
-function isAsItsUserWants({ status, suspendedBy, damaged }: Job): boolean {
+function isInDesiredState({ status, suspendedBy, damaged }: Job): boolean {
   return !damaged && (status === "RUNNING" || (status === "SUSPENDED" && suspendedBy === "person"));
 }
 
@@ -72,7 +72,7 @@ function unprotectedJob({ engine }: World): string | undefined {
 }
 
 function tooFewBackups(world: World): string | undefined {
-  const minority = Math.floor((replicasOf(world.statefulSet) - 1) / 2);
+  const minority = Math.floor((specReplicas(world.statefulSet) - 1) / 2);
   const { backups } = world.engine.options;
   if (backups < minority) return `${backups} backups, a split takes ${minority} members`;
   const together = mostOnOneNode(world);
@@ -80,11 +80,11 @@ function tooFewBackups(world: World): string | undefined {
 }
 
 function mostOnOneNode({ pods, kubelet }: World): number {
-  const nodes = pods.flatMap((pod) => (kubelet.memberOf(pod) ? (kubelet.nodeOf(ordinalOf(pod)) ?? []) : []));
+  const nodes = pods.flatMap((pod) => (kubelet.memberOf(pod) ? (kubelet.nodeOf(podOrdinal(pod)) ?? []) : []));
   return Math.max(0, ...nodes.map((node) => nodes.filter((other) => other === node).length));
 }
 
-/** Without a limit each takes 60 % of its node's memory for its heap. */
+/** Without a memory limit, each member takes 60% of its node's memory for its heap. */
 function tooLittleMemory(world: World): string | undefined {
   const { pods, kubelet, cluster } = world;
   const killed = pods
@@ -96,7 +96,7 @@ function tooLittleMemory(world: World): string | undefined {
   return !isLimited && together > 1 ? `a node has ${together} members without a limit` : undefined;
 }
 
-function forgetfulJob({ engine, cluster }: World): string | undefined {
+function jobsWithoutGuarantee({ engine, cluster }: World): string | undefined {
   if (cluster?.spec.losslessRestart.mode !== "Archive") return "nothing keeps the state";
   const forgetful = (engine.largest?.jobs.all() ?? []).filter((job) => !job.guaranteed).map(({ id }) => id);
   return forgetful.length > 0 ? `${forgetful.join(", ")} without a processing guarantee` : undefined;
@@ -109,11 +109,11 @@ function withoutVolume({ api, cluster }: World): string | undefined {
 }
 
 function lostPartition({ engine, ledger, statefulSet }: World): string | undefined {
-  // Before the first whole view clients are kept out, so that there is nothing to lose.
+  // Clients are kept out until the cluster has first formed, so there is nothing to lose before that.
   if (ledger?.formedSize === undefined) return undefined;
-  // What the smaller side of a split lacks, the larger one has.
-  const isLost = ({ cause, members, smallerSide }: Loss) =>
-    cause === "split" ? 2 * members > replicasOf(statefulSet) : !smallerSide;
+  // Partitions that the smaller side of a split lacks still exist on the larger side.
+  const isLost = ({ cause, members, smallerSide }: PartitionLoss) =>
+    cause === "split" ? 2 * members > specReplicas(statefulSet) : !smallerSide;
   const lost = engine.losses.filter(isLost).flatMap(({ partitions }) => partitions);
   return lost.length > 0 ? `partitions ${lost.join(", ")} were lost` : undefined;
 }

@@ -1,48 +1,54 @@
-import { annotation } from "../../../src/api/names.ts";
-import type { Archive } from "../../../src/core/ledger.ts";
+import { annotation } from "../../../src/api/jetcluster/names.ts";
+import type { Archive } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit } from "../model/api-server.ts";
-import { restingRecords } from "../model/archive-program.ts";
+import { asSuspendedRecords } from "../model/archive-program.ts";
 import type { ArchiveVolume, StoredGeneration } from "../model/archive-volume.ts";
-import { Confirmed } from "../model/clients.ts";
+import { ConfirmedUpdates } from "../model/clients.ts";
 import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap } from "../model/maps.ts";
-import { asSnapshots, isSameLine, versionIn } from "../model/other-line.ts";
-import { replicasOf } from "../model/stateful-set-controller.ts";
-import { clusterName, ledgerIn, type World } from "../world.ts";
-import { heldBy } from "./backup-truth.ts";
+import { asExportedSnapshots, haveSameMinorVersion, podEngineVersion } from "../model/other-line.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
+import { clusterName, storedLedger, type World } from "../world.ts";
+import { stateInBackup } from "./backup-truth.ts";
 import { byOperator } from "./invariant.ts";
 
-/** All that a cluster held when its members were told to stop with an archive: what a start must bring back. */
-export interface Stopped {
+/** Everything that a cluster held when it was stopped with an archive. A start must restore all of it. */
+export interface SavedState {
   readonly clusterId: string;
   readonly jobs: readonly Job[];
   readonly maps: ReadonlyMap<string, Entries>;
-  /** A user's suspension asked for before this counts as the user's. */
+  /** When the operation began. A suspension that the user requested before this time counts as the user's. */
   readonly operationSince: number;
-  /** It was copied while it ran: a job at rest in it says nothing of who had suspended it. */
+  /** Set for a copy of a running cluster. Such a copy does not show who suspended a suspended job. */
   readonly live?: true;
 }
 
-/** What is the case with archives in the models, whatever the operator believes. */
+/** Tracks the actual state of archives in the models, independently of what the operator believes. */
 export class ArchiveTruth {
-  /** Of the last stop that an archive was to keep everything of. */
-  stopped: Stopped | undefined;
-  /** Since that stop jobs were let go on, or clients in: the archive is not all that there is any more. */
+  /** The state at the last stop whose archive was meant to keep everything. */
+  stopped: SavedState | undefined;
+  /**
+   * True once jobs were resumed or clients admitted after that stop. From then on the archive no longer holds all
+   * state.
+   */
   released = false;
-  /** And after that the cluster, or part of its data, was lost without any stop. */
+  /** True if, after the release, the cluster or part of its data was lost without a stop. */
   lostSince = false;
-  /** What the cluster holds since it stands still; and since when it does not any more. */
-  standing: Stopped | undefined;
+  /** The state of the cluster since it was quiesced. `stoodUntil` is the time at which it stopped being quiesced. */
+  standing: SavedState | undefined;
   stoodUntil: number | undefined;
-  /** What the archive that the ledger names has: of the last stop, or of one since that was given up when it was verified. */
-  #named: Stopped | undefined;
-  /** When it was last begun to go back to the archive: an operator that lags behind may not know. */
+  /**
+   * The content of the archive that the ledger names. It comes from the last stop, or from a later stop that was
+   * aborted after its archive was verified.
+   */
+  #named: SavedState | undefined;
+  /** When the last return to the archive began. An operator that lags behind may not know of it yet. */
   wentBackAt = Number.NEGATIVE_INFINITY;
-  /** The last acceptance that a person took back, which may be acted upon for a moment. */
+  /** The last acceptance that the user withdrew. The operator may still act on it for a short time. */
   takenBack: { readonly word: string | undefined; readonly at: number } | undefined;
-  readonly confirmed = new Confirmed();
+  readonly confirmed = new ConfirmedUpdates();
   readonly #world: World;
   #losses = 0;
   #goingBack = false;
@@ -51,18 +57,18 @@ export class ArchiveTruth {
     this.#world = world;
   }
 
-  /** A new cluster is to have all that this backup has. */
+  /** Records that a new cluster must start with the full content of this backup. */
   beginsWith(backup: StoredGeneration): void {
-    this.#named = heldBy(backup, this.#world.timeline.now);
+    this.#named = stateInBackup(backup, this.#world.timeline.now);
     this.stopped = this.#named;
     this.confirmed.are(backup.files.get(clientsMap));
   }
 
-  /** The members run another minor version than the named archive is of. */
+  /** True if the members run a different minor version than the one that wrote the named archive. */
   get isOfOtherLine(): boolean {
     const { ledger, pods } = this.#world;
     const version = this.generationOf(ledger?.archive)?.manifest?.version;
-    return version !== undefined && pods.length > 0 && !isSameLine(version, versionIn(pods[0]));
+    return version !== undefined && pods.length > 0 && !haveSameMinorVersion(version, podEngineVersion(pods[0]));
   }
 
   resumed(): void {
@@ -79,38 +85,42 @@ export class ArchiveTruth {
   committed(commit: Commit): void {
     if (!byOperator(commit)) return;
     if (commit.resource === resources.services && opensGate(commit)) this.#release();
-    // From here on a person decides, and is told so. While jobs are let go on nobody can say whether one that is gone had run.
-    const { stateLost, partLost, operation } = ledgerIn(commit.object) ?? {};
+    // From here on the status asks the user to decide. While jobs are being resumed, the operator cannot know whether a
+    // missing job had already run.
+    const { stateLost, partLost, operation } = storedLedger(commit.object) ?? {};
     if (stateLost || (partLost && operation?.step === "Releasing")) this.lostSince = true;
-    // One that was given before the loss is used up by the news of it.
-    if (!stateLost && this.acceptedInsteadOf(commit)) this.#goBack(letsAllGo(commit));
-    if (!newlyNamed(commit) || !ledgerIn(commit.before)) return;
+    // An acceptance that was given before the loss is consumed when the loss is recorded.
+    if (!stateLost && this.acceptedInsteadOf(commit)) this.#goBack(scalesToZero(commit));
+    if (!newlyRecordedArchive(commit) || !storedLedger(commit.before)) return;
     const { operationSince } = this.#world.truth;
-    const backup = this.generationOf(newlyNamed(commit));
-    this.#named = backup?.manifest?.live ? heldBy(backup, operationSince) : this.standing;
-    if (!letsAllGo(commit)) return;
+    const backup = this.generationOf(newlyRecordedArchive(commit));
+    this.#named = backup?.manifest?.live ? stateInBackup(backup, operationSince) : this.standing;
+    if (!scalesToZero(commit)) return;
     this.stopped = this.standing;
     this.released = false;
     this.lostSince = false;
-    // What was lost before this stop is not this stop's.
+    // Data that was lost before this stop is not attributed to the stop.
     if (this.#world.engine.losses.length > 0) this.confirmed.are(this.stopped?.maps.get(clientsMap));
   }
 
-  /** This very write uses up a person's word that the archive is worth more than what the members hold. */
+  /** True if this write consumes the user's acceptance to replace the members' state with the archive. */
   acceptedInsteadOf({ before, object }: Commit): boolean {
-    const [was, is] = [ledgerIn(before)?.accepted, ledgerIn(object)?.accepted];
+    const [was, is] = [storedLedger(before)?.accepted, storedLedger(object)?.accepted];
     const { word } = this;
     return is !== was && is === word && word?.includes("/restore-archive") === true;
   }
 
-  /** What a person has accepted, as an operator may see it. */
+  /** The user's acceptance as the operator may see it, including one that was just withdrawn. */
   get word(): string | undefined {
     const { cluster, truth } = this.#world;
     const given = cluster?.metadata.annotations?.[annotation.accept];
     return given ?? (this.takenBack && truth.recently(this.takenBack.at) ? this.takenBack.word : undefined);
   }
 
-  /** What the archive has is again all that there is. @param left members have something yet, which is given up. */
+  /**
+   * Records a return to the archive, which holds all state again.
+   * @param left True if the members still hold state, which is discarded.
+   */
   #goBack(left: boolean): void {
     this.stopped = this.#named;
     this.wentBackAt = this.#world.timeline.now;
@@ -120,7 +130,10 @@ export class ArchiveTruth {
     if (!left) this.confirmed.are(this.stopped?.maps.get(clientsMap));
   }
 
-  /** Until the last member has gone clients may write into what is given up. */
+  /**
+   * Clients can write to the discarded state until the last member is gone, so the confirmed updates are reset only
+   * then.
+   */
   #lookAtLeft(): void {
     if (!this.#goingBack || this.#world.engine.islands.length > 0) return;
     this.#goingBack = false;
@@ -133,25 +146,28 @@ export class ArchiveTruth {
     const { engine, statefulSet } = this.#world;
     if (!this.released) this.#losses = engine.losses.length;
     if (!this.released || this.lostSince) return;
-    const gone = engine.islands.length === 0 && replicasOf(statefulSet) > 0;
+    const gone = engine.islands.length === 0 && specReplicas(statefulSet) > 0;
     this.lostSince = gone || engine.losses.length > this.#losses;
   }
 
-  /** Lost a moment ago: an operator that acts now cannot know. */
+  /** True if data was lost so recently that the operator cannot know yet. */
   get lostJustNow(): boolean {
     const { engine, truth } = this.#world;
     return truth.recently(engine.losses.at(-1)?.at ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** Nothing changes in a PASSIVE cluster but that its members may die; nor in one that only a job that never rests keeps from that. */
+  /**
+   * Captures the state of a quiesced cluster. Nothing changes in a PASSIVE cluster, except that members may die. The
+   * same holds for a cluster that only a stuck job keeps from becoming PASSIVE.
+   */
   #lookAtStanding(): void {
     const { engine, timeline, truth } = this.#world;
     const [island, ...others] = engine.islands;
-    const stands =
+    const isQuiesced =
       island !== undefined &&
-      (island.state === "PASSIVE" || isLeftBusy(this.#world.ledger, island)) &&
+      (island.state === "PASSIVE" || isSavingWithStuckJob(this.#world.ledger, island)) &&
       others.length === 0;
-    if (!stands) {
+    if (!isQuiesced) {
       if (this.standing) this.stoodUntil ??= timeline.now;
       return;
     }
@@ -161,18 +177,18 @@ export class ArchiveTruth {
     this.standing = {
       clusterId: island.clusterId,
       jobs: jobs.map((job) => ({ ...job })),
-      maps: new Map(island.maps.namesFor(jobs).map((map) => [map, restingCopyOf(island, map)])),
+      maps: new Map(island.maps.namesFor(jobs).map((map) => [map, copyMapAsSuspended(island, map)])),
       operationSince: truth.operationSince,
     };
   }
 
-  /** The volume that the cluster's claim stands for now. */
+  /** The volume behind the cluster's current archive PVC. */
   get volume(): ArchiveVolume | undefined {
     const uid = this.#world.api.get(resources.persistentVolumeClaims, `${clusterName}-archive`)?.metadata.uid;
     return uid === undefined ? undefined : this.#world.volumeOf(uid);
   }
 
-  /** The archive's generation, good and the very one that is named. */
+  /** Finds the good generation that matches the given archive exactly. */
   generationOf(archive: Archive | undefined): StoredGeneration | undefined {
     const { volume } = this;
     if (!archive || !volume) return undefined;
@@ -182,32 +198,39 @@ export class ArchiveTruth {
     );
   }
 
-  /** What of the last stop is not in this island, in words. */
+  /** Describes the jobs and maps of the last stop that this island lacks. */
   lackingIn(island: Island): string[] {
     if (!this.stopped) return [];
-    const { jobs, maps } = this.isOfOtherLine ? { jobs: [], maps: asSnapshots(this.stopped.maps).files } : this.stopped;
+    const { jobs, maps } = this.isOfOtherLine
+      ? { jobs: [], maps: asExportedSnapshots(this.stopped.maps).files }
+      : this.stopped;
     const gone = jobs.filter((job) => !island.jobs.get(job.id)).map((job) => `job ${job.id}`);
     const missing = [...maps].flatMap(([map, entries]) =>
-      JSON.stringify(comparable(copyOf(island, map))) === JSON.stringify(comparable(entries)) ? [] : [`map ${map}`],
+      JSON.stringify(comparable(copyMap(island, map))) === JSON.stringify(comparable(entries)) ? [] : [`map ${map}`],
     );
     return [...gone, ...missing];
   }
 }
 
-/** It is being deleted, and has held nothing since it lost all: what there is lies in the archive. */
-export function goesEmpty({ ledger, engine }: World): boolean {
+/**
+ * True if the cluster is being deleted and has held no jobs since it lost all state. Whatever state remains is in the
+ * archive.
+ */
+export function isDeletedWhileEmpty({ ledger, engine }: World): boolean {
   const holdsNothing = engine.islands.every((island) => island.jobs.all().length === 0);
   return ledger?.stateLost !== undefined && ledger.operation?.because === "Remove" && holdsNothing;
 }
 
-export function letsAllGo({ before, object }: Commit): boolean {
-  return replicasOf(before) > 0 && replicasOf(object) === 0;
+export function scalesToZero({ before, object }: Commit): boolean {
+  return specReplicas(before) > 0 && specReplicas(object) === 0;
 }
 
-/** The archive that this very write names for the first time, or anew where the ledger was lost. */
-export function newlyNamed(commit: Commit): Archive | undefined {
+/**
+ * Returns the archive that this write adds to the ledger, either for the first time or again after the ledger was lost.
+ */
+export function newlyRecordedArchive(commit: Commit): Archive | undefined {
   if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;
-  const [before, after] = [ledgerIn(commit.before), ledgerIn(commit.object)];
+  const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
   const archive = after?.archive;
   return archive && archive.nonce !== before?.archive?.nonce ? archive : undefined;
 }
@@ -216,33 +239,38 @@ export function opensGate({ object }: Commit): boolean {
   return (object.spec as { selector?: unknown } | undefined)?.selector === "open";
 }
 
-/** A job that blocks neither runs nor rests, all others rest, and the stop goes on without waiting for it. */
-export function isLeftBusy(ledger: World["ledger"], { state, jobs }: Island): boolean {
+/**
+ * True if the stop proceeds without waiting for a blocked job, which neither runs nor suspends, while all other jobs
+ * are suspended.
+ */
+export function isSavingWithStuckJob(ledger: World["ledger"], { state, jobs }: Island): boolean {
   const { kind, step } = ledger?.operation ?? {};
   const others = jobs.all().filter((job) => !job.blocked);
   const rest = others.length < jobs.all().length && others.every(({ status }) => status === "SUSPENDED");
   return state === "NO_MIGRATION" && kind === "Stop" && step === "Saving" && rest;
 }
 
-function restingCopyOf(island: Island, map: string): Entries {
-  const copy = copyOf(island, map);
-  return map === executionRecordsMap && island.state === "NO_MIGRATION" ? restingRecords(copy) : copy;
+function copyMapAsSuspended(island: Island, map: string): Entries {
+  const copy = copyMap(island, map);
+  return map === executionRecordsMap && island.state === "NO_MIGRATION" ? asSuspendedRecords(copy) : copy;
 }
 
-function copyOf(island: Island, map: string): Entries {
+function copyMap(island: Island, map: string): Entries {
   return structuredClone(island.maps.read(map, island.jobs));
 }
 
-/** Records differ in what a restore changes of them: when, and by whom they were last touched. */
+/**
+ * Reduces entries to what can be compared across a restore, which changes when and by whom records were last modified.
+ */
 function comparable({ size, value }: Entries): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return { size, value };
   const records = Object.entries(value)
-    .map(([id, record]) => `${id}: ${idOf(record)}`)
+    .map(([id, record]) => `${id}: ${recordSnapshotId(record)}`)
     .sort();
   return { size, records };
 }
 
-function idOf(record: unknown): unknown {
+function recordSnapshotId(record: unknown): unknown {
   if (typeof record !== "object" || record === null) return record;
   return (record as { snapshot?: { id?: number } }).snapshot?.id ?? "none";
 }

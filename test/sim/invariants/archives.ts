@@ -1,21 +1,24 @@
 import { resources } from "../../../src/kube/objects.ts";
-import { recordsIn } from "../model/archive-program.ts";
+import { executionRecordsIn } from "../model/archive-program.ts";
 import { executionRecordsMap } from "../model/maps.ts";
-import { replicasOf } from "../model/stateful-set-controller.ts";
-import { ledgerIn } from "../world.ts";
-import { letsAllGo, newlyNamed, opensGate } from "./archive-truth.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
+import { storedLedger } from "../world.ts";
+import { newlyRecordedArchive, opensGate, scalesToZero } from "./archive-truth.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
-/** Trap: replicas 0 before the manifest; a copy of a cluster that moved; a worse archive in the place of a good one. */
-const archivedWhole: Invariant = {
+/**
+ * Catches scaling to zero before the manifest is written, copying a cluster that changed, and replacing a good archive
+ * with a worse one.
+ */
+const archiveIsComplete: Invariant = {
   id: "A1",
   says: "an archive is named, and all members let go, only when it is good and holds exactly what the cluster holds",
   committed(world, commit) {
-    const archive = newlyNamed(commit);
+    const archive = newlyRecordedArchive(commit);
     if (!archive) return undefined;
     const generation = world.archiveTruth.generationOf(archive);
     if (!generation) return `archive ${archive.generation} is not on the volume, or not good`;
-    if (!letsAllGo(commit)) return undefined;
+    if (!scalesToZero(commit)) return undefined;
     const { standing, stoodUntil } = world.archiveTruth;
     if (!standing || (stoodUntil !== undefined && !world.truth.recently(stoodUntil)))
       return "stopped with an archive, and the cluster does not stand still";
@@ -29,7 +32,7 @@ const archivedWhole: Invariant = {
   },
 };
 
-const archiveStays: Invariant = {
+const archiveIsRetained: Invariant = {
   id: "A2",
   says: "the newest good archive, and the one that the ledger names, are never removed",
   removed(world, generation, volume) {
@@ -40,7 +43,7 @@ const archiveStays: Invariant = {
   },
 };
 
-const markedWhenGood: Invariant = {
+const markedOnlyAfterVerification: Invariant = {
   id: "A8",
   says: "an archive has its mark only when all of it was read back",
   stepped(_, { volume }) {
@@ -50,19 +53,22 @@ const markedWhenGood: Invariant = {
   },
 };
 
-const oneAtTheVolume: Invariant = {
+const oneProgramPerVolume: Invariant = {
   id: "A3",
   says: "never two programs at work on one volume",
   stepped(world, program) {
     const there = world.archivePods.programs.filter((each) => each.alive && each.volume === program.volume);
-    // Kubernetes and people start backups, each without the other.
+    // The CronJob and users start backups independently of each other, so backups may overlap.
     if (there.every(({ task }) => task.does === "backup")) return undefined;
     return there.length > 1 ? `${there.map(({ task }) => task.does).join(" and ")} at once` : undefined;
   },
 };
 
-/** Traps: a record without its execution record; snapshots that the clean-up took; a resume before all is there. */
-const nothingFromNothing: Invariant = {
+/**
+ * Catches a job record without its execution record, snapshots removed by the master's cleanup, and a resume before the
+ * restore is complete.
+ */
+const jobsResumeFromLastSnapshot: Invariant = {
   id: "A4",
   says: "after a stop with an archive no job starts from nothing, or from an older snapshot than its last",
   started(world, job) {
@@ -75,7 +81,7 @@ const nothingFromNothing: Invariant = {
   },
 };
 
-const restoredWhole: Invariant = {
+const restoreIsComplete: Invariant = {
   id: "A5",
   says: "jobs go on, and clients are let in, only where all of the archive is in the cluster",
   resumed(world, job, island) {
@@ -90,54 +96,57 @@ const restoredWhole: Invariant = {
     if (!stopped || released || lostJustNow || world.lossAccepted || world.ledger?.stateLost) return undefined;
     if (world.truth.recently(world.archiveTruth.wentBackAt)) return undefined;
     const island = world.engine.largest;
-    if (replicasOf(world.statefulSet) === 0 || !island) return "clients let in although nobody runs";
+    if (specReplicas(world.statefulSet) === 0 || !island) return "clients let in although nobody runs";
     if (island.clusterId === stopped.clusterId) return undefined;
     const lacking = world.archiveTruth.lackingIn(island);
     return lacking.length > 0 ? `clients let in without ${lacking.join(", ")}` : undefined;
   },
 };
 
-const restoredAlone: Invariant = {
+const restoresOnlyNamedArchive: Invariant = {
   id: "A6",
   says: "exactly the archive that the ledger names is restored, into a cluster that has no other job",
   restored(world, { restoring, volume }, island, map) {
-    const named = ledgerIn(world.statefulSet)?.archive;
+    const named = storedLedger(world.statefulSet)?.archive;
     if (!restoring || !named || ![volume, volume.backups].some(({ generations }) => generations.includes(restoring)))
       return `${map} of no archive written`;
     if (restoring.nonce !== named.nonce || restoring.manifest?.digest !== named.digest)
       return `${map} of generation ${restoring.number} written, ${named.generation} is named`;
-    const archived = recordsIn(restoring);
+    const archived = executionRecordsIn(restoring);
     const other = island.jobs.all().find((job) => !archived[job.id] || job.status === "RUNNING");
     if (map === executionRecordsMap && other) return `written into a cluster with job ${other.id}, ${other.status}`;
     return undefined;
   },
 };
 
-/** More members than there are backups went at once, and others lived on: what they held is not in the cluster any more. */
-const neverForWorse: Invariant = {
+/**
+ * Covers a partial loss: more members failed at once than the backup count covers and others survived, so the cluster
+ * lacks what the failed members held.
+ */
+const noWorseArchiveReplacesBetter: Invariant = {
   id: "A7",
   says: "no archive takes the place of one that has a job more which the cluster has lost, unless somebody has said so",
   committed(world, commit) {
-    const archive = newlyNamed(commit);
-    const before = ledgerIn(commit.before)?.archive;
-    if (!archive || !before || !letsAllGo(commit) || world.lossAccepted) return undefined;
+    const archive = newlyRecordedArchive(commit);
+    const before = storedLedger(commit.before)?.archive;
+    if (!archive || !before || !scalesToZero(commit) || world.lossAccepted) return undefined;
     const vanished = world.engine.largest?.jobs.vanished;
     const lost = before.jobs.filter(({ id }) => vanished?.has(id) && world.told.jobs.has(id));
     if (lost.length === 0) return undefined;
-    // A deletion asks nobody, and takes nothing away.
+    // A deletion needs no acceptance, and it leaves the previous archive in place.
     const stays = world.archiveTruth.generationOf(before) !== undefined;
-    if (ledgerIn(commit.object)?.operation?.because === "Remove" && stays) return undefined;
+    if (storedLedger(commit.object)?.operation?.because === "Remove" && stays) return undefined;
     return `archive ${archive.generation} lacks ${lost.map(({ id }) => id).join(", ")}, which archive ${before.generation} has`;
   },
 };
 
 export const archiveInvariants: readonly Invariant[] = [
-  archivedWhole,
-  archiveStays,
-  markedWhenGood,
-  oneAtTheVolume,
-  nothingFromNothing,
-  restoredWhole,
-  restoredAlone,
-  neverForWorse,
+  archiveIsComplete,
+  archiveIsRetained,
+  markedOnlyAfterVerification,
+  oneProgramPerVolume,
+  jobsResumeFromLastSnapshot,
+  restoreIsComplete,
+  restoresOnlyNamedArchive,
+  noWorseArchiveReplacesBetter,
 ];

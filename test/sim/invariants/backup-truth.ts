@@ -1,18 +1,18 @@
-import { label } from "../../../src/api/names.ts";
-import { readArchiveResult } from "../../../src/core/evidence/archive.ts";
-import type { WrittenLedger } from "../../../src/core/ledger.ts";
+import { label } from "../../../src/api/jetcluster/names.ts";
+import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import { readArchiveResult } from "../../../src/jetcluster/core/model/archive/archive.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
-import { recordsIn } from "../model/archive-program.ts";
+import { executionRecordsIn } from "../model/archive-program.ts";
 import type { StoredGeneration } from "../model/archive-volume.ts";
 import type { Job } from "../model/jobs.ts";
 import { executionRecordsMap } from "../model/maps.ts";
-import { ledgerIn, type World } from "../world.ts";
-import type { Stopped } from "./archive-truth.ts";
+import { storedLedger, type World } from "../world.ts";
+import type { SavedState } from "./archive-truth.ts";
 import { byOperator } from "./invariant.ts";
 
-/** A backup whose pod has said that it is good. */
-interface Told {
+/** A backup that its pod has reported as successful. */
+interface ReportedBackup {
   readonly nonce: string;
   readonly clusterId: string;
   readonly since: number;
@@ -20,19 +20,31 @@ interface Told {
   readonly toldAt: number;
 }
 
-/** Which clusters had what somebody wants back, and what there is of them, whatever the operator believes. */
+/**
+ * Tracks which clusters held the state that the user wants to keep, and which backups of them exist, independently of
+ * what the operator believes.
+ */
 export class BackupTruth {
-  /** By the engine's id, with the time since which it has all that there is. */
+  /** For each such cluster, by the engine's cluster ID, the time since which it has held all state. */
   readonly #kept = new Map<string, number>();
-  readonly #told: Told[] = [];
-  /** Since when the operator takes a part of a cluster for lost, by the cluster's id: nobody has decided yet. */
+  readonly #told: ReportedBackup[] = [];
+  /**
+   * By cluster ID, the time since which the operator has considered part of the cluster lost and has waited for the
+   * user's decision.
+   */
   readonly #doubted = new Map<string, number>();
-  /** When an operation was last under way: what was begun before that may have jobs that only it had suspended. */
+  /**
+   * When an operation was last in progress. A backup that began before then may contain jobs that only the operation
+   * had suspended.
+   */
   #operatedAt = 0;
-  /** Jobs that the operator knew to be suspended although nobody had asked for it. */
+  /** Jobs that the operator knew to be suspended without a request from the user. */
   readonly waited = new Set<string>();
   readonly #disturbed = new Set<string>();
-  /** The ledger named it before any operation came: one that begins a moment later takes nothing from it. */
+  /**
+   * The backup that the ledger recorded before any operation began. An operation that begins a moment later does not
+   * invalidate it.
+   */
   #notedUndisturbed: string | undefined;
   readonly #world: World;
 
@@ -40,11 +52,15 @@ export class BackupTruth {
     this.#world = world;
   }
 
-  /** The first cluster that formed: one that went before anybody knew of it had nothing. */
+  /**
+   * Updates the tracked state after each event. The first cluster that forms holds the state to keep. One that
+   * disappeared before it was observed held nothing.
+   */
   look(): void {
     const { engine, ledger, timeline, truth } = this.#world;
     if (ledger?.operation) this.#operatedAt = timeline.now;
-    // Also where it was told of a moment before, and nobody had the time to note it.
+    // An operation also invalidates a backup that was reported just before it, if the operator had no time to record
+    // that backup.
     const last = this.#told.at(-1);
     if (
       last &&
@@ -58,7 +74,10 @@ export class BackupTruth {
     if (isFirst && engine.islands.length === 1) this.keeps();
   }
 
-  /** From here on the cluster has what counts: it was filled from an archive, or somebody has taken note of the loss. */
+  /**
+   * Marks the current cluster as the one that holds the state to keep, because it was restored from an archive or the
+   * user acknowledged the loss.
+   */
   keeps(): void {
     const { engine, timeline } = this.#world;
     const id = engine.largest?.clusterId;
@@ -68,20 +87,23 @@ export class BackupTruth {
   committed(commit: Commit): void {
     if (commit.resource === resources.pods) this.#hear(commit.object);
     if (!byOperator(commit)) return;
-    const [before, after] = [ledgerIn(commit.before), ledgerIn(commit.object)];
+    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
     if (after) this.#doubt(after, before);
     for (const { id } of after?.jobs?.waiting ?? []) this.waited.add(id);
     const { word } = this.#world.archiveTruth;
     if (before?.stateLost && after && !after.stateLost && !word?.includes("/restore-archive")) this.keeps();
   }
 
-  /** What is copied from then on is not noted: it may have less. */
+  /**
+   * Tracks suspected partial losses. Backups taken after such a loss are not recorded in the ledger, because they may
+   * be incomplete.
+   */
   #doubt({ clusterId = "", partLost, jobs, stateLost }: WrittenLedger, before: WrittenLedger | undefined): void {
     const isDoubted = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0;
     if (!isDoubted && !stateLost && before?.clusterId === clusterId) this.#doubted.delete(clusterId);
     if (!isDoubted || this.#doubted.has(clusterId)) return;
     this.#doubted.set(clusterId, this.#world.timeline.now);
-    // Nor is one that was told of a moment before.
+    // A backup that was reported just before the loss is not recorded either.
     const last = this.#told.at(-1);
     if (last && this.#world.truth.recently(last.toldAt)) this.#disturbed.add(last.nonce);
   }
@@ -96,40 +118,40 @@ export class BackupTruth {
     this.#told.push({ nonce, clusterId, ...times });
   }
 
-  /** The newest good backup that has all that its cluster ever had. */
-  get newest(): Told | undefined {
+  /** The newest good backup that has the complete state of its cluster. */
+  get newest(): ReportedBackup | undefined {
     return this.#newestOf(this.#told);
   }
 
-  /** The same, by what an operator may know. */
-  get newestKnown(): Told | undefined {
+  /** Like `newest`, but limited to the backups that the operator can already know of. */
+  get newestKnown(): ReportedBackup | undefined {
     return this.#newestOf(this.#told.filter(({ toldAt }) => !this.#world.truth.recently(toldAt)));
   }
 
-  #newestOf(told: readonly Told[]): Told | undefined {
-    return told.filter((each) => this.#isWhole(each)).sort((a, b) => b.since - a.since)[0];
+  #newestOf(reported: readonly ReportedBackup[]): ReportedBackup | undefined {
+    return reported.filter((each) => this.#isWhole(each)).sort((a, b) => b.since - a.since)[0];
   }
 
-  /** @returns false for one of a cluster that came after a loss */
-  isOfKept({ clusterId }: Told): boolean {
+  /** @returns false for a backup of a cluster that formed after a loss */
+  isOfKept({ clusterId }: ReportedBackup): boolean {
     return this.#kept.has(clusterId);
   }
 
-  #isWhole({ nonce, clusterId, savedAt, toldAt }: Told): boolean {
+  #isWhole({ nonce, clusterId, savedAt, toldAt }: ReportedBackup): boolean {
     const keptSince = this.#kept.get(clusterId);
     const doubtedSince = this.#doubted.get(clusterId) ?? Number.POSITIVE_INFINITY;
     if (keptSince === undefined || toldAt >= doubtedSince || this.#disturbed.has(nonce)) return false;
     return !this.#world.engine.losses.some(({ at }) => at >= keptSince && at <= savedAt);
   }
 
-  tellOf(nonce: string): Told | undefined {
+  tellOf(nonce: string): ReportedBackup | undefined {
     return this.#told.find((each) => each.nonce === nonce);
   }
 }
 
-/** All that a backup has: what a start from it must bring back. */
-export function heldBy(generation: StoredGeneration, operationSince: number): Stopped {
-  const jobs = Object.values(recordsIn(generation) as unknown as Readonly<Record<string, Job>>);
+/** Returns the content of a backup, which a start from that backup must restore. */
+export function stateInBackup(generation: StoredGeneration, operationSince: number): SavedState {
+  const jobs = Object.values(executionRecordsIn(generation) as unknown as Readonly<Record<string, Job>>);
   return {
     clusterId: generation.manifest?.clusterId ?? "",
     jobs,

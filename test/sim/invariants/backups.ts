@@ -1,19 +1,22 @@
-import { replicasOf } from "../model/stateful-set-controller.ts";
-import { ledgerIn, type World } from "../world.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
+import { storedLedger, type World } from "../world.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** Trap: the result of the last backup is heard of after the loss; the empty cluster is backed up as well. */
-const newestComesBack: Invariant = {
+/**
+ * Catches two pitfalls: the result of the last backup arrives after the loss, and the new, empty cluster is backed up
+ * too.
+ */
+const newestBackupIsRestored: Invariant = {
   id: "B1",
   says: "a person who goes back gets the newest good backup of the cluster that was lost, or a newer archive, and none of a cluster that came after it",
   committed(world, commit) {
-    const isLost = ledgerIn(commit.before)?.stateLost !== undefined;
-    if (!isLost || !world.archiveTruth.acceptedInsteadOf(commit) || replicasOf(commit.object) > 0) return undefined;
-    return notNewest(world, ledgerIn(commit.object)?.archive);
+    const isLost = storedLedger(commit.before)?.stateLost !== undefined;
+    if (!isLost || !world.archiveTruth.acceptedInsteadOf(commit) || specReplicas(commit.object) > 0) return undefined;
+    return checkNewestBackup(world, storedLedger(commit.object)?.archive);
   },
 };
 
-const newestStays: Invariant = {
+const newestBackupIsRetained: Invariant = {
   id: "B2",
   says: "the newest good backup of a cluster that had all its state is never removed",
   removed(world, { number, nonce }) {
@@ -21,10 +24,13 @@ const newestStays: Invariant = {
   },
 };
 
-type Named = { readonly nonce: string; readonly generation: number; readonly at: string } | undefined;
+type RecordedArchive = { readonly nonce: string; readonly generation: number; readonly at: string } | undefined;
 
-/** Why this archive, in the ledger, is not what somebody wants to go back to. */
-export function notNewest({ backupTruth }: World, archive: Named): string | undefined {
+/**
+ * Explains why the archive in the ledger is not the one that the user would want to restore, or returns undefined if it
+ * is.
+ */
+export function checkNewestBackup({ backupTruth }: World, archive: RecordedArchive): string | undefined {
   const { newestKnown: newest } = backupTruth;
   const named = archive && backupTruth.tellOf(archive.nonce);
   if (named && !backupTruth.isOfKept(named))
@@ -33,4 +39,4 @@ export function notNewest({ backupTruth }: World, archive: Named): string | unde
   return `archive ${archive?.generation} of ${archive?.at} is named, the newest good one is of ${new Date(newest.since).toISOString()}`;
 }
 
-export const backupInvariants: readonly Invariant[] = [newestComesBack, newestStays];
+export const backupInvariants: readonly Invariant[] = [newestBackupIsRestored, newestBackupIsRetained];

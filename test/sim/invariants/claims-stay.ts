@@ -1,7 +1,7 @@
 import { resources } from "../../../src/kube/objects.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
-export const claimsStay: Invariant = {
+export const pvcsAreRetained: Invariant = {
   id: "I10",
   says: "no claim with a member's data is deleted, or given an owner that takes it along, unless the policy says so",
   committed(world, commit) {

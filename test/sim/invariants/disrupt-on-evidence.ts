@@ -1,18 +1,21 @@
 import { resources } from "../../../src/kube/objects.ts";
-import { replicasOf } from "../model/stateful-set-controller.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
 import type { Invariant } from "./invariant.ts";
-import { isSettledMember, takenBy } from "./taken.ts";
+import { isSettledMember, podsRemovedBy } from "./taken.ts";
 
-/** A member that has joined is taken only from a whole and safe cluster; one that never joined may go at any time. */
-export const disruptOnEvidence: Invariant = {
+/**
+ * A member that has joined may be removed only from a complete and safe cluster. A member that never joined may be
+ * removed at any time.
+ */
+export const disruptOnlyWhenSafe: Invariant = {
   id: "I2",
   says: "no joined member is taken away unless the cluster was whole and safe",
   committed(world, commit) {
     const { truth } = world;
-    const members = takenBy(world, commit)
+    const members = podsRemovedBy(world, commit)
       .filter((pod) => isSettledMember(world, pod))
       .map((pod) => pod.metadata.name);
-    const size = replicasOf(commit.resource === resources.statefulSets ? commit.before : world.statefulSet);
+    const size = specReplicas(commit.resource === resources.statefulSets ? commit.before : world.statefulSet);
     if (members.length === 0 || truth.wasHeardWhole(size)) return undefined;
     return `${members.join(", ")} taken from ${size} members that were not whole, safe and heard`;
   },

@@ -6,26 +6,29 @@ import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import type { World } from "../world.ts";
 
-/** A rule that must hold on the ground truth of the models, whatever the operator believes. Each gives what broke it. */
+/**
+ * A rule that must hold on the actual state of the models, whatever the operator believes. Each hook returns a
+ * description of the violation, or undefined if there is none.
+ */
 export interface Invariant {
-  /** As reliability has it: I1 … I20, L1 … L6. */
+  /** The identifier in failure reports and mutants, such as I6 or A1. */
   readonly id: string;
   readonly says: string;
-  /** After every event. */
+  /** Called after every event. */
   readonly holds?: (world: World) => string | undefined;
-  /** For each write that an operator sends, as it is sent. */
+  /** Called for each write request that an operator sends. */
   readonly asked?: (world: World, call: WriteCall) => string | undefined;
-  /** For each change that the API server took. */
+  /** Called for each change that the API server commits. */
   readonly committed?: (world: World, commit: Commit) => string | undefined;
-  /** For each job that an operator lets go on, before it does. */
+  /** Called before an operator resumes a job. */
   readonly resumed?: (world: World, job: Job, island: Island) => string | undefined;
-  /** For each job that begins to run, before it changes anything. */
+  /** Called when a job starts, before it changes anything. */
   readonly started?: (world: World, job: Job, island: Island) => string | undefined;
-  /** At each step of a program on the archive's volume, before it is made. */
+  /** Called before each step of a program that uses the archive volume. */
   readonly stepped?: (world: World, program: ArchiveProgram) => string | undefined;
-  /** For each map that a restore is about to write. */
+  /** Called before a restore writes a map. */
   readonly restored?: (world: World, program: ArchiveProgram, island: Island, map: string) => string | undefined;
-  /** For each generation that is about to be removed. */
+  /** Called before a generation is removed. */
   readonly removed?: (world: World, generation: StoredGeneration, volume: ArchiveVolume) => string | undefined;
 }
 

@@ -1,15 +1,15 @@
-import { majorityOf } from "../../../src/core/evidence/quorum.ts";
-import { isIn } from "../model/member.ts";
+import { majorityOf } from "../../../src/jetcluster/core/model/membership/quorum.ts";
+import { isInCluster } from "../model/member.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** What all the care about Q is for. */
+/** At most one side of a split has a majority. This is the purpose of all rules about the quorum base Q. */
 export const oneMajority: Invariant = {
   id: "I18",
   says: "never two islands that both hold more than half of Q",
   holds(world) {
     const base = Math.max(world.ledger?.quorumBase ?? 0, world.scaledByHand);
     if (base === 0) return undefined;
-    const sizes = world.engine.islands.map((island) => island.members.filter(isIn).length);
+    const sizes = world.engine.islands.map((island) => island.members.filter(isInCluster).length);
     const able = sizes.filter((size) => size >= majorityOf(base));
     return able.length <= 1 ? undefined : `islands of ${able.join(" and ")} members, Q is ${base}`;
   },

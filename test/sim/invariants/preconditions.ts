@@ -1,9 +1,9 @@
-import type { DeleteOptions, JsonPatchOperation } from "../../../src/kube/client.ts";
+import type { DeleteOptions, JsonPatchOperation } from "../../../src/kube/client/client.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** A write that was decided from an older world fails instead of doing harm. */
-export const preconditions: Invariant = {
+/** A write that was decided on stale data must fail instead of doing harm. */
+export const writesHavePreconditions: Invariant = {
   id: "I12",
   says: "every destructive call names the uid, and a change of replicas the replicas and ledger it came from",
   asked(_, call) {

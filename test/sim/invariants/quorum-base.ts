@@ -1,9 +1,9 @@
 import { resources } from "../../../src/kube/objects.ts";
-import { ledgerIn } from "../world.ts";
+import { storedLedger } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
-/** The rule that keeps two sides of a split from both passing for more than half. */
-export const quorumBase: Invariant = {
+/** This rule for the quorum base Q prevents two sides of a split from both counting as a majority. */
+export const quorumBaseCoversMembers: Invariant = {
   id: "I6",
   says: "Q is never below the number of live members, and falls only in a whole and safe view of exactly those it counts",
   holds(world) {
@@ -14,7 +14,7 @@ export const quorumBase: Invariant = {
   },
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
-    const [before, after] = [ledgerIn(commit.before), ledgerIn(commit.object)];
+    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
     if (after && after.quorumBase >= world.scaledByHand) world.scaledByHand = 0;
     if (!before || !after || after.quorumBase >= before.quorumBase) return undefined;
     const { truth } = world;

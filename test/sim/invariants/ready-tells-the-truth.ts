@@ -1,12 +1,12 @@
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
-import { desiredReplicas } from "../../../src/core/evidence/sizes.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { desiredReplicas } from "../../../src/jetcluster/core/model/spec/replicas.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
-/** Longest that a cache lags behind: status cannot know better. */
-const lagMillis = 16_000;
+/** The maximum cache lag. The status cannot be more current than the caches. */
+const maxCacheLagMillis = 16_000;
 
-export const readyTellsTheTruth: Invariant = {
+export const readyIsAccurate: Invariant = {
   id: "I17",
   says: "Ready=True is written only of a cluster that was whole and safe, and of the size that its spec asks for",
   committed(world, commit) {
@@ -16,7 +16,7 @@ export const readyTellsTheTruth: Invariant = {
     if (ready?.status !== "True") return undefined;
     const { truth } = world;
     const size = cluster.status?.replicas ?? 0;
-    if (!truth.wasWhole(size, lagMillis)) return `Ready=True of ${size} members that are not whole and safe`;
+    if (!truth.wasWhole(size, maxCacheLagMillis)) return `Ready=True of ${size} members that are not whole and safe`;
     const current = cluster.status?.observedGeneration === cluster.metadata.generation;
     if (!current || size === desiredReplicas(cluster.spec)) return undefined;
     return `Ready=True with ${size} members, ${desiredReplicas(cluster.spec)} are asked for`;

@@ -1,14 +1,16 @@
-import type { WrittenLedger } from "../../../src/core/ledger.ts";
+import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit } from "../model/api-server.ts";
 import { losesEntries } from "../model/jobs.ts";
-import { replicasOf } from "../model/stateful-set-controller.ts";
-import { ledgerIn, type World } from "../world.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
+import { storedLedger, type World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
-import { isSettledMember, takenBy } from "./taken.ts";
+import { isSettledMember, podsRemovedBy } from "./taken.ts";
 
-/** With large states the engine loses entries of snapshots without an error: a restart from one loses state. */
-export const snapshotsWhole: Invariant = {
+/**
+ * With large state, the engine silently drops snapshot entries. A job that restarts from such a snapshot loses state.
+ */
+export const snapshotsAreComplete: Invariant = {
   id: "I21",
   says: "nothing after which jobs go on from snapshots is begun while one of them loses entries, or would by it",
   committed(world, commit) {
@@ -16,7 +18,7 @@ export const snapshotsWhole: Invariant = {
     const what = reliesOnSnapshots(world, commit);
     const island = world.engine.largest;
     if (!what || !island) return undefined;
-    const size = commit.resource === resources.statefulSets ? replicasOf(commit.object) : island.members.length;
+    const size = commit.resource === resources.statefulSets ? specReplicas(commit.object) : island.members.length;
     const members = Math.min(island.members.length, size);
     const losing = world.truth.atWork().filter((job) => losesEntries(job, members));
     return losing.length > 0
@@ -26,16 +28,19 @@ export const snapshotsWhole: Invariant = {
 };
 
 function reliesOnSnapshots(world: World, commit: Commit): string | undefined {
-  const taken = takenBy(world, commit).filter((pod) => isSettledMember(world, pod));
+  const taken = podsRemovedBy(world, commit).filter((pod) => isSettledMember(world, pod));
   if (taken.length > 0) return `${taken.map((pod) => pod.metadata.name).join(", ")} taken`;
   if (commit.resource !== resources.statefulSets) return undefined;
-  const begun = begunBy(ledgerIn(commit.before), ledgerIn(commit.object));
-  // Pods that are no members may be replaced or let go at any time: they take nothing with them.
+  const begun = begunOperation(storedLedger(commit.before), storedLedger(commit.object));
+  // Pods that are not members hold no data, so they may be replaced or removed at any time.
   return begun && world.truth.settled() ? `a ${begun} begun` : undefined;
 }
 
-/** Of a deletion the time is bounded: it does not ask. */
-function begunBy(before: WrittenLedger | undefined, after: WrittenLedger | undefined): string | undefined {
+/**
+ * Returns the operation that this write begins, if it relies on snapshots. A deletion is exempt, because it has a
+ * deadline and needs no acceptance.
+ */
+function begunOperation(before: WrittenLedger | undefined, after: WrittenLedger | undefined): string | undefined {
   const { operation } = after ?? {};
   if (!operation || before?.operation || before?.formedSize === undefined) return undefined;
   if (operation.kind === "Stop") return operation.lossless && operation.because !== "Remove" ? "Stop" : undefined;

@@ -1,55 +1,57 @@
-import type { WrittenLedger } from "../../../src/core/ledger.ts";
+import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { isArchivePod } from "../model/archive-pods.ts";
 import { isBecomingPassive } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
-import { isAlive, isIn, type Member } from "../model/member.ts";
-import { ordinalOf, replicasOf } from "../model/stateful-set-controller.ts";
-import { clusterName, ledgerIn, type World } from "../world.ts";
+import { isAlive, isInCluster, type Member } from "../model/member.ts";
+import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
+import { clusterName, storedLedger, type World } from "../world.ts";
 
 /**
- * How old an operator's evidence may be when its write arrives, in milliseconds: answers are kept for a second, and the
- * calls of a pass take their time. What happens inside this window no planner can know.
+ * How old the operator's observation may be when its write arrives, in milliseconds. Responses are cached for a second,
+ * and the calls of a reconcile take time. The planner cannot know what happens within this window.
  */
-export const evidenceWindow = 8_000;
+export const observationWindowMillis = 8_000;
 
-/** As `evidenceWindow`, for what is asked right before a write is sent: the longest that an answer takes, in milliseconds. */
-const directLook = 45;
+/** Like `observationWindowMillis`, but for a poll right before a write: the maximum response time in milliseconds. */
+const directPollMillis = 45;
 
-/** A pod without room for this long may be taken for one that is no member, in milliseconds. */
-const longMillis = 115_000;
+/** A pod that has been unschedulable for this many milliseconds may be assumed not to be a member. */
+const longUnschedulableMillis = 115_000;
 
 const never = Number.NEGATIVE_INFINITY;
 
-/** What is the case in the models, told apart from what members or caches believe, and when it last was. */
-export class Truth {
-  /** When there were exactly so many pods, as many as the StatefulSet asks for, none of them on its way out. */
+/**
+ * Tracks the actual state of the models, as opposed to what members or caches believe, and when each fact last held.
+ */
+export class GroundTruth {
+  /** By size, when the StatefulSet last had exactly its desired number of pods, none of them terminating. */
   readonly #podsAt = new Map<number, number>();
-  /** When exactly so many members held one view of themselves, all safe. */
+  /** By size, when exactly that many members last agreed on one view and all were safe. */
   readonly #viewAt = new Map<number, number>();
-  /** When all there were was PASSIVE. */
+  /** When all islands were last PASSIVE. */
   #passiveAt = never;
-  /** When every member could answer the operator. */
+  /** When the operator could last reach every member. */
   #heardAt = Number.NEGATIVE_INFINITY;
-  /** When who is together with whom last changed. */
+  /** When the membership of any island last changed. */
   membersChangedAt = 0;
   #together = "";
-  /** Members when pods and view were last right together. */
+  /** The number of members when pods and view last matched. */
   settledSize = 0;
-  /** Since when each member is joined. */
+  /** When each member joined, by UUID. */
   readonly joinedAt = new Map<string, number>();
-  /** Members that died or left by no doing of the operator since the cluster was last whole. */
+  /** Members that crashed or left without the operator's involvement since the cluster was last complete. */
   readonly unplanned = new Set<string>();
-  /** Pods with a member that the operator let go, by uid, and when. */
+  /** When the operator removed each pod that had a member, by pod UID. */
   readonly #letGo = new Map<string, number>();
-  /** When a claim was last deleted. */
+  /** When a PVC was last deleted. */
   claimGoneAt: number | undefined;
-  /** Since when the operation under way is in the ledger. */
+  /** When the current operation was written to the ledger. */
   operationSince = 0;
-  /** Size and volumes of the cluster when it was last stopped as a whole. */
+  /** The size and the PVC UIDs of the cluster at its last full stop. */
   atStop: { readonly size: number; readonly claims: readonly (string | undefined)[] } | undefined;
-  /** Since when each job runs in the cluster as it is: by these members, of this one island. */
+  /** Since when each job has run on the current members of a single island. */
   readonly #workingSince = new Map<Job, { readonly members: string; readonly at: number }>();
   readonly #world: World;
   #alive = new Set<Member>();
@@ -64,39 +66,43 @@ export class Truth {
     this.#world = world;
   }
 
-  /** Whether something was so at any moment of the window before the write was sent. */
+  /** True if the given time is within the window before the write was sent. */
   recently(at: number): boolean {
-    return this.#world.timeline.now - at <= evidenceWindow + this.#world.lateness;
+    return this.#world.timeline.now - at <= observationWindowMillis + this.#world.lateness;
   }
 
   /**
-   * Whether the cluster was whole and safe with so many members inside the window. Pods and members may have been so at
-   * different moments of it: no operator can look at all at once.
-   * @param lag milliseconds that the window is longer, for what caches tell.
+   * True if the cluster was complete and safe with this many members within the window. Pods and members may have
+   * matched at different moments of it, because the operator cannot observe everything at once.
+   * @param lag Milliseconds added to the window, for data that comes from caches.
    */
   wasWhole(size: number, lag = 0): boolean {
     const at = Math.min(this.#podsAt.get(size) ?? never, this.#viewAt.get(size) ?? never);
     return this.recently(at + lag);
   }
 
-  /** As `wasWhole`, and every member could be heard. Pods that have long had no room are no members. */
+  /**
+   * Like `wasWhole`, but every member was also reachable. Pods that have been unschedulable for a long time do not
+   * count as members.
+   */
   wasHeardWhole(size: number): boolean {
     const at = Math.min(this.#podsAt.get(size) ?? never, this.#viewAt.get(size - this.#withoutRoom()) ?? never);
     return this.recently(this.#heardAt) && this.recently(at);
   }
 
-  /** Whether all was PASSIVE when every member could be asked directly before a write, or at any time since. */
+  /** True if all islands were PASSIVE at the direct poll before a write, or at any time since. */
   wasPassive(sentAt: number): boolean {
-    return this.#passiveAt >= sentAt - directLook;
+    return this.#passiveAt >= sentAt - directPollMillis;
   }
 
   #withoutRoom(): number {
     const { now } = this.#world.timeline;
-    const long = (pod: StoredObject) => now - Date.parse(pod.metadata.creationTimestamp ?? "") > longMillis;
+    const long = (pod: StoredObject) =>
+      now - Date.parse(pod.metadata.creationTimestamp ?? "") > longUnschedulableMillis;
     return this.#world.pods.filter((pod) => pod.status?.podIP === undefined && long(pod)).length;
   }
 
-  /** Pods that an operator took from a cluster of `size` and that it has not been whole without since. */
+  /** Returns the pods that the operator removed since the cluster was last complete with `size` members. */
   notMadeUpFor(size: number): string[] {
     const at = Math.min(this.#podsAt.get(size) ?? never, this.#viewAt.get(size - this.#withoutRoom()) ?? never);
     return [...this.#letGo].filter(([, takenAt]) => takenAt >= at).map(([uid]) => uid);
@@ -114,14 +120,15 @@ export class Truth {
       this.#podCommitted(commit);
       return;
     }
-    const [before, after] = [replicasOf(commit.before), replicasOf(commit.object)];
-    const [was, is] = [ledgerIn(commit.before)?.operation?.kind, ledgerIn(commit.object)?.operation?.kind];
+    const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];
+    const [was, is] = [storedLedger(commit.before)?.operation?.kind, storedLedger(commit.object)?.operation?.kind];
     if (is !== undefined && is !== was) this.operationSince = timeline.now;
     if (commit.author === "person" && after > before) this.#world.scaledByHand = after;
     if (!commit.author.startsWith("operator-") || after >= before || !commit.before) return;
-    if (after === 0 && isWhole(ledgerIn(commit.before))) this.atStop = { size: before, claims: this.#claims(before) };
+    if (after === 0 && isFullyRunning(storedLedger(commit.before)))
+      this.atStop = { size: before, claims: this.#claims(before) };
     for (const pod of this.#world.pods) {
-      if (ordinalOf(pod) >= after && ordinalOf(pod) < before && this.memberIn(pod.metadata.uid)) {
+      if (podOrdinal(pod) >= after && podOrdinal(pod) < before && this.memberIn(pod.metadata.uid)) {
         this.#letGo.set(pod.metadata.uid ?? "", timeline.now);
       }
     }
@@ -133,14 +140,14 @@ export class Truth {
     this.#letGo.set(object.metadata.uid ?? "", this.#world.timeline.now);
   }
 
-  /** UIDs of the first claims; undefined for one that is not there. */
+  /** Returns the UIDs of the first `size` PVCs, with undefined for each missing one. */
   #claims(size: number): (string | undefined)[] {
     const { api } = this.#world;
     const name = (ordinal: number) => `data-${clusterName}-${ordinal}`;
     return Array.from({ length: size }, (_, o) => api.get(resources.persistentVolumeClaims, name(o))?.metadata.uid);
   }
 
-  /** Nothing changes between two events: what was so after the last is so until the next. */
+  /** Extends the last observed facts to the current time, because nothing changes between two events. */
   lasted(): void {
     const { now } = this.#world.timeline;
     if (this.#seen.pods !== undefined) this.#podsAt.set(this.#seen.pods, now);
@@ -161,7 +168,7 @@ export class Truth {
     const together = engine.islands.map((island) => island.members.map((m) => m.uuid).join(" ")).join(" | ");
     if (together !== this.#together) this.membersChangedAt = timeline.now;
     this.#together = together;
-    const replicas = replicasOf(statefulSet);
+    const replicas = specReplicas(statefulSet);
     this.#seen = {
       pods: this.#podsRight(pods, replicas) ? replicas : undefined,
       view: this.#viewSize(),
@@ -185,7 +192,7 @@ export class Truth {
     }
   }
 
-  /** Jobs that have run as they do for longer than an operator may be behind. */
+  /** Returns the jobs that have run on the same members for longer than the operator may lag behind. */
   atWork(): Job[] {
     return [...this.#workingSince].flatMap(([job, { at }]) => (this.recently(at) ? [] : [job]));
   }
@@ -194,23 +201,26 @@ export class Truth {
     return this.#world.engine.joined.find((member) => member.podUid === podUid);
   }
 
-  /** Every pod there, every member joined, one view of exactly them, all safe. Gates of the planner, written again. */
+  /**
+   * True if every pod exists, every member has joined, and all share one view of exactly these members and are safe.
+   * This is an independent implementation of the planner's gates.
+   */
   settled(): boolean {
     const { pods, statefulSet } = this.#world;
-    const replicas = replicasOf(statefulSet);
+    const replicas = specReplicas(statefulSet);
     if (replicas === 0 || !this.#podsRight(pods, replicas) || this.#viewSize() !== replicas) return false;
     return pods.every((pod) => this.memberIn(pod.metadata.uid) || this.#answering(pod));
   }
 
   #podsRight(pods: readonly StoredObject[], replicas: number): boolean {
-    const leaves = pods.some((pod) => pod.metadata.deletionTimestamp !== undefined || ordinalOf(pod) >= replicas);
+    const leaves = pods.some((pod) => pod.metadata.deletionTimestamp !== undefined || podOrdinal(pod) >= replicas);
     return pods.length === replicas && !leaves;
   }
 
-  /** Members of the one island there is, if all of them see it as it is and call themselves safe. */
+  /** Returns the size of the only island if all of its members have its current view and report that they are safe. */
   #viewSize(): number | undefined {
     const { engine, cluster, pods } = this.#world;
-    // Before 5.2 nobody can tell a single member that begins from one that has begun.
+    // Before version 5.2, a single member that is starting cannot be distinguished from one that has started.
     if (pods.length === 1 && cluster?.spec.version?.startsWith("4.") && this.#answering(pods[0])) return 1;
     const [island, ...others] = engine.islands;
     if (island?.state !== "ACTIVE" || others.length > 0 || isBecomingPassive(island)) return undefined;
@@ -226,13 +236,13 @@ export class Truth {
     return pod?.metadata.deletionTimestamp === undefined && (member?.phase === "looking" || member?.phase === "joined");
   }
 
-  /** Data members of all islands, those included that nobody counts on. */
+  /** Returns the data members of all islands, including those that the operator does not expect. */
   live(): Member[] {
-    return this.#world.engine.members.filter(isIn);
+    return this.#world.engine.members.filter(isInCluster);
   }
 }
 
-/** Neither stopped nor on its way there or back: what runs is the whole cluster. */
-function isWhole(ledger: WrittenLedger | undefined): boolean {
+/** True if the cluster is not stopped, halting or starting, so that the running members are the whole cluster. */
+function isFullyRunning(ledger: WrittenLedger | undefined): boolean {
   return !ledger?.stopped && ledger?.operation?.step !== "Halting" && ledger?.operation?.kind !== "Start";
 }

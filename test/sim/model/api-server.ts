@@ -1,15 +1,15 @@
-import type { JsonPatchOperation } from "../../../src/kube/client.ts";
+import type { JsonPatchOperation } from "../../../src/kube/client/client.ts";
 import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/objects.ts";
-import { PatchRefused, patched } from "./json-patch.ts";
+import { applyJsonPatch, PatchRefused } from "./json-patch.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Any object as the API server keeps it. Never changed in place: a write makes a new one. */
+/** An object as the API server stores it. Objects are immutable: each write creates a new one. */
 export interface StoredObject extends KubeObject {
   readonly spec?: StoredSpec;
   readonly status?: StoredStatus;
 }
 
-/** What the models read of specs; the rest is kept as it came. */
+/** The spec fields that the models read. All other fields are stored unchanged. */
 interface StoredSpec {
   readonly replicas?: number;
   readonly template?: StoredObject;
@@ -27,7 +27,7 @@ interface StoredStatus {
   readonly conditions?: readonly { readonly type: string; readonly status: string; readonly reason?: string }[];
 }
 
-/** Who wrote; an operator by the name of its process. */
+/** The author of a write. An operator is identified by the name of its process. */
 export type Author =
   | "person"
   | "stateful-set-controller"
@@ -48,8 +48,8 @@ export interface Commit {
   readonly object: StoredObject;
 }
 
-/** The API server's refusal, as its client turns it into an error. */
-export class Refusal extends Error {
+/** A rejection by the API server. The simulated client converts it to an API error. */
+export class ApiRejection extends Error {
   readonly status: number;
   readonly reason: string;
   constructor(status: number, reason: string, message: string) {
@@ -68,12 +68,13 @@ export const namespace = "sim";
 
 export const foregroundDeletion = "foregroundDeletion";
 
-/** A deleted pod's deletionTimestamp is the end of its grace period. */
+/** The grace period of pods. The deletionTimestamp of a deleted pod is the end of this period. */
 export const podGraceMillis = 660_000;
 
 /**
- * Objects of one namespace, with what makes concurrency control work: one growing resourceVersion, uids, generations
- * that only a changed spec moves, deletion that waits for finalizers and, for pods, for the kubelet.
+ * Stores the objects of one namespace and models what concurrency control relies on: an increasing resourceVersion,
+ * UIDs, generations that change only with the spec, and deletion that waits for finalizers and, for pods, for the
+ * kubelet.
  */
 export class ApiServer {
   version = 1;
@@ -100,7 +101,7 @@ export class ApiServer {
     return [...(this.#objects.get(resource)?.values() ?? [])];
   }
 
-  /** What a write would answer: it goes through all that may refuse it, and nothing is kept or told. */
+  /** Runs a write as a dry run. All checks apply, but nothing is stored and no listener is notified. */
   dryRun<T>(write: () => T): T {
     this.#isDryRun = true;
     try {
@@ -111,11 +112,12 @@ export class ApiServer {
   }
 
   create(author: Author, resource: Resource, body: StoredObject): StoredObject {
-    if (this.get(resource, body.metadata.name)) throw new Refusal(409, "AlreadyExists", `${body.metadata.name} exists`);
+    if (this.get(resource, body.metadata.name))
+      throw new ApiRejection(409, "AlreadyExists", `${body.metadata.name} exists`);
     const metadata = {
       ...body.metadata,
       namespace,
-      uid: uidOf(resource, ++this.#uids),
+      uid: createUid(resource, ++this.#uids),
       generation: 1,
       creationTimestamp: this.#time(),
     };
@@ -125,14 +127,14 @@ export class ApiServer {
   patch(author: Author, resource: Resource, name: string, operations: readonly JsonPatchOperation[]): StoredObject {
     const before = this.#found(resource, name);
     try {
-      return this.#commit(author, resource, before, patched(before, operations));
+      return this.#commit(author, resource, before, applyJsonPatch(before, operations));
     } catch (error) {
-      if (error instanceof PatchRefused) throw new Refusal(422, "Invalid", error.message);
+      if (error instanceof PatchRefused) throw new ApiRejection(422, "Invalid", error.message);
       throw error;
     }
   }
 
-  /** Any change at all; what stays the same makes no new version. */
+  /** Applies an arbitrary change. A change that leaves the object the same creates no new version. */
   change(
     author: Author,
     resource: Resource,
@@ -146,11 +148,12 @@ export class ApiServer {
   delete(author: Author, resource: Resource, name: string, call: DeleteCall = {}): void {
     const before = this.#found(resource, name);
     if (call.uid !== undefined && call.uid !== before.metadata.uid) {
-      throw new Refusal(409, "Conflict", `${name} has uid ${before.metadata.uid}, not ${call.uid}`);
+      throw new ApiRejection(409, "Conflict", `${name} has uid ${before.metadata.uid}, not ${call.uid}`);
     }
-    // The owner stays until all that it owns is gone: the garbage collector strikes the finalizer out.
-    const stays = call.propagationPolicy === "Foreground" ? [foregroundDeletion] : [];
-    const finalizers = [...(before.metadata.finalizers ?? []), ...stays];
+    // With foreground deletion, the owner remains until its dependents are gone and the garbage collector removes the
+    // finalizer.
+    const foregroundFinalizers = call.propagationPolicy === "Foreground" ? [foregroundDeletion] : [];
+    const finalizers = [...(before.metadata.finalizers ?? []), ...foregroundFinalizers];
     const waits = resource === resources.pods || finalizers.length > 0;
     if (!waits) {
       this.remove(author, resource, name);
@@ -166,7 +169,7 @@ export class ApiServer {
     this.#commit(author, resource, before, { ...before, metadata });
   }
 
-  /** The object is gone, now. */
+  /** Removes the object immediately. */
   remove(author: Author, resource: Resource, name: string): void {
     const before = this.#found(resource, name);
     this.#objects.get(resource)?.delete(name);
@@ -176,13 +179,13 @@ export class ApiServer {
 
   #found(resource: Resource, name: string): StoredObject {
     const object = this.get(resource, name);
-    if (!object) throw new Refusal(404, "NotFound", `${resource.plural}/${name} not found`);
+    if (!object) throw new ApiRejection(404, "NotFound", `${resource.plural}/${name} not found`);
     return object;
   }
 
   #commit(author: Author, resource: Resource, before: StoredObject | undefined, after: StoredObject): StoredObject {
     if (before && (after === before || JSON.stringify(after) === JSON.stringify(before))) return before;
-    const specMoved =
+    const specChanged =
       before && after.spec !== before.spec && JSON.stringify(after.spec) !== JSON.stringify(before.spec);
     const object: StoredObject = {
       ...after,
@@ -190,14 +193,15 @@ export class ApiServer {
       kind: resource.kind,
       metadata: {
         ...after.metadata,
-        // Of an object that is not kept it stays as it was.
+        // A dry run leaves the resourceVersion unchanged.
         resourceVersion: this.#isDryRun ? (before?.metadata.resourceVersion ?? "") : String(++this.version),
-        generation: (before?.metadata.generation ?? 1) + (specMoved ? 1 : 0),
+        generation: (before?.metadata.generation ?? 1) + (specChanged ? 1 : 0),
       },
     };
     if (this.#isDryRun) return object;
-    const over = object.metadata.deletionTimestamp !== undefined && (object.metadata.finalizers ?? []).length === 0;
-    if (over && resource !== resources.pods) {
+    const isFinalized =
+      object.metadata.deletionTimestamp !== undefined && (object.metadata.finalizers ?? []).length === 0;
+    if (isFinalized && resource !== resources.pods) {
       this.#objects.get(resource)?.delete(object.metadata.name);
       this.#tell({ author, resource, type: "DELETED", before, object });
       return object;
@@ -217,8 +221,8 @@ export class ApiServer {
   }
 }
 
-/** Those of JetClusters as real ones are: names of archives are made from them. */
-function uidOf({ kind }: Resource, n: number): string {
+/** JetClusters get UIDs in the real format, because archive names are derived from them. */
+function createUid({ kind }: Resource, n: number): string {
   return kind === resources.jetClusters.kind
     ? `00000000-0000-4000-8000-${String(n).padStart(12, "0")}`
     : `${kind.toLowerCase()}-${n}`;

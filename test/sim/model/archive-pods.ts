@@ -1,7 +1,7 @@
-import { archiveContainerName, label } from "../../../src/api/names.ts";
+import { archiveContainerName, label } from "../../../src/api/jetcluster/names.ts";
 import { UsageError } from "../../../src/archive/command/arguments.ts";
+import { parseTask, type Task } from "../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../src/archive/object-storage/arguments.ts";
-import { parseTask, type Task } from "../../../src/archive/work/arguments.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import type { ArchiveProgram } from "./archive-program.ts";
@@ -11,7 +11,7 @@ import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
 const author = "kubelet";
-/** SIGKILL follows SIGTERM after this long. */
+/** The time between SIGTERM and SIGKILL. */
 const graceMillis = 10_000;
 
 export function isArchivePod({ metadata }: StoredObject): boolean {
@@ -25,7 +25,10 @@ interface Running {
   readonly program: ArchiveProgram;
 }
 
-/** The kubelet's part for the pods of Jobs that save and restore: mount, run once, probe, last words. */
+/**
+ * Models the kubelet for the pods of archive Jobs. It mounts the volume, runs the program once, probes readiness and
+ * reports the termination message.
+ */
 export class ArchivePods {
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
@@ -34,7 +37,7 @@ export class ArchivePods {
   readonly #volumeOf: (claimUid: string) => ArchiveVolume;
   readonly #running = new Map<string, Running>();
   #backups = 0;
-  /** Of a node that does not report: neither ended nor gone. */
+  /** UIDs of pods on an unreachable node. They neither terminate nor disappear. */
   readonly #lost = new Set<string>();
 
   constructor(
@@ -54,12 +57,12 @@ export class ArchivePods {
     });
   }
 
-  /** Programs that are at work now. */
+  /** The programs that are currently running. */
   get programs(): ArchiveProgram[] {
     return [...this.#running.values()].map(({ program }) => program);
   }
 
-  /** As for want of memory: the process is gone at once. */
+  /** Kills all programs immediately, as the OOM killer does. */
   kill(): void {
     for (const { pod, program } of this.#running.values()) {
       program.kill();
@@ -74,7 +77,10 @@ export class ArchivePods {
     }
   }
 
-  /** What was to end ends; a container is not started again. */
+  /**
+   * Brings the lost nodes back. Their pods fail, and those that were being deleted are removed. Containers are not
+   * restarted.
+   */
   nodesBack(): void {
     for (const uid of this.#lost) {
       const pod = this.#running.get(uid)?.pod;
@@ -89,7 +95,7 @@ export class ArchivePods {
     this.#timeline.after(this.#random.between(300, 3_000), () => {
       const now = this.#now(pod);
       if (!now || now.metadata.deletionTimestamp !== undefined) return;
-      const claim = this.#api.get(resources.persistentVolumeClaims, claimOf(pod));
+      const claim = this.#api.get(resources.persistentVolumeClaims, mountedPvcName(pod));
       if (claim?.status?.phase !== "Bound") return this.#schedule(pod);
       this.#setStatus(pod, { phase: "Running", conditions: [{ type: "Ready", status: "False" }] });
       this.#run(pod, this.#volumeOf(claim.metadata.uid ?? ""));
@@ -97,13 +103,14 @@ export class ArchivePods {
   }
 
   #run(pod: StoredObject, volume: ArchiveVolume): void {
-    const [does = "", ...argv] = containerOf(pod).args;
+    const [subcommand = "", ...argv] = firstContainer(pod).args;
     const uid = pod.metadata.uid ?? "";
-    // The program makes a name of its own for each backup, which is by chance.
-    const own = does === "backup" ? [`--nonce=${(++this.#backups).toString(16).padStart(16, "b")}`] : [];
-    const task = taskOf(does, [...argv, ...own]);
+    // The real program generates a random nonce for each backup. The model uses a counter.
+    const nonceArguments =
+      subcommand === "backup" ? [`--nonce=${(++this.#backups).toString(16).padStart(16, "b")}`] : [];
+    const task = parseProgramArguments(subcommand, [...argv, ...nonceArguments]);
     if (typeof task === "string") {
-      this.#setStatus(pod, ended({ exitCode: 2, message: task }, this.#timeline.now));
+      this.#setStatus(pod, terminatedPodStatus({ exitCode: 2, message: task }, this.#timeline.now));
       return;
     }
     const program = this.#newProgram(task, volume);
@@ -121,9 +128,9 @@ export class ArchivePods {
     );
   }
 
-  #ended(pod: StoredObject, end: End): void {
+  #ended(pod: StoredObject, end: ContainerExit): void {
     if (this.#lost.has(pod.metadata.uid ?? "") || !this.#running.delete(pod.metadata.uid ?? "")) return;
-    this.#setStatus(pod, ended(end, this.#timeline.now));
+    this.#setStatus(pod, terminatedPodStatus(end, this.#timeline.now));
     if (this.#now(pod)?.metadata.deletionTimestamp !== undefined)
       this.#timeline.after(this.#random.between(100, 1_000), () => this.#remove(pod));
   }
@@ -139,7 +146,7 @@ export class ArchivePods {
     });
   }
 
-  /** A process that waits for a disk that does not answer cannot even be killed. */
+  /** A process that is blocked on an unresponsive disk cannot be killed, so the kill is retried. */
   #killAndRemove({ pod, program }: Running): void {
     if (program.alive && program.volume.disk.stalled) {
       this.#timeline.after(graceMillis, () => this.#killAndRemove({ pod, program }));
@@ -167,13 +174,13 @@ export class ArchivePods {
   }
 }
 
-interface End {
+interface ContainerExit {
   readonly exitCode: number;
   readonly message?: string;
   readonly reason?: string;
 }
 
-function ended(end: End, now: number): Record<string, unknown> {
+function terminatedPodStatus(end: ContainerExit, now: number): Record<string, unknown> {
   return {
     phase: end.exitCode === 0 ? "Succeeded" : "Failed",
     conditions: [{ type: "Ready", status: "False" }],
@@ -183,11 +190,11 @@ function ended(end: End, now: number): Record<string, unknown> {
   };
 }
 
-/** The program's complaint where it does not accept its arguments. */
-function taskOf(does: string, argv: readonly string[]): Task | DownloadTask | string {
+/** Parses the arguments as the real program does. Returns its usage error message if they are invalid. */
+function parseProgramArguments(subcommand: string, argv: readonly string[]): Task | DownloadTask | string {
   try {
-    if (does === "download") return parseStorageTask([does, ...argv]) as DownloadTask;
-    return parseTask(does as Task["does"], argv);
+    if (subcommand === "download") return parseStorageTask([subcommand, ...argv]) as DownloadTask;
+    return parseTask(subcommand as Task["does"], argv);
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
@@ -199,13 +206,13 @@ interface PodSpec {
   readonly volumes: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
 }
 
-function containerOf(pod: StoredObject): PodSpec["containers"][number] {
+function firstContainer(pod: StoredObject): PodSpec["containers"][number] {
   const [container] = (pod.spec as unknown as PodSpec).containers;
   if (!container) throw new Error("a pod without a container");
   return container;
 }
 
-function claimOf(pod: StoredObject): string {
+function mountedPvcName(pod: StoredObject): string {
   const claims = (pod.spec as unknown as PodSpec).volumes.flatMap((each) => each.persistentVolumeClaim ?? []);
   return claims[0]?.claimName ?? "";
 }

@@ -1,18 +1,18 @@
-import type { BackupTask, RestoreTask, SaveTask, Task } from "../../../src/archive/work/arguments.ts";
-import { resultOf } from "./archive-result.ts";
+import type { BackupTask, RestoreTask, SaveTask, Task } from "../../../src/archive/job/arguments.ts";
+import { successResult } from "./archive-result.ts";
 import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archive-volume.ts";
 import type { Bucket, DownloadTask } from "./bucket.ts";
 import type { Engine } from "./engine.ts";
-import { type Island, masterOf } from "./island.ts";
-import { lookAtRecords, recordsChanged } from "./job-coordinator.ts";
-import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapOf } from "./maps.ts";
-import { isIn } from "./member.ts";
-import { asSnapshots, isSameLine } from "./other-line.ts";
-import type { ProgramBend } from "./program-bend.ts";
-import { Refused } from "./refused.ts";
+import { currentMaster, type Island } from "./island.ts";
+import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
+import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
+import { isInCluster } from "./member.ts";
+import { asExportedSnapshots, haveSameMinorVersion } from "./other-line.ts";
+import type { ProgramMutation } from "./program-bend.ts";
+import { ProgramAborted } from "./refused.ts";
 import { copyRunning } from "./running-copy.ts";
 
-/** Told of each step before it is made; each may end the program. */
+/** Callbacks that run before each step. Each of them may kill the program. */
 interface ProgramWatcher {
   readonly onStep: (program: ArchiveProgram, step: string) => void;
   readonly onWrite: (program: ArchiveProgram, island: Island, map: string) => void;
@@ -21,11 +21,11 @@ interface ProgramWatcher {
 interface ProgramParts extends ProgramWatcher {
   readonly engine: Engine;
   readonly bucket: Bucket;
-  /** Of the members. */
+  /** Returns the engine version of the members. */
   readonly version: () => string;
-  /** Milliseconds of one step. */
+  /** Returns the duration of one step in milliseconds. */
   readonly stepTime: () => number;
-  readonly bend: ProgramBend;
+  readonly bend: ProgramMutation;
 }
 
 interface ProgramEnd {
@@ -33,14 +33,14 @@ interface ProgramEnd {
   readonly message: string;
 }
 
-/** SIGKILL: nothing more happens, no clean-up either. */
+/** Thrown after SIGKILL. Nothing else runs, not even cleanup. */
 class Killed extends Error {}
 
-const lookMillis = 1_000;
-const takeOverMillis = 60_000;
+const statePollMillis = 1_000;
+const takeoverTimeoutMillis = 60_000;
 
 /**
- * What the operator's Job runs, in the order of src/archive/work and src/archive: each read and write is a step of its own, before which
+ * What the operator's Job runs, in the order of src/archive/job and src/archive: each read and write is a step of its own, before which
  * anything may happen. A `kill` ends it where it is.
  */
 export class ArchiveProgram {
@@ -49,7 +49,7 @@ export class ArchiveProgram {
   onReady: () => void = () => {};
   /** The generation that is being restored. */
   restoring: StoredGeneration | undefined;
-  /** Neither ended nor killed. */
+  /** False once the program has exited or been killed. */
   alive = true;
   readonly #parts: ProgramParts;
   #aborted = false;
@@ -64,12 +64,12 @@ export class ArchiveProgram {
     this.alive = false;
   }
 
-  /** SIGTERM. */
+  /** Simulates SIGTERM. */
   abort(): void {
     this.#aborted = true;
   }
 
-  /** @returns undefined when it was killed. */
+  /** @returns undefined if the program was killed. */
   async run(): Promise<ProgramEnd | undefined> {
     try {
       const { task } = this;
@@ -79,15 +79,16 @@ export class ArchiveProgram {
     } catch (error) {
       if (error instanceof Killed || !this.alive) return undefined;
       this.alive = false;
-      if (error instanceof Refused || error instanceof VolumeError) return { exitCode: 1, message: error.message };
+      if (error instanceof ProgramAborted || error instanceof VolumeError)
+        return { exitCode: 1, message: error.message };
       throw error;
     }
   }
 
   async #work(task: Task | DownloadTask) {
     if (task.does === "download") {
-      const brought = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
-      return brought ? resultOf(brought) : { noBackup: true };
+      const downloaded = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
+      return downloaded ? successResult(downloaded) : { noBackup: true };
     }
     if (task.does === "backup") return this.#backUp(task);
     return task.does === "save" ? this.#save(task) : this.#restore(task);
@@ -98,7 +99,7 @@ export class ArchiveProgram {
     do await this.#parts.engine.timeline.sleep(millis);
     while (this.volume.disk.stalled);
     if (!this.alive) throw new Killed();
-    if (this.#aborted) throw new Refused("terminated");
+    if (this.#aborted) throw new ProgramAborted("terminated");
   }
 
   async #save(task: SaveTask) {
@@ -113,8 +114,8 @@ export class ArchiveProgram {
     const noted = new Set(this.#jobIds());
     await this.#step("has noted the jobs");
     this.onReady();
-    while (this.#look().island.state !== stillAs(task)) {
-      await this.#step(`waits for ${stillAs(task)}`, lookMillis);
+    while (this.#look().island.state !== requiredClusterState(task)) {
+      await this.#step(`waits for ${requiredClusterState(task)}`, statePollMillis);
       for (const id of this.#jobIds()) noted.add(id);
     }
     if (this.#parts.bend.pruneFirst) await this.#prune(task.keep - 1, undefined);
@@ -129,15 +130,15 @@ export class ArchiveProgram {
       await this.#step("marks it");
       generation.verified = true;
       await this.#prune(task.keep, task.noted, generation);
-      return resultOf(generation);
+      return successResult(generation);
     } catch (error) {
-      // What is killed cleans up nothing.
+      // A killed program does not clean up.
       if (this.alive && !generation.verified) volume.remove(generation);
       throw error;
     }
   }
 
-  /** In a directory of its own, where all is as on a volume. */
+  /** Writes a backup to the backup directory, which has the same layout as the volume. */
   async #backUp(task: BackupTask) {
     const { backups } = this.volume;
     await this.#step("claims the volume");
@@ -164,7 +165,7 @@ export class ArchiveProgram {
       if (!backups.generations.includes(generation)) throw new VolumeError("somebody has removed it");
       generation.verified = true;
       await this.#prune(task.keep, task.noted, generation, backups);
-      return resultOf(generation);
+      return successResult(generation);
     } catch (error) {
       if (this.alive && !generation.verified) backups.remove(generation);
       throw error;
@@ -188,34 +189,34 @@ export class ArchiveProgram {
     const jobs = before.jobs.all();
     for (const { id, status } of jobs) {
       if (status !== "SUSPENDED" && !task.busy.includes(id) && !this.#parts.bend.takesAnyJob)
-        throw new Refused(`job ${id} is ${status}, not SUSPENDED`);
-      if (!noted.has(id)) throw new Refused(`job ${id} came after the jobs were noted`);
+        throw new ProgramAborted(`job ${id} is ${status}, not SUSPENDED`);
+      if (!noted.has(id)) throw new ProgramAborted(`job ${id} came after the jobs were noted`);
     }
-    const members = namesOf(before);
+    const members = memberUuidList(before);
     const snapshots = new Map(jobs.map(({ id, snapshot }) => [id, snapshot?.id]));
     for (const map of before.maps.namesFor(jobs)) {
       await this.#step(`copies ${map}`);
       const entries = this.#look().island.maps.read(map, this.#look().island.jobs);
-      const asTheyAre = map !== executionRecordsMap || task.busy.length === 0 || this.#parts.bend.leavesBusy;
-      this.volume.write(generation, map, asTheyAre ? entries : restingRecords(entries));
+      const copyUnchanged = map !== executionRecordsMap || task.busy.length === 0 || this.#parts.bend.leavesBusy;
+      this.volume.write(generation, map, copyUnchanged ? entries : asSuspendedRecords(entries));
     }
     this.#refuseWhoWentOn(before, snapshots);
     if (!this.#parts.bend.looksOnce) {
       const after = this.#standingStill(task);
-      if (after.clusterId !== before.clusterId || namesOf(after) !== members)
-        throw new Refused("members came or went while they were copied");
+      if (after.clusterId !== before.clusterId || memberUuidList(after) !== members)
+        throw new ProgramAborted("members came or went while they were copied");
     }
     for (const job of jobs) {
-      const copied = generation.files.get(snapshotMapOf(job))?.size;
+      const copied = generation.files.get(snapshotMapName(job))?.size;
       if (task.snapshots === "Whole" && job.snapshot && copied !== job.chunks + 1)
-        throw new Refused(`SnapshotIncomplete (job ${job.id}): a snapshot of job ${job.id} is not whole`);
+        throw new ProgramAborted(`SnapshotIncomplete (job ${job.id}): a snapshot of job ${job.id} is not whole`);
     }
     return { clusterId: before.clusterId, version: this.#parts.version(), jobs: jobs.length };
   }
 
   #refuseWhoWentOn({ jobs }: Island, before: ReadonlyMap<string, number | undefined>): void {
     const on = jobs.all().find(({ id, snapshot }) => before.has(id) && before.get(id) !== snapshot?.id);
-    if (on) throw new Refused(`job ${on.id} went on while it was copied`);
+    if (on) throw new ProgramAborted(`job ${on.id} went on while it was copied`);
   }
 
   async #readBack(generation: StoredGeneration): Promise<void> {
@@ -250,25 +251,25 @@ export class ArchiveProgram {
     this.volume.check(owner);
     const generation = this.#named(task);
     await this.#readBack(generation);
-    if (task.does === "check") return resultOf(generation);
+    if (task.does === "check") return successResult(generation);
     this.restoring = generation;
     this.onReady();
     const { island } = this.#look();
-    if (island.state !== "ACTIVE") throw new Refused(`the cluster is ${island.state}, not ACTIVE`);
-    if (island.clusterId === generation.manifest?.clusterId) throw new Refused("the cluster that was archived");
+    if (island.state !== "ACTIVE") throw new ProgramAborted(`the cluster is ${island.state}, not ACTIVE`);
+    if (island.clusterId === generation.manifest?.clusterId) throw new ProgramAborted("the cluster that was archived");
     if (task.jobs) return await this.#loadAsSnapshots(generation);
-    if (!isSameLine(generation.manifest?.version, this.#parts.version()))
-      throw new Refused("EngineVersion: another line");
+    if (!haveSameMinorVersion(generation.manifest?.version, this.#parts.version()))
+      throw new ProgramAborted("EngineVersion: another line");
     return await this.#loadWithJobs(generation, island);
   }
 
   async #loadAsSnapshots(generation: StoredGeneration) {
-    const { files, withoutState } = asSnapshots(generation.files);
+    const { files, withoutState } = asExportedSnapshots(generation.files);
     for (const map of files.keys()) {
       await this.#load({ ...generation, files }, map, false);
-      if (this.#jobIds().length > 0) throw new Refused("there are jobs");
+      if (this.#jobIds().length > 0) throw new ProgramAborted("there are jobs");
     }
-    return { ...resultOf(generation), withoutState };
+    return { ...successResult(generation), withoutState };
   }
 
   async #loadWithJobs(generation: StoredGeneration, island: Island) {
@@ -279,7 +280,7 @@ export class ArchiveProgram {
     if (bend.snapshotsFirst) for (const map of snapshots) await this.#load(generation, map, true);
     if (bend.recordsFirst) {
       await this.#load(generation, recordsMap, true);
-      lookAtRecords(this.#parts.engine, this.#look().island);
+      scanJobRecords(this.#parts.engine, this.#look().island);
     }
     for (const map of records) await this.#load(generation, map, !bend.recordsUnseen);
     await this.#takenOver(generation);
@@ -287,7 +288,7 @@ export class ArchiveProgram {
     if (!bend.snapshotsFirst) for (const map of snapshots) await this.#load(generation, map, false);
     const { manifest } = generation;
     const { rested } = manifest?.live ?? {};
-    return { ...resultOf(generation), ...(rested && { rested }) };
+    return { ...successResult(generation), ...(rested && { rested }) };
   }
 
   #named({ generation: number, nonce, digest }: RestoreTask): StoredGeneration {
@@ -301,15 +302,15 @@ export class ArchiveProgram {
   }
 
   #refuseOtherJobs(generation: StoredGeneration, { jobs, maps }: Island): void {
-    const archived = recordsIn(generation);
+    const archived = executionRecordsIn(generation);
     for (const job of jobs.all()) {
       const before = archived[job.id];
-      if (!before) throw new Refused(`there is job ${job.id}, ${job.status}`);
-      if (job.status !== "SUSPENDED") throw new Refused(`job ${job.id} is ${job.status}, not SUSPENDED`);
-      if (job.snapshot?.id !== before.snapshot?.id) throw new Refused(`job ${job.id} has gone on`);
+      if (!before) throw new ProgramAborted(`there is job ${job.id}, ${job.status}`);
+      if (job.status !== "SUSPENDED") throw new ProgramAborted(`job ${job.id} is ${job.status}, not SUSPENDED`);
+      if (job.snapshot?.id !== before.snapshot?.id) throw new ProgramAborted(`job ${job.id} has gone on`);
     }
     const others = Object.keys(maps.executionRecords).filter((id) => !archived[id]);
-    if (others.length > 0) throw new Refused(`there is an execution record of job ${others[0]}`);
+    if (others.length > 0) throw new ProgramAborted(`there is an execution record of job ${others[0]}`);
   }
 
   async #load(generation: StoredGeneration, map: string, known: boolean): Promise<void> {
@@ -318,26 +319,27 @@ export class ArchiveProgram {
     const { island } = this.#look();
     if (!entries) return;
     this.#parts.onWrite(this, island, map);
-    // Records of jobs that the master has taken over say what they said.
-    island.maps.write(map, structuredClone(withoutTaken(map, entries, island)), known);
+    // Records of jobs that the master has already taken over are left unchanged.
+    island.maps.write(map, structuredClone(withoutExistingJobs(map, entries, island)), known);
     recordsChanged(this.#parts.engine, island);
     await this.#step(`compares ${map}`);
     if (this.#parts.bend.trustsWrites) return;
     const found = this.#look().island.maps.read(map, this.#look().island.jobs);
-    if (found.size !== entries.size) throw new Refused(`map ${map} has ${found.size} entries after it was written`);
+    if (found.size !== entries.size)
+      throw new ProgramAborted(`map ${map} has ${found.size} entries after it was written`);
   }
 
   async #takenOver(generation: StoredGeneration): Promise<void> {
-    const ids = Object.keys(recordsIn(generation));
+    const ids = Object.keys(executionRecordsIn(generation));
     const { timeline } = this.#parts.engine;
-    lookAtRecords(this.#parts.engine, this.#look().island);
-    for (const until = timeline.now + takeOverMillis; ; ) {
+    scanJobRecords(this.#parts.engine, this.#look().island);
+    for (const until = timeline.now + takeoverTimeoutMillis; ; ) {
       const listed = this.#look().island.jobs.all();
       const other = listed.find((job) => !ids.includes(job.id));
-      if (other && !this.#parts.bend.intoAnyCluster) throw new Refused(`there is job ${other.id}`);
+      if (other && !this.#parts.bend.intoAnyCluster) throw new ProgramAborted(`there is job ${other.id}`);
       const suspended = listed.filter((job) => job.status === "SUSPENDED").map((job) => job.id);
       if (ids.every((id) => suspended.includes(id)) || this.#parts.bend.trustsWrites) return;
-      if (timeline.now > until) throw new Refused("not taken over");
+      if (timeline.now > until) throw new ProgramAborted("not taken over");
       await this.#step("waits for the master", 250);
     }
   }
@@ -350,38 +352,41 @@ export class ArchiveProgram {
 
   #standingStill(task: SaveTask): Island {
     const { island } = this.#look();
-    const needed = stillAs(task);
-    if (island.state !== needed) throw new Refused(`the cluster is ${island.state}, not ${needed}`);
+    const needed = requiredClusterState(task);
+    if (island.state !== needed) throw new ProgramAborted(`the cluster is ${island.state}, not ${needed}`);
     return island;
   }
 
-  /** By name where the task has no addresses: whoever is there by then. */
+  /**
+   * The members' addresses. A task without addresses finds the members by name, and so reaches whichever exist at that
+   * time.
+   */
   get #hosts(): readonly string[] {
     const { task } = this;
     if (task.does !== "backup" && task.does !== "download") return task.members.map(({ host }) => host);
     return this.#parts.engine.joined.map(({ address }) => address);
   }
 
-  /** Every member that was named is asked, and all must be one view of exactly these. */
+  /** Queries every member in `#hosts` and requires that all share one view of exactly these members. */
   #look(): { readonly island: Island } {
     const members = this.#hosts.map((host) =>
-      this.#parts.engine.members.find((member) => member.address === host && isIn(member)),
+      this.#parts.engine.members.find((member) => member.address === host && isInCluster(member)),
     );
     const island = members[0]?.island;
     const same = members.every((member) => member?.island === island && member?.view.length === members.length);
-    if (!island || !same || island.members.length !== members.length || !masterOf(island))
-      throw new Refused("the members see different members");
+    if (!island || !same || island.members.length !== members.length || !currentMaster(island))
+      throw new ProgramAborted("the members see different members");
     return { island };
   }
 }
 
 type Records = Readonly<Record<string, { readonly snapshot: { readonly id: number } | undefined }>>;
 
-export function recordsIn({ files }: StoredGeneration): Records {
+export function executionRecordsIn({ files }: StoredGeneration): Records {
   return (files.get(executionRecordsMap)?.value ?? {}) as Records;
 }
 
-function withoutTaken(map: string, entries: Entries, { jobs }: Island): Entries {
+function withoutExistingJobs(map: string, entries: Entries, { jobs }: Island): Entries {
   if (map === recordsMap)
     return { ...entries, value: (entries.value as string[]).filter((id) => jobs.get(id) === undefined) };
   if (map !== executionRecordsMap) return entries;
@@ -389,16 +394,16 @@ function withoutTaken(map: string, entries: Entries, { jobs }: Island): Entries 
   return { ...entries, value: Object.fromEntries(all.filter(([id]) => jobs.get(id) === undefined)) };
 }
 
-function stillAs({ busy }: SaveTask): "PASSIVE" | "NO_MIGRATION" {
+function requiredClusterState({ busy }: SaveTask): "PASSIVE" | "NO_MIGRATION" {
   return busy.length > 0 ? "NO_MIGRATION" : "PASSIVE";
 }
 
-/** Every job as one that is suspended, whatever it was. */
-export function restingRecords({ size, value }: Entries): Entries {
+/** Marks every job's record as suspended, whatever its status was. */
+export function asSuspendedRecords({ size, value }: Entries): Entries {
   const records = Object.entries(value as Readonly<Record<string, object>>);
   return { size, value: Object.fromEntries(records.map(([id, record]) => [id, { ...record, status: "SUSPENDED" }])) };
 }
 
-function namesOf({ members }: Island): string {
+function memberUuidList({ members }: Island): string {
   return members.map((member) => member.uuid).join(" ");
 }

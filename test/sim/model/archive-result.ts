@@ -1,8 +1,8 @@
 import type { StoredGeneration } from "./archive-volume.ts";
 import { recordsMap } from "./maps.ts";
 
-/** The last words of a program that ended well. */
-export function resultOf({ number, nonce, files, manifest }: StoredGeneration) {
+/** Builds the termination message of a program that succeeded. */
+export function successResult({ number, nonce, files, manifest }: StoredGeneration) {
   const { digest = "", clusterId = "", version = "", jobs = 0, live } = manifest ?? {};
   const copied = live && {
     since: live.since,

@@ -1,30 +1,30 @@
 import { createHash } from "node:crypto";
 import type { Entries } from "./maps.ts";
 
-/** One save: a directory of its own. */
+/** The directory that one save creates. */
 export interface StoredGeneration {
   readonly number: number;
   readonly nonce: string;
-  /** The files of entries, by map. */
+  /** The entry files, by map name. */
   readonly files: Map<string, Entries>;
-  /** Without one it is no archive. */
+  /** A generation without a manifest is not an archive. */
   manifest: StoredManifest | undefined;
-  /** It was read back after it was written. */
+  /** True once the files were read back after being written. */
   verified: boolean;
-  /** A file is not what was written. */
+  /** True if a file was corrupted while it was written. */
   damaged: boolean;
-  /** Nor what was read back then: the disk has lost something since. */
+  /** True if the disk lost data after the files were verified. */
   decayed: boolean;
 }
 
-/** Of a cluster that went on working. */
+/** Metadata of a backup that was taken while the cluster kept running. */
 export interface LiveCopy {
-  /** ISO 8601: when the copy began. */
+  /** When the copy began, in ISO 8601 format. */
   readonly since: string;
-  /** ISO 8601: when it ended. */
+  /** When the copy ended, in ISO 8601 format. */
   readonly savedAt: string;
   readonly quorum: number;
-  /** Jobs that were suspended by then. */
+  /** The jobs that were suspended at the time of the copy. */
   readonly rested: readonly string[];
 }
 
@@ -36,23 +36,23 @@ export interface StoredManifest {
   readonly digest: string;
 }
 
-/** What a step of the program on the volume failed with. */
+/** A failure of a program step that accesses the volume. */
 export class VolumeError extends Error {}
 
-/** What all directories of a volume share. */
+/** Fault state that all directories of a volume share. */
 class Disk {
-  /** No room: the next file fails. */
+  /** The disk has no free space, so the next write fails. */
   full = false;
-  /** It does not answer: whoever reads or writes waits. */
+  /** The disk is unresponsive, so reads and writes block. */
   stalled = false;
-  /** The next file that is written is damaged on its way. */
+  /** The next file that is written will be corrupted. */
   damagesNext = false;
 }
 
-/** Told of each generation that is about to go. */
+/** Called before a generation is removed. */
 type OnRemove = (generation: StoredGeneration, from: ArchiveVolume) => void;
 
-/** The archive's volume: it stays what it is while its claim exists, whoever is killed. */
+/** The archive volume. Its content survives any crash for as long as its PVC exists. */
 export class ArchiveVolume {
   generations: StoredGeneration[] = [];
   owner: string | undefined;
@@ -65,7 +65,7 @@ export class ArchiveVolume {
     this.disk = disk;
   }
 
-  /** The directory of backups: within it all is as on a volume. */
+  /** The backup directory, which has the same layout as the volume. */
   get backups(): ArchiveVolume {
     this.#backups ??= new ArchiveVolume(this.#onRemove, this.disk);
     return this.#backups;
@@ -107,20 +107,26 @@ export class ArchiveVolume {
     return digest;
   }
 
-  /** The manifest goes first: what is left then is no archive. */
+  /**
+   * Removes a generation in one step. The real program deletes the manifest first, so whatever remains is not an
+   * archive.
+   */
   remove(generation: StoredGeneration): void {
     if (!this.generations.includes(generation)) return;
     this.#onRemove(generation, this);
     this.generations = this.generations.filter((other) => other !== generation);
   }
 
-  /** Newest first. */
+  /** The generations that are complete, verified and undamaged, newest first. */
   get good(): StoredGeneration[] {
     const good = this.generations.filter((each) => each.manifest && each.verified && !each.damaged && !each.decayed);
     return good.sort((a, b) => b.number - a.number);
   }
 
-  /** What a save finds good, by what it can know: a mark that fits. */
+  /**
+   * The generations that the program considers good because they have a valid verification mark, newest first. They may
+   * still be damaged.
+   */
   get marked(): StoredGeneration[] {
     return this.generations.filter((each) => each.manifest && each.verified).sort((a, b) => b.number - a.number);
   }

@@ -2,16 +2,19 @@ import type { StorageTask } from "../../../src/archive/object-storage/arguments.
 import { ArchiveVolume, type StoredGeneration } from "./archive-volume.ts";
 import { Jobs } from "./jobs.ts";
 import { Maps } from "./maps.ts";
-import { Refused } from "./refused.ts";
+import { ProgramAborted } from "./refused.ts";
 
 export type DownloadTask = StorageTask & { readonly does: "download" };
 
-/** Object storage with the backup of a cluster that is gone. */
+/** Object storage that holds the backup of a cluster that no longer exists. */
 export class Bucket {
   refuses = false;
   #backup: StoredGeneration | undefined;
 
-  /** Of three members with two jobs, and a map that clients wrote to. @param rested jobs that their users had suspended */
+  /**
+   * Stores a backup of a three-member cluster with two jobs and a map that clients wrote to.
+   * @param rested The jobs that their users had suspended.
+   */
   fill(version: string, rested: readonly string[], at: number): StoredGeneration {
     const [jobs, maps, volume] = [new Jobs(() => at), new Maps(), new ArchiveVolume(() => {})];
     for (const id of ["protected", "mine"])
@@ -35,27 +38,30 @@ export class Bucket {
     return backup;
   }
 
-  /** In the order of src/archive/object-storage/download.ts. @param step lets time pass, and may end the program */
+  /**
+   * Downloads the backup with the same order of steps as src/archive/object-storage/download.ts.
+   * @param step Advances time and may end the program.
+   */
   async download({ owner, allowEmpty }: DownloadTask, volume: ArchiveVolume, step: (name: string) => Promise<void>) {
     await step("lists the bucket");
     const stored = this.#backup;
-    if (this.refuses) throw new Refused("Access Denied");
+    if (this.refuses) throw new ProgramAborted("Access Denied");
     if (!stored && allowEmpty) return undefined;
-    if (!stored) throw new Refused("holds no generation");
+    if (!stored) throw new ProgramAborted("holds no generation");
     volume.claim(`${owner?.namespace}/${owner?.name}`);
     const { backups } = volume;
-    const there = backups.generations.find(({ nonce }) => nonce === stored.nonce);
-    if (there?.verified) return there;
-    if (there) backups.remove(there);
-    const brought = backups.create(stored.nonce);
+    const existing = backups.generations.find(({ nonce }) => nonce === stored.nonce);
+    if (existing?.verified) return existing;
+    if (existing) backups.remove(existing);
+    const downloaded = backups.create(stored.nonce);
     for (const [map, entries] of stored.files) {
       await step(`brings ${map}`);
-      backups.write(brought, map, entries);
+      backups.write(downloaded, map, entries);
     }
-    brought.manifest = stored.manifest;
+    downloaded.manifest = stored.manifest;
     await step("reads it back");
-    if (brought.damaged) throw new Refused("damaged");
-    brought.verified = true;
-    return brought;
+    if (downloaded.damaged) throw new ProgramAborted("damaged");
+    downloaded.verified = true;
+    return downloaded;
   }
 }

@@ -3,8 +3,11 @@ import type { ApiServer } from "./api-server.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** The disruption controller takes a changed budget up a little later; only then evictions are judged by it. */
-export function takeUpBudgets(api: ApiServer, timeline: Timeline, random: Random): void {
+/**
+ * Models the disruption controller, which processes a changed PodDisruptionBudget after a short delay. Only then does
+ * the change apply to evictions.
+ */
+export function runDisruptionController(api: ApiServer, timeline: Timeline, random: Random): void {
   api.listen(({ resource, type, object, before }) => {
     if (resource !== resources.podDisruptionBudgets || type === "DELETED") return;
     if (before && before.metadata.generation === object.metadata.generation) return;

@@ -1,16 +1,20 @@
-import type { ClusterState } from "../../../src/core/evidence/observation.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
 import type { Engine } from "./engine.ts";
-import { type Island, isBecomingPassive, isClosed, masterOf, movesLeft } from "./island.ts";
-import { isAlive, isIn, type Member } from "./member.ts";
+import { currentMaster, type Island, isBecomingPassive, isClosedToNewMembers, pendingMigrations } from "./island.ts";
+import { isAlive, isInCluster, type Member } from "./member.ts";
 
-/** How long the jobs' last snapshots take, in milliseconds; PASSIVE waits for them without a limit. */
+/**
+ * Returns how long the jobs' final snapshots take, in milliseconds. A change to PASSIVE waits for them without a
+ * timeout.
+ */
 export type SnapshotTime = () => number;
 
 /**
- * What a member makes of a wish for another cluster state. PASSIVE comes when the jobs have taken their last snapshots,
- * whoever still waits for it then; until then everything says ACTIVE, and ACTIVE asked for is the state there is. Only after
- * that it may be refused, and then the master starts no job until the state has changed.
- * @returns the answer, and when it comes (milliseconds from now).
+ * Models how a member handles a request to change the cluster state. PASSIVE takes effect once the jobs have taken
+ * their final snapshots, even if the caller has stopped waiting. Until then all members report ACTIVE, and a request
+ * for ACTIVE changes nothing. The change can fail only after the snapshots, and the master then starts no job until the
+ * state changes.
+ * @returns the response, and its delay in milliseconds.
  */
 export function changeState(
   engine: Engine,
@@ -18,56 +22,61 @@ export function changeState(
   to: ClusterState,
   snapshotTime: SnapshotTime,
 ): { readonly changed: boolean; readonly after: number } {
-  if (island.state === to || island.members.some((member) => !isIn(member))) return { changed: false, after: 0 };
+  if (island.state === to || island.members.some((member) => !isInCluster(member))) return { changed: false, after: 0 };
   if (to !== "PASSIVE") {
-    if (movesLeft(island) > 0) return { changed: false, after: 0 };
-    enter(engine, island, to);
+    if (pendingMigrations(island) > 0) return { changed: false, after: 0 };
+    enterState(engine, island, to);
     return { changed: true, after: 0 };
   }
   if (isBecomingPassive(island)) return { changed: true, after: 60_000 };
-  const asked = island.members;
-  island.becomingPassive = asked;
-  const master = masterOf(island);
+  const membersAtRequest = island.members;
+  island.becomingPassive = membersAtRequest;
+  const master = currentMaster(island);
   if (master) master.barred ??= "StartsNone";
   const running = island.jobs.all().filter((job) => job.status === "RUNNING");
   for (const job of running) {
     island.jobs.takeDueSnapshots(job);
     job.status = "COMPLETING";
   }
-  // It waits for the last snapshot of each without a limit.
+  // The change waits for each job's final snapshot without a timeout.
   if (island.jobs.all().some(({ status, blocked }) => status === "COMPLETING" && blocked))
     return { changed: true, after: 60_000 };
   const after = running.length > 0 ? snapshotTime() : 50;
   engine.timeline.after(after, () => {
-    const comes = isBecomingPassive(island) && island.becomingPassive === asked && engine.islands.includes(island);
-    if (island.becomingPassive === asked) island.becomingPassive = undefined;
+    const isStillPending =
+      isBecomingPassive(island) && island.becomingPassive === membersAtRequest && engine.islands.includes(island);
+    if (island.becomingPassive === membersAtRequest) island.becomingPassive = undefined;
     for (const job of running) {
       if (job.status !== "COMPLETING") continue;
       island.jobs.takeLastSnapshot(job, after);
       job.status = "NOT_RUNNING";
     }
-    // Each member has to agree.
-    if (comes && movesLeft(island) === 0 && asked.every(isAlive)) return enter(engine, island, "PASSIVE");
-    refuse(engine, island, master);
+    // Every member must agree to the change.
+    if (isStillPending && pendingMigrations(island) === 0 && membersAtRequest.every(isAlive))
+      return enterState(engine, island, "PASSIVE");
+    failPassiveChange(engine, island, master);
     engine.startJobs(island);
   });
   return { changed: true, after };
 }
 
-/** Whoever was asked for PASSIVE tells a new master of it, too, unless it was the one that went. */
-function refuse({ random }: Engine, { members }: Island, master: Member | undefined): void {
+/**
+ * Models a failed change to PASSIVE. The member that received the request repeats it to the new master, unless that
+ * member is the one that left.
+ */
+function failPassiveChange({ random }: Engine, { members }: Island, master: Member | undefined): void {
   const next = members.find(isAlive);
   if (next && next !== master && random.chance(0.5)) next.barred = "KnowsNone";
 }
 
-function enter(engine: Engine, island: Island, state: ClusterState): void {
+function enterState(engine: Engine, island: Island, state: ClusterState): void {
   island.state = state;
   engine.disks.save(island);
   for (const member of island.members) {
     member.barred = undefined;
     engine.onChange(member);
   }
-  if (isClosed(island)) return;
+  if (isClosedToNewMembers(island)) return;
   engine.move(island);
   engine.startJobs(island);
 }

@@ -1,13 +1,13 @@
-import type { ClusterState } from "../../../src/core/evidence/observation.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
 import type { Island } from "./island.ts";
 import { Jobs } from "./jobs.ts";
 import { PartitionTable } from "./partitions.ts";
 
-/** What all members of an island have on their volumes alike: who they are, and all they hold. */
-export interface Saved {
+/** The state that all members of an island persist on their volumes: the membership and all data. */
+export interface PersistedState {
   readonly clusterId: string;
   readonly state: ClusterState;
-  /** UUIDs; a start waits for all of them (FULL_RECOVERY_ONLY). */
+  /** The members' UUIDs. A start waits for all of them (FULL_RECOVERY_ONLY). */
   readonly members: readonly string[];
   readonly table: PartitionTable;
   readonly jobs: Jobs;
@@ -15,10 +15,10 @@ export interface Saved {
 
 interface Disk {
   readonly uuid: string;
-  saved: Saved;
+  saved: PersistedState;
 }
 
-/** Members' volumes, by uid of their claim: a claim that is made again is another, empty disk. */
+/** The members' volumes, by PVC UID. A recreated PVC is a new, empty disk. */
 export class Disks {
   readonly #disks = new Map<string, Disk>();
 
@@ -27,11 +27,11 @@ export class Disks {
   }
 
   /**
-   * Members keep their volumes up to date. One that leaves an ACTIVE cluster is forgotten by the others; in any other
-   * state it is remembered as missing (engine.md §3).
+   * Persists the island's state on its members' volumes. A member that leaves an ACTIVE cluster is forgotten by the
+   * others. In any other cluster state it is remembered as missing.
    */
   save(island: Island): void {
-    const saved: Saved = {
+    const saved: PersistedState = {
       clusterId: island.clusterId,
       state: island.state,
       members: island.members.map((member) => member.uuid),
@@ -43,8 +43,15 @@ export class Disks {
     }
   }
 
-  /** A start from volumes has its own copy: a second one would find what the first left. */
-  static restored({ table, jobs }: Saved, backups: number, now: () => number): { table: PartitionTable; jobs: Jobs } {
+  /**
+   * Copies the persisted state for a start from volumes. Without the copy, a second start would see the changes of the
+   * first.
+   */
+  static restored(
+    { table, jobs }: PersistedState,
+    backups: number,
+    now: () => number,
+  ): { table: PartitionTable; jobs: Jobs } {
     const restored = new Jobs(now, jobs);
     for (const job of restored.all()) if (job.status !== "SUSPENDED") job.status = "NOT_RUNNING";
     restored.masterGone();

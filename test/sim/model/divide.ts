@@ -1,13 +1,13 @@
 import type { Engine } from "./engine.ts";
 import type { Member } from "./member.ts";
 
-/** Time until heartbeats that do not come are noticed, in milliseconds; each side notices for itself. */
-const noticed = { low: 5_000, high: 14_000 };
+/** The time until missing heartbeats are detected, in milliseconds. Each side detects them independently. */
+const detectionMillis = { low: 5_000, high: 14_000 };
 
-/** The network falls apart: after the heartbeat limit each side goes on alone, if it is still so then. */
+/** Splits the network. If it is still split after the heartbeat timeout, each side continues as a separate cluster. */
 export function splitNetwork(engine: Engine, sides: readonly (readonly string[])[]): void {
   engine.network.split(sides);
-  engine.timeline.after(engine.random.between(noticed.low, noticed.high), () => {
+  engine.timeline.after(engine.random.between(detectionMillis.low, detectionMillis.high), () => {
     if (!engine.network.divided) return;
     for (const island of [...engine.islands]) {
       const groups = new Map<string, Member[]>();

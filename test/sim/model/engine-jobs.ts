@@ -1,66 +1,69 @@
 import { type Answer, unknown } from "../../../src/engine/answer.ts";
-import type { Asked, EngineJobs, JobDetails } from "../../../src/engine/jobs.ts";
-import type { SnapshotCheck } from "../../../src/engine/snapshot-check.ts";
+import type { EngineJobs, JobDetails, MemberTarget } from "../../../src/engine/jobs/client.ts";
+import type { SnapshotCheck } from "../../../src/engine/jobs/snapshot-check.ts";
 import type { Engine } from "./engine.ts";
 import type { RestFaults } from "./engine-rest.ts";
-import { type Island, isClosed, masterOf } from "./island.ts";
-import { type Job, losesEntries, quorumOf, snapshotInterval } from "./jobs.ts";
-import { isIn } from "./member.ts";
+import { currentMaster, type Island, isClosedToNewMembers } from "./island.ts";
+import { type Job, losesEntries, quorumForMembers, snapshotInterval } from "./jobs.ts";
+import { isInCluster } from "./member.ts";
 
-/** Told of each resume as it is carried out: before anything changes. */
+/** Called for each resume, before it changes anything. */
 export type OnResume = (job: Job, island: Island) => void;
 
-/** The client protocol as one operator reaches it. */
+/** Models the job operations of the client protocol for one operator process. */
 export function createSimJobs(
   engine: Engine,
   faults: RestFaults,
   snapshotTime: () => number,
   onResume: OnResume,
 ): EngineJobs {
-  const ask = async <T>(asked: Asked, answer: (island: Island) => Answer<T>): Promise<Answer<T>> => {
+  const request = async <T>(target: MemberTarget, respond: (island: Island) => Answer<T>): Promise<Answer<T>> => {
     await engine.timeline.sleep(faults.latency());
-    if (faults.unanswered() || !engine.network.reachedByOperator(asked.address.host)) return nothing("no answer");
-    const member = engine.members.find((m) => m.address === asked.address.host && isIn(m));
-    return member?.island ? answer(member.island) : nothing("ECONNREFUSED");
+    if (faults.unanswered() || !engine.network.reachedByOperator(target.address.host)) return noResponse("no answer");
+    const member = engine.members.find((m) => m.address === target.address.host && isInCluster(m));
+    return member?.island ? respond(member.island) : noResponse("ECONNREFUSED");
   };
-  const command = (asked: Asked, id: string, carryOut: (job: Job, island: Island) => string | undefined) =>
-    ask(asked, (island) => {
+  const command = (target: MemberTarget, id: string, execute: (job: Job, island: Island) => string | undefined) =>
+    request(target, (island) => {
       const job = island.jobs.get(id);
-      if (!job) return nothing<"Asked">("Refused: JobNotFoundException");
-      if (isClosed(island)) return nothing<"Asked">("Refused: IllegalStateException: Cluster is in PASSIVE state!");
-      if (masterOf(island)?.barred === "KnowsNone")
-        return nothing<"Asked">(`Refused: Exception: Job ${id} not yet discovered`);
-      const refusal = carryOut(job, island);
-      return refusal === undefined ? { known: true, value: "Asked" as const } : nothing<"Asked">(`Refused: ${refusal}`);
+      if (!job) return noResponse<"Asked">("Refused: JobNotFoundException");
+      if (isClosedToNewMembers(island))
+        return noResponse<"Asked">("Refused: IllegalStateException: Cluster is in PASSIVE state!");
+      if (currentMaster(island)?.barred === "KnowsNone")
+        return noResponse<"Asked">(`Refused: Exception: Job ${id} not yet discovered`);
+      const refusal = execute(job, island);
+      return refusal === undefined
+        ? { known: true, value: "Asked" as const }
+        : noResponse<"Asked">(`Refused: ${refusal}`);
     });
   return {
-    list: (asked) =>
-      ask(asked, (island) => ({
+    list: (target) =>
+      request(target, (island) => ({
         known: true,
-        value: { clusterId: island.clusterId, master: masterOf(island)?.uuid, jobs: jobsOf(island, engine) },
+        value: { clusterId: island.clusterId, master: currentMaster(island)?.uuid, jobs: listJobs(island, engine) },
       })),
-    details: (asked, ids) =>
-      ask(asked, (island) => ({
+    details: (target, ids) =>
+      request(target, (island) => ({
         known: true,
-        value: new Map(ids.flatMap((id) => detailsOf(island, island.jobs.get(id)))),
+        value: new Map(ids.flatMap((id) => readJobDetails(island, island.jobs.get(id)))),
       })),
-    storedEntries: (asked, ids) =>
-      ask(asked, (island) => ({
+    storedEntries: (target, ids) =>
+      request(target, (island) => ({
         known: true,
         value: new Map(ids.map((id) => [id, island.jobs.get(id)?.blocked ? 1 : engine.timeline.now])),
       })),
-    exportedSnapshots: (asked) => ask(asked, () => ({ known: true, value: [] })),
-    suspend: (asked, id) =>
-      command(asked, id, (job, island) => {
+    exportedSnapshots: (target) => request(target, () => ({ known: true, value: [] })),
+    suspend: (target, id) =>
+      command(target, id, (job, island) => {
         if (job.status === "COMPLETING")
           return "IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: SUSPEND_GRACEFUL";
         if (job.status !== "RUNNING") return `Cannot SUSPEND_GRACEFUL, job status is ${job.status}, should be RUNNING`;
         beginSuspension(engine, island, job, "operator", snapshotTime());
         return undefined;
       }),
-    resume: (asked, id) =>
-      command(asked, id, (job, island) => {
-        // In any other status it is answered ok and lost.
+    resume: (target, id) =>
+      command(target, id, (job, island) => {
+        // In any other status, the engine reports success and ignores the request.
         if (job.status !== "SUSPENDED") return undefined;
         onResume(job, island);
         job.status = "NOT_RUNNING";
@@ -69,35 +72,35 @@ export function createSimJobs(
         engine.startJobs(island);
         return undefined;
       }),
-    async setProtection(asked, id, to) {
-      const done = await command(asked, id, (job, island) => {
+    async setProtection(target, id, to) {
+      const done = await command(target, id, (job, island) => {
         if (job.status !== "SUSPENDED") return `Job not suspended, but ${job.status}`;
         job.protected = to === "On";
-        job.quorum = job.protected ? quorumOf(island.members.length) : 0;
+        job.quorum = job.protected ? quorumForMembers(island.members.length) : 0;
         job.recordedAt = engine.timeline.now;
         return undefined;
       });
       return done.known
-        ? { known: true, value: configOf({ protected: to === "On", autoScaling: true, guaranteed: true }) }
+        ? { known: true, value: toJobConfig({ protected: to === "On", autoScaling: true, guaranteed: true }) }
         : done;
     },
-    metadata: (asked) =>
-      ask(asked, (island) => ({
+    metadata: (target) =>
+      request(target, (island) => ({
         known: true,
         value: { clusterId: island.clusterId, state: island.state, memberVersion: "5.7.0" },
       })),
-    checkSnapshot(asked, id, { snapshots }) {
+    checkSnapshot(target, id, { snapshots }) {
       const watch = async (): Promise<Answer<SnapshotCheck>> => {
-        const before = await ask(asked, (island) => running(island, id));
+        const before = await request(target, (island) => readSnapshotCounters(island, id));
         if (!before.known) return before;
-        await engine.timeline.sleep(watchMillis);
-        const after = await ask(asked, (island) => running(island, id));
-        // Counters begin anew with each execution, and with other members.
+        await engine.timeline.sleep(snapshotCheckMillis);
+        const after = await request(target, (island) => readSnapshotCounters(island, id));
+        // The counters restart with each execution and whenever the members change.
         if (!after.known || after.value.members !== before.value.members)
-          return nothing("no snapshot between two counts");
+          return noResponse("no snapshot between two counts");
         const { lost } = after.value;
         const lastSnapshotId = lost > 0 ? 1 : snapshots;
-        const emitted = lastSnapshotId * entries;
+        const emitted = lastSnapshotId * entriesPerSnapshot;
         const value = { firstSnapshotId: 1, lastSnapshotId, emitted, stored: emitted - lost };
         return { known: true, value };
       };
@@ -108,23 +111,23 @@ export function createSimJobs(
   };
 }
 
-function jobsOf(island: Island, { timeline }: Engine) {
-  return timeline.now < island.emptyUntil ? [] : island.jobs.all().map(listed);
+function listJobs(island: Island, { timeline }: Engine) {
+  return timeline.now < island.emptyUntil ? [] : island.jobs.all().map(toJobSummary);
 }
 
-/** Of some snapshots, some seconds apart. */
-const watchMillis = 40_000;
-const entries = 10_000;
+/** Long enough to cover several snapshots, which are a few seconds apart. */
+const snapshotCheckMillis = 40_000;
+const entriesPerSnapshot = 10_000;
 const lostEntries = 500;
 
-function running(island: Island, id: string): Answer<{ members: string; lost: number }> {
+function readSnapshotCounters(island: Island, id: string): Answer<{ members: string; lost: number }> {
   const job = island.jobs.get(id);
-  if (job?.status !== "RUNNING") return nothing("the job does not run");
+  if (job?.status !== "RUNNING") return noResponse("the job does not run");
   const members = island.members.map((member) => member.uuid).join(" ");
   return { known: true, value: { members, lost: losesEntries(job, island.members.length) ? lostEntries : 0 } };
 }
 
-/** The job takes its last snapshot first. */
+/** Begins a graceful suspension, in which the job first takes a final snapshot. */
 export function beginSuspension(
   engine: Engine,
   island: Island,
@@ -142,11 +145,11 @@ export function beginSuspension(
   });
 }
 
-function nothing<T = never>(detail: string): Answer<T> {
+function noResponse<T = never>(detail: string): Answer<T> {
   return unknown("NoAnswer", detail);
 }
 
-function listed(job: Job) {
+function toJobSummary(job: Job) {
   return {
     id: job.id,
     name: job.id,
@@ -154,36 +157,39 @@ function listed(job: Job) {
     light: false,
     submittedAt: 0,
     userCancelled: undefined,
-    suspension: suspensionOf(job),
+    suspension: reportedSuspension(job),
     failure: undefined,
   };
 }
 
-/** The engine says the same of a user's suspension and of one for a lost member (seen on real engines). */
-function suspensionOf(job: Job) {
+/**
+ * The engine reports a suspension by the user and one caused by a lost member in the same way (observed on real
+ * engines).
+ */
+function reportedSuspension(job: Job) {
   if (job.status !== "SUSPENDED") return undefined;
   return job.cause === undefined ? { by: "User" as const } : { by: "Engine" as const, cause: job.cause };
 }
 
-function detailsOf(island: Island, job: Job | undefined): [string, JobDetails][] {
+function readJobDetails(island: Island, job: Job | undefined): [string, JobDetails][] {
   if (!job) return [];
   island.jobs.takeDueSnapshots(job);
   const { snapshot } = job;
-  const keys = entries - (losesEntries(job, island.members.length) ? lostEntries : 0);
+  const keys = entriesPerSnapshot - (losesEntries(job, island.members.length) ? lostEntries : 0);
   const stats = snapshot && { ...snapshot, snapshotId: snapshot.id, bytes: 1, keys, chunks: job.chunks };
   const record = {
     quorumSize: job.quorum,
     snapshot: snapshot && { id: snapshot.id, dataMapIndex: snapshot.id % 2, stats },
     lastSnapshotFailure: undefined,
     exportedSnapshotName: undefined,
-    suspension: suspensionOf(job),
+    suspension: reportedSuspension(job),
     executed: true,
     timestamp: job.recordedAt,
   };
-  return [[job.id, { config: { known: true, value: configOf(job) }, record: { known: true, value: record } }]];
+  return [[job.id, { config: { known: true, value: toJobConfig(job) }, record: { known: true, value: record } }]];
 }
 
-function configOf(job: Pick<Job, "protected" | "autoScaling" | "guaranteed">) {
+function toJobConfig(job: Pick<Job, "protected" | "autoScaling" | "guaranteed">) {
   return {
     name: undefined,
     guarantee: job.guaranteed ? ("EXACTLY_ONCE" as const) : ("NONE" as const),

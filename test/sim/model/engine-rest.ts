@@ -1,72 +1,77 @@
-import type { ClusterState } from "../../../src/core/evidence/observation.ts";
 import { unknown } from "../../../src/engine/answer.ts";
-import type { Answer, EngineRest, MemberAddress } from "../../../src/engine/rest.ts";
+import type { Answer, EngineRest, MemberAddress } from "../../../src/engine/rest/client.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
 import { changeState, type SnapshotTime } from "./change-state.ts";
 import type { Engine } from "./engine.ts";
-import { masterOf, movesLeft } from "./island.ts";
+import { currentMaster, pendingMigrations } from "./island.ts";
 import { isAlive, type Member } from "./member.ts";
 
 export interface RestFaults {
-  /** Milliseconds for an answer. */
+  /** Returns the response time in milliseconds. */
   readonly latency: () => number;
-  /** Does this question get no answer, for no good reason? */
+  /** Returns whether this request randomly gets no response. */
   readonly unanswered: () => boolean;
 }
 
-/** Members' REST as one operator reaches it; answers are the members' own beliefs, not the truth. */
+/**
+ * Models the members' REST API for one operator process. Responses reflect each member's own view, which may differ
+ * from the actual state.
+ */
 export function createSimRest(engine: Engine, faults: RestFaults, snapshotTime: SnapshotTime): EngineRest {
-  const ask = async <T>(address: MemberAddress, answer: (member: Member) => Answer<T>): Promise<Answer<T>> => {
+  const request = async <T>(address: MemberAddress, answer: (member: Member) => Answer<T>): Promise<Answer<T>> => {
     await engine.timeline.sleep(faults.latency());
-    if (faults.unanswered() || !engine.network.reachedByOperator(address.host)) return nothing("no answer within 10 s");
+    if (faults.unanswered() || !engine.network.reachedByOperator(address.host))
+      return noResponse("no answer within 10 s");
     const member = engine.members.find((m) => m.address === address.host && isAlive(m) && m.phase !== "booting");
-    return member ? answer(member) : nothing("ECONNREFUSED");
+    return member ? answer(member) : noResponse("ECONNREFUSED");
   };
   return {
     health: (address) =>
-      ask(address, (member) => ({
+      request(address, (member) => ({
         known: true,
         value: {
-          nodeState: nodeStateOf(member),
-          clusterState: stateOf(member),
-          clusterSafe: believesSafe(member),
-          migrationQueueSize: member.island && masterOf(member.island) === member ? movesLeft(member.island) : 0,
+          nodeState: reportedNodeState(member),
+          clusterState: reportedClusterState(member),
+          clusterSafe: reportsSafe(member),
+          migrationQueueSize:
+            member.island && currentMaster(member.island) === member ? pendingMigrations(member.island) : 0,
           clusterSize: member.view.length,
         },
       })),
     view: (address) =>
-      ask(address, (member) => ({
+      request(address, (member) => ({
         known: true,
         value: { members: member.view.map((seen) => ({ ...seen, local: seen.uuid === member.uuid })) },
       })),
-    ready: (address) => ask(address, (member) => ({ known: true, value: member.phase === "joined" })),
-    clusterState: (address) => ask(address, (member) => ({ known: true, value: stateOf(member) })),
+    ready: (address) => request(address, (member) => ({ known: true, value: member.phase === "joined" })),
+    clusterState: (address) => request(address, (member) => ({ known: true, value: reportedClusterState(member) })),
     async changeState(address, { to, deadlineMillis }) {
-      const answer = await ask<ReturnType<typeof changeState>>(address, (member) => {
+      const answer = await request<ReturnType<typeof changeState>>(address, (member) => {
         const outcome = member.island && changeState(engine, member.island, to, snapshotTime);
-        return outcome ? { known: true, value: outcome } : nothing("not joined");
+        return outcome ? { known: true, value: outcome } : noResponse("not joined");
       });
       if (!answer.known) return answer;
       const { changed, after } = answer.value;
       await engine.timeline.sleep(Math.min(after, deadlineMillis));
-      return after > deadlineMillis ? nothing("no answer in time") : { known: true, value: { changed, state: to } };
+      return after > deadlineMillis ? noResponse("no answer in time") : { known: true, value: { changed, state: to } };
     },
   };
 }
 
-function nothing<T = never>(detail: string): Answer<T> {
+function noResponse<T = never>(detail: string): Answer<T> {
   return unknown("NoAnswer", detail);
 }
 
-/** Before the join a member calls itself ACTIVE, alone and safe (experiments.md, start-up trap). */
-function believesSafe(member: Member): boolean {
+/** Before it joins, a member reports itself as ACTIVE, alone and safe (observed on real engines). */
+function reportsSafe(member: Member): boolean {
   return member.phase === "looking" || member.believedSafe;
 }
 
-/** A member that leaves says PASSIVE of itself while the cluster stays ACTIVE. */
-function nodeStateOf(member: Member): "ACTIVE" | "PASSIVE" {
-  return member.phase === "leaving" || stateOf(member) === "PASSIVE" ? "PASSIVE" : "ACTIVE";
+/** A leaving member reports its node state as PASSIVE while the cluster stays ACTIVE. */
+function reportedNodeState(member: Member): "ACTIVE" | "PASSIVE" {
+  return member.phase === "leaving" || reportedClusterState(member) === "PASSIVE" ? "PASSIVE" : "ACTIVE";
 }
 
-function stateOf(member: Member): ClusterState {
+function reportedClusterState(member: Member): ClusterState {
   return member.island?.state ?? "ACTIVE";
 }

@@ -1,30 +1,43 @@
-import { Disks, type Saved } from "./disks.ts";
-import { type Island, isBecomingPassive, isClosed, isSafe, masterOf, stayingIn } from "./island.ts";
-import { startDue } from "./job-coordinator.ts";
-import { type Job, Jobs, recordPartitionOf, type Submission } from "./jobs.ts";
+import { Disks, type PersistedState } from "./disks.ts";
+import {
+  currentMaster,
+  type Island,
+  isBecomingPassive,
+  isClosedToNewMembers,
+  isSafe,
+  stayingMemberUuids,
+} from "./island.ts";
+import { startWaitingJobs } from "./job-coordinator.ts";
+import { type Job, Jobs, partitionForJobRecord, type Submission } from "./jobs.ts";
 import { Maps } from "./maps.ts";
-import { isAlive, isIn, type Member, seenAs } from "./member.ts";
+import { isAlive, isInCluster, type Member, toViewEntry } from "./member.ts";
 import type { Network } from "./network.ts";
-import { type GroupOf, PartitionTable } from "./partitions.ts";
+import { type PartitionGroupLookup, PartitionTable } from "./partitions.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
 export interface EngineOptions {
   readonly backups: number;
-  /** By a member's address, where a story has groups of members, at least two: each member is one by itself otherwise. */
+  /**
+   * Returns a member's partition group by address, for tests with at least two groups. By default each member is its
+   * own group.
+   */
   readonly groupOf?: ((address: string) => unknown) | undefined;
-  /** Chance that a member that finds nobody at once makes a cluster of its own although others start beside it. */
+  /**
+   * The probability that a member that finds no cluster at first forms its own, although other members are starting at
+   * the same time.
+   */
   startupSplit: number;
 }
 
-/** A partition whose last copy went, and what took it. */
-export interface Loss {
+/** Partitions that lost their last copy, and the cause. */
+export interface PartitionLoss {
   readonly at: number;
-  /** Clusters that there were then: more than one, and another may still have the data. */
+  /** The number of islands at that time. If there was more than one, another island may still have the data. */
   readonly islands: number;
-  /** Members of the cluster that misses them. */
+  /** The size of the island that lacks the partitions. */
   readonly members: number;
-  /** Another side of a split was larger, and has them still. */
+  /** True if another side of a split was larger and still has the partitions. */
   readonly smallerSide: boolean;
   readonly partitions: readonly number[];
   readonly cause: "crash" | "leave" | "split";
@@ -40,24 +53,24 @@ export interface ContainerStart {
 }
 
 /**
- * What real members do, as experiments.md has it: they answer before they join, see others with a delay, hand partitions
- * over when told to leave, take theirs with them when they die, form one cluster a side of a split and, when they meet
- * again, discard the smaller.
+ * Models the behavior observed on real members. They respond before they join, see other members with a delay, hand
+ * over their partitions on a graceful shutdown, and lose them in a crash. Each side of a split forms its own cluster,
+ * and the smaller one is discarded when they merge.
  */
 export class Engine {
   readonly members: Member[] = [];
-  readonly losses: Loss[] = [];
+  readonly losses: PartitionLoss[] = [];
   islands: Island[] = [];
   readonly disks = new Disks();
-  /** A cluster began from nothing although another had been there before: whatever that one held is gone. */
+  /** True if an empty cluster formed after an earlier one had existed, whose data is therefore lost. */
   startedAnew = false;
   readonly options: EngineOptions;
   readonly timeline: Timeline;
   readonly random: Random;
   readonly network: Network;
-  /** Told when a pod's readiness may have changed. */
+  /** Called when a pod's readiness may have changed. */
   onChange: (member: Member) => void = () => {};
-  /** Told of each job that begins to run, with the snapshot that it goes on from. */
+  /** Called for each job that starts. The job carries the snapshot that it starts from. */
   onJobStart: (job: Job, island: Island) => void = () => {};
   #counter = 0;
   #mergeCheck = false;
@@ -71,7 +84,7 @@ export class Engine {
   }
 
   get joined(): Member[] {
-    return this.members.filter(isIn);
+    return this.members.filter(isInCluster);
   }
 
   start(container: ContainerStart): Member {
@@ -89,7 +102,7 @@ export class Engine {
     return member;
   }
 
-  /** SIGTERM with the policy GRACEFUL. */
+  /** Simulates SIGTERM with the shutdown policy GRACEFUL. */
   terminate(member: Member): void {
     if (!isAlive(member) || member.phase === "leaving") return;
     const { island } = member;
@@ -99,9 +112,10 @@ export class Engine {
     }
     member.phase = "leaving";
     island.jobs.memberLeaves(island.members.length);
-    // Without others, or with the state set so, nothing can be handed over: it is let go at once, and so are all who wait for the
-    // same (MigrationManager.ProcessShutdownRequestsTask).
-    const isLast = stayingIn(island).length === 0;
+    // If no other member stays, or the cluster state forbids migrations, nothing can be handed over and the member
+    // leaves at once. If no member stays, all others that wait to leave go too
+    // (MigrationManager.ProcessShutdownRequestsTask).
+    const isLast = stayingMemberUuids(island).length === 0;
     const going = isLast ? island.members.filter(({ phase }) => phase === "leaving") : [member];
     if (isLast || island.state !== "ACTIVE") {
       for (const each of going) this.timeline.after(this.random.between(200, 1_500), () => this.#left(each));
@@ -109,18 +123,18 @@ export class Engine {
     this.onChange(member);
   }
 
-  /** The process is gone with all it held. The others notice a little later. */
+  /** Kills the process and drops its data. The other members notice a little later. */
   crash(member: Member): void {
     if (!isAlive(member)) return;
     const { island } = member;
-    const wasIn = isIn(member);
+    const wasIn = isInCluster(member);
     this.#exit(member, "crashed");
     if (!island || !wasIn) return;
     this.#dropCopies(island, new Set([member.uuid]), "crash");
     this.timeline.after(this.random.between(50, 3_000), () => this.removed(island, member, "lost"));
   }
 
-  /** The island that a client would meet. */
+  /** The island that a client would connect to. */
   get largest(): Island | undefined {
     return [...this.islands].sort((a, b) => b.members.length - a.members.length)[0];
   }
@@ -132,7 +146,7 @@ export class Engine {
     this.startJobs(island);
   }
 
-  /** The island's list without the member; everybody else hears of it in time. */
+  /** Removes the member from the island's member list. The other members learn of it after a delay. */
   removed(island: Island, member: Member, why: "left" | "lost"): void {
     if (!island.members.includes(member)) return;
     const wasMaster = island.members[0] === member;
@@ -143,27 +157,27 @@ export class Engine {
     }
     if (wasMaster) this.#newMaster(island, island.members.length + 1);
     island.jobs.interrupted(why, island.members.length + 1);
-    if (isClosed(island)) island.missing.add(member.uuid);
+    if (isClosedToNewMembers(island)) island.missing.add(member.uuid);
     else this.disks.save(island);
     this.publish(island);
     this.move(island);
   }
 
-  /** It takes a while until the next master has looked at the jobs (some 6 s were seen on real engines). */
+  /** The new master takes a while to process the jobs (about 6 s was observed on real engines). */
   #newMaster(island: Island, members: number): void {
     island.emptyUntil = this.timeline.now + this.random.between(100, 400);
     if (island.jobs.masterGone().length === 0) return;
     this.timeline.after(this.random.between(500, 6_000), () => island.jobs.suspendOrphans(members));
   }
 
-  /** Moves partitions one after the other until each is where it belongs; then who waited for that may go. */
+  /** Migrates partitions one at a time until all are in place. Members that were waiting to leave can then exit. */
   move(island: Island): void {
     if (island.moving) return;
     island.moving = true;
     this.timeline.after(this.random.between(100, 900), () => {
       island.moving = false;
       if (!this.islands.includes(island)) return;
-      const staying = stayingIn(island);
+      const staying = stayingMemberUuids(island);
       const next = island.state === "ACTIVE" ? island.table.outOfPlace(staying)[0] : undefined;
       if (next !== undefined && staying.length > 0) island.table.settle(next, staying);
       this.#believe(island);
@@ -176,7 +190,7 @@ export class Engine {
     });
   }
 
-  /** Every member takes the island's list over when it hears of it, the master at once. */
+  /** Publishes the island's member list. The master adopts it at once, and the other members after a delay. */
   publish(island: Island): void {
     const [master, ...others] = island.members;
     if (master) this.#takeOver(master, island);
@@ -207,13 +221,13 @@ export class Engine {
     };
     for (const member of members) member.island = island;
     this.islands.push(island);
-    // In any other state who belongs to the cluster stays as it was saved.
-    if (!isClosed(island)) this.disks.save(island);
+    // In a closed cluster state, the persisted membership stays unchanged.
+    if (!isClosedToNewMembers(island)) this.disks.save(island);
     return island;
   }
 
-  /** Every member that the volumes name is there: the cluster goes on as it was saved. */
-  recover(members: readonly Member[], saved: Saved): void {
+  /** Restores the cluster from its volumes, once all members that they list are present. */
+  recover(members: readonly Member[], saved: PersistedState): void {
     const island = this.makeIsland([...members], {
       ...saved,
       ...Disks.restored(saved, this.options.backups, () => this.timeline.now),
@@ -227,20 +241,20 @@ export class Engine {
     this.timeline.after(this.random.between(500, 6_000), () => island.jobs.suspendOrphans(members.length));
   }
 
-  get #groupOf(): GroupOf | undefined {
+  get #groupOf(): PartitionGroupLookup | undefined {
     const { groupOf } = this.options;
     return groupOf && ((uuid) => groupOf(this.members.find((member) => member.uuid === uuid)?.address ?? uuid));
   }
 
-  /** A side of a split that lost the others: it goes on as a cluster of its own. */
+  /** Splits the island, so that each side continues as a separate cluster. */
   divide(island: Island, sides: readonly (readonly Member[])[]): void {
     this.islands = this.islands.filter((other) => other !== island);
     for (const side of sides) {
-      const living = side.filter(isIn);
+      const living = side.filter(isInCluster);
       const rest = new Set(island.members.filter((m) => !living.includes(m)).map((m) => m.uuid));
       if (living.length === 0) continue;
       const part = this.makeIsland(living, island);
-      if (isClosed(part)) for (const uuid of [...rest, ...island.missing]) part.missing.add(uuid);
+      if (isClosedToNewMembers(part)) for (const uuid of [...rest, ...island.missing]) part.missing.add(uuid);
       this.#dropCopies(part, rest, "split");
       part.jobs.interrupted("lost", island.members.length);
       this.publish(part);
@@ -249,7 +263,7 @@ export class Engine {
     this.watchForOthers();
   }
 
-  /** Only masters look for other clusters, and only now and then. */
+  /** Schedules the next merge check. Only masters search for other clusters, and only periodically. */
   watchForOthers(): void {
     if (this.#mergeCheck || this.islands.length < 2) return;
     this.#mergeCheck = true;
@@ -262,12 +276,12 @@ export class Engine {
   }
 
   #meet(a: Island, b: Island): boolean {
-    const [one, other] = [masterOf(a), masterOf(b)];
+    const [one, other] = [currentMaster(a), currentMaster(b)];
     const able = [a, b].every((island) => island.state === "ACTIVE");
     return able && one !== undefined && other !== undefined && this.network.connected(one.address, other.address);
   }
 
-  /** The smaller side forgets all it has and joins the larger with members of new names. */
+  /** The smaller side discards its data, and its members join the larger side with new UUIDs. */
   #merge(small: Island): void {
     this.islands = this.islands.filter((other) => other !== small);
     for (const member of small.members) {
@@ -284,30 +298,34 @@ export class Engine {
       if (member.phase !== "booting" && member.phase !== "looking") return;
       const first = member.phase === "booting";
       member.phase = "looking";
-      member.view = [seenAs(member)];
+      member.view = [toViewEntry(member)];
       if (first) this.onChange(member);
       const onDisk = this.disks.of(member.claimUid);
       if (onDisk && this.islands.length === 0) return this.#awaitOthers(member, onDisk);
       const awaiting = this.islands.find(
-        (i) => onDisk && i.missing.has(onDisk.uuid) && this.#reaches(member, masterOf(i)),
+        (i) => onDisk && i.missing.has(onDisk.uuid) && this.#reaches(member, currentMaster(i)),
       );
       if (onDisk && awaiting) {
         awaiting.missing.delete(onDisk.uuid);
         member.uuid = onDisk.uuid;
         return this.#join(member, awaiting);
       }
-      // The real engine also lets one in whose address it misses; its container's command keeps it out (docs/decisions/0030).
-      const found = this.islands.filter((i) => !isClosed(i) && this.#reaches(member, masterOf(i)));
+      // The real engine also admits a member that has the address of a missing one. The container's command prevents
+      // that (docs/decisions/0030-crash-while-passive.md).
+      const found = this.islands.filter((i) => !isClosedToNewMembers(i) && this.#reaches(member, currentMaster(i)));
       if (found.length > 0) return this.#join(member, this.random.pick(found));
       if (!first && this.#mayFound(member)) return this.#found(member);
       this.#look(member, this.random.between(500, 2_500));
     });
   }
 
-  /** A member with a volume keeps its name and waits, without end here, for all that the volume names. */
-  #awaitOthers(member: Member, { uuid, saved }: { readonly uuid: string; readonly saved: Saved }): void {
+  /**
+   * A member with a volume keeps its UUID and waits for all members that the volume lists. The model has no timeout for
+   * this.
+   */
+  #awaitOthers(member: Member, { uuid, saved }: { readonly uuid: string; readonly saved: PersistedState }): void {
     member.uuid = uuid;
-    member.view = [seenAs(member)];
+    member.view = [toViewEntry(member)];
     const there = this.members.filter(
       (other) => other.phase === "looking" && this.disks.of(other.claimUid)?.saved === saved,
     );
@@ -316,7 +334,10 @@ export class Engine {
     else this.#look(member, this.random.between(500, 2_500));
   }
 
-  /** The first of those that look for each other begins the cluster; some do not wait to find out. */
+  /**
+   * True if the member may form a new cluster. Normally the lowest ordinal among the searching members does, but some
+   * members do not wait to find out.
+   */
   #mayFound(member: Member): boolean {
     if (this.members.some((other) => isAlive(other) && this.disks.of(other.claimUid))) return false;
     if (this.random.chance(this.options.startupSplit)) return true;
@@ -340,8 +361,8 @@ export class Engine {
     member.joinedAt = this.timeline.now;
     member.island = island;
     island.members = [...island.members, member];
-    if (!isClosed(island)) this.disks.save(island);
-    member.view = island.members.map(seenAs);
+    if (!isClosedToNewMembers(island)) this.disks.save(island);
+    member.view = island.members.map(toViewEntry);
     member.believedSafe = false;
     island.jobs.memberJoined(island.members.length);
     island.jobs.interrupted("joined", island.members.length);
@@ -365,8 +386,8 @@ export class Engine {
   }
 
   #takeOver(member: Member, island: Island): void {
-    if (member.island !== island || !isIn(member)) return;
-    member.view = island.members.map(seenAs);
+    if (member.island !== island || !isInCluster(member)) return;
+    member.view = island.members.map(toViewEntry);
     member.believedSafe = isSafe(island);
     this.onChange(member);
   }
@@ -379,33 +400,36 @@ export class Engine {
     }
   }
 
-  /** Two seconds later or, on a busy machine, some more, if the engine's own gates are open then; else it tries again. */
+  /**
+   * Starts waiting jobs after two seconds, or a few more on a busy machine. If the engine's own preconditions are not
+   * met by then, it retries.
+   */
   startJobs(island: Island): void {
     if (island.starting) return;
     island.starting = true;
     this.timeline.after(this.random.between(2_000, 6_000), () => {
       island.starting = false;
-      if (!this.islands.includes(island) || isClosed(island)) return;
-      const barred = isBecomingPassive(island) || masterOf(island)?.barred !== undefined;
+      if (!this.islands.includes(island) || isClosedToNewMembers(island)) return;
+      const barred = isBecomingPassive(island) || currentMaster(island)?.barred !== undefined;
       const closed = barred || island.members.some((m) => m.phase !== "joined") || !isSafe(island);
-      if (!closed) startDue(this, island);
+      if (!closed) startWaitingJobs(this, island);
       else if (island.jobs.all().some((job) => job.status === "NOT_RUNNING")) this.startJobs(island);
     });
   }
 
-  #dropCopies(island: Island, uuids: ReadonlySet<string>, cause: Loss["cause"]): void {
-    // What lies on volumes is not lost with the process: a start from them brings it back.
-    if (isClosed(island) && island.members.some((member) => member.claimUid !== undefined)) return;
+  #dropCopies(island: Island, uuids: ReadonlySet<string>, cause: PartitionLoss["cause"]): void {
+    // Data on volumes survives the process, and a start from the volumes restores it.
+    if (isClosedToNewMembers(island) && island.members.some((member) => member.claimUid !== undefined)) return;
     const partitions = island.table.drop(uuids);
     if (partitions.length === 0) return;
     for (const partition of partitions) {
       island.jobs.partitionLost(partition);
-      island.maps.partitionLost(partition, (id) => recordPartitionOf(id) === partition);
+      island.maps.partitionLost(partition, (id) => partitionForJobRecord(id) === partition);
     }
-    const members = island.members.filter(isIn).length;
+    const members = island.members.filter(isInCluster).length;
     const before = cause === "split" ? members : members + uuids.size;
     const others = this.islands.filter((other) => other !== island);
-    const smallerSide = others.some((other) => other.members.filter(isIn).length > before);
+    const smallerSide = others.some((other) => other.members.filter(isInCluster).length > before);
     this.losses.push({ at: this.timeline.now, islands: this.islands.length, members, smallerSide, partitions, cause });
   }
 

@@ -3,7 +3,7 @@ import { type ApiServer, foregroundDeletion, type StoredObject } from "./api-ser
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
-const owned: readonly Resource[] = [
+const ownedResources: readonly Resource[] = [
   resources.statefulSets,
   resources.cronJobs,
   resources.jobs,
@@ -12,7 +12,10 @@ const owned: readonly Resource[] = [
   resources.podDisruptionBudgets,
 ];
 
-/** Deletes what lost its owner; after an orphaning delete the owner's name is struck out before it looks. */
+/**
+ * Deletes objects whose owner is gone. For an orphaning delete, `orphan` removes the owner references before the
+ * collector runs.
+ */
 export function collectGarbage(api: ApiServer, timeline: Timeline, random: Random): void {
   let scheduled = false;
   api.listen(({ type, object }) => {
@@ -20,14 +23,14 @@ export function collectGarbage(api: ApiServer, timeline: Timeline, random: Rando
     scheduled = true;
     timeline.after(random.between(50, 2_000), () => {
       scheduled = false;
-      for (const resource of owned) for (const object of api.list(resource)) collect(api, resource, object);
-      for (const job of api.list(resources.jobs)) if (isInForeground(job)) letGo(api, job);
+      for (const resource of ownedResources) for (const object of api.list(resource)) collect(api, resource, object);
+      for (const job of api.list(resources.jobs)) if (isInForeground(job)) deleteInForeground(api, job);
     });
   });
 }
 
 export function orphan(api: ApiServer, owner: StoredObject): void {
-  for (const resource of owned) {
+  for (const resource of ownedResources) {
     for (const object of api.list(resource)) {
       if (!object.metadata.ownerReferences?.some((o) => o.uid === owner.metadata.uid)) continue;
       api.change("garbage-collector", resource, object.metadata.name, (o) => {
@@ -42,8 +45,8 @@ function isInForeground({ metadata }: StoredObject): boolean {
   return metadata.finalizers?.includes(foregroundDeletion) ?? false;
 }
 
-/** What it owns goes first, then it itself. */
-function letGo(api: ApiServer, owner: StoredObject): void {
+/** Performs a foreground deletion: the dependents are deleted first, then the owner. */
+function deleteInForeground(api: ApiServer, owner: StoredObject): void {
   const dependents = api
     .list(resources.pods)
     .filter((pod) => pod.metadata.ownerReferences?.some((each) => each.uid === owner.metadata.uid));

@@ -1,19 +1,22 @@
-import type { Informer } from "../../../src/kube/informer.ts";
+import type { Informer } from "../../../src/kube/cache/informer.ts";
+import { createStore, type StoreChange } from "../../../src/kube/cache/store.ts";
 import type { KubeObject, Resource } from "../../../src/kube/objects.ts";
-import { createStore, type StoreChange } from "../../../src/kube/store.ts";
 import type { ApiServer, Commit } from "./api-server.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Time until a change reaches a cache, in milliseconds. */
+/** Returns the time until a change reaches a cache, in milliseconds. */
 export type Lag = () => number;
 
-/** One kind's cache of one operator process: a list, then each change in order, each with its own lag. */
+/**
+ * One operator process's cache for one kind. It starts with a list and then receives each change in order, each with
+ * its own lag.
+ */
 export interface LaggingInformer<T> extends Informer<T> {
-  /** The process has ended: nothing arrives any more. */
+  /** Stops delivering changes when the process ends. */
   close(): void;
 }
 
-/** The real store, fed by the model of the API server. */
+/** Creates an informer that uses the real store and is fed by the simulated API server. */
 export function createLaggingInformer<T>(
   api: ApiServer,
   timeline: Timeline,

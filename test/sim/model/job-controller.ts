@@ -12,19 +12,19 @@ interface JobSpec {
   readonly template: StoredObject;
 }
 
-/** Before the first pod that takes the place of one that failed; then twice as long each time. */
+/** The delay before the first replacement of a failed pod. It doubles with each further failure. */
 const retryMillis = 10_000;
 
 /**
- * Kubernetes Jobs: one pod, and after its failure or disappearance another one, as often as the Job allows. It tells of the end of a pod
- * later than the pod itself.
+ * Models Kubernetes Jobs. It runs one pod and replaces it when it fails or disappears, up to the backoff limit. The
+ * Job's status reports a pod's end later than the pod's own status does.
  */
 export class JobController {
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
   #pods = 0;
-  /** Uids of pods that failed, by that of their Job. */
+  /** The UIDs of failed pods, by the UID of their Job. */
   readonly #failed = new Map<string, Set<string>>();
 
   constructor(api: ApiServer, timeline: Timeline, random: Random) {
@@ -41,7 +41,7 @@ export class JobController {
     const { activeDeadlineSeconds } = job.spec as unknown as JobSpec;
     this.#startPod(job);
     this.#timeline.after(activeDeadlineSeconds * 1_000, () => {
-      if (!this.#stillThere(job) || endedAs(this.#api.get(resources.jobs, job.metadata.name))) return;
+      if (!this.#stillThere(job) || finishedConditionType(this.#api.get(resources.jobs, job.metadata.name))) return;
       for (const pod of this.#podsOf(job)) this.#api.delete(author, resources.pods, pod.metadata.name);
       this.#end(job, "Failed", "DeadlineExceeded");
     });
@@ -51,7 +51,7 @@ export class JobController {
     const { template } = job.spec as unknown as JobSpec;
     const later = failed === 0 ? 0 : retryMillis * 2 ** (failed - 1);
     this.#timeline.after(later + this.#random.between(20, 1_500), () => {
-      if (!this.#stillThere(job) || endedAs(this.#api.get(resources.jobs, job.metadata.name))) return;
+      if (!this.#stillThere(job) || finishedConditionType(this.#api.get(resources.jobs, job.metadata.name))) return;
       this.#api.create(author, resources.pods, {
         metadata: {
           name: `${job.metadata.name}-${"abcdefghij"[this.#pods++ % 10]}${failed || "x"}`,
@@ -69,7 +69,7 @@ export class JobController {
     if (!owner) return;
     this.#timeline.after(this.#random.between(20, 1_500), () => {
       const job = this.#api.get(resources.jobs, owner.name);
-      if (job?.metadata.uid !== owner.uid || endedAs(job)) return;
+      if (job?.metadata.uid !== owner.uid || finishedConditionType(job)) return;
       const { phase } = pod.status ?? {};
       if (phase === "Succeeded") this.#end(job, "Complete", "");
       else if (phase === "Failed" || gone || pod.metadata.deletionTimestamp !== undefined) this.#podFailed(job, pod);
@@ -106,6 +106,6 @@ export class JobController {
   }
 }
 
-export function endedAs(job: StoredObject | undefined): string | undefined {
+export function finishedConditionType(job: StoredObject | undefined): string | undefined {
   return job?.status?.conditions?.[0]?.type;
 }

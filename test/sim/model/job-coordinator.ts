@@ -1,11 +1,11 @@
 import type { Engine } from "./engine.ts";
 import type { Island } from "./island.ts";
 
-/** The master looks at records, and cleans up what belongs to none, this often. */
+/** How often the master scans job records and cleans up data that belongs to no job. */
 const scanMillis = 5_000;
 
-/** A start attempt of all that wait for one. A job that was restored needs its snapshot in the cluster. */
-export function startDue(engine: Engine, island: Island): void {
+/** Tries to start all waiting jobs. A restored job needs its snapshot to be present in the cluster. */
+export function startWaitingJobs(engine: Engine, island: Island): void {
   const started = island.jobs.start(island.members.length, (job) => !job.restored || island.maps.hasSnapshotOf(job));
   for (const job of started) {
     engine.onJobStart(job, island);
@@ -14,7 +14,10 @@ export function startDue(engine: Engine, island: Island): void {
   }
 }
 
-/** Somebody wrote into the maps past the engine: at its next scan the master finds what it can see of it. */
+/**
+ * Called after a direct write to Jet's internal maps. At its next scan, the master finds the records that are visible
+ * to it.
+ */
 export function recordsChanged(engine: Engine, island: Island): void {
   if (island.scanning) return;
   island.scanning = true;
@@ -23,7 +26,7 @@ export function recordsChanged(engine: Engine, island: Island): void {
     island.scanning = false;
     if (!engine.islands.includes(island)) return;
     if (island.state === "ACTIVE") {
-      lookAtRecords(engine, island);
+      scanJobRecords(engine, island);
       island.maps.cleanUp(island.jobs);
     }
     if (island.maps.untaken.length > 0) recordsChanged(engine, island);
@@ -31,10 +34,11 @@ export function recordsChanged(engine: Engine, island: Island): void {
 }
 
 /**
- * Makes a job of each record: as its execution record says, and without one a new job, which starts from nothing (seen on
- * real engines). At once for those that the master was told of.
+ * Creates a job for each record, in the state given by its execution record. Without an execution record, the job is
+ * new and starts without state (observed on real engines). This happens immediately for records that the master was
+ * notified of.
  */
-export function lookAtRecords(engine: Engine, island: Island): void {
+export function scanJobRecords(engine: Engine, island: Island): void {
   if (island.state !== "ACTIVE") return;
   const { maps, jobs } = island;
   for (const id of maps.untaken) {

@@ -2,74 +2,87 @@ import { partitionCount } from "./partitions.ts";
 
 type JobStatus = "NOT_RUNNING" | "RUNNING" | "SUSPENDED" | "COMPLETING";
 
-/** Who suspended a job: its user, an operator on somebody's behalf, or the engine after it lost a member. */
+/** Who suspended a job: the user, the operator on the user's behalf, or the engine after it lost a member. */
 export type Suspender = "person" | "operator" | "engine";
 
-/** A streaming job as one island knows it: each side of a split has its own copy of the records. */
+/** A streaming job as one island knows it. Each side of a split has its own copy of the records. */
 export interface Job {
   readonly id: string;
   protected: boolean;
   readonly autoScaling: boolean;
-  /** Without a processing guarantee, the engine's default, it has no snapshots, and begins anew with each start. */
+  /**
+   * False if the job has no processing guarantee, which is the engine's default. Such a job takes no snapshots and
+   * starts without state every time.
+   */
   readonly guaranteed: boolean;
   status: JobStatus;
-  /** A ratchet: the engine raises it with each member that joins and never lowers it. */
+  /** The engine raises the quorum as members join and never lowers it. */
   quorum: number;
   suspendedBy: Suspender | undefined;
-  /** When its user last asked for its suspension. */
+  /** When the user last requested a suspension. */
   suspensionAskedAt: number | undefined;
-  /** Members when it was last suspended. */
+  /** The number of members when the job was last suspended. */
   sizeAtSuspension: number | undefined;
-  /** The engine's words where it suspended the job for its own trouble; a loss it calls a user's request. */
+  /**
+   * The engine's message if it suspended the job because of a failure. It reports a suspension after a member loss as a
+   * user request.
+   */
   cause: string | undefined;
-  /** A partition with part of its snapshot is lost: it cannot start again. */
+  /** True if a partition with part of the job's snapshot is lost, so that the job cannot restart. */
   damaged: boolean;
-  /** What its snapshots are stored in: the size of its state. */
+  /** The number of chunks in a snapshot, which stands for the size of the job's state. */
   readonly chunks: number;
-  /** Its master went: the next one suspends it in a moment, and does not start it before. */
+  /** True if the job's master is gone. The next master suspends the job shortly and does not start it before then. */
   orphaned: boolean;
   /**
-   * A member asked it to end while it waited for its start: it will take its last snapshot as soon as it runs, and hang. A defect of
-   * real engines (`MasterJobContext.resolveDagAndCL` forgets the request, and not the snapshot).
+   * True if a member requested termination while the job was waiting to start. The job then begins its final snapshot
+   * as soon as it runs, and hangs. This is a bug in real engines: `MasterJobContext.resolveDagAndCL` clears the
+   * termination request but not the snapshot request.
    */
   endsAtStart: boolean;
-  /** One of its steps blocks in some member: no snapshot of it ends, nor its execution, until a member goes. */
+  /**
+   * True if a stage of the job blocks on some member. Neither a snapshot nor the execution can finish until a member
+   * leaves.
+   */
   blocked: boolean;
-  /** From an archive, and not let go on yet: its maps are what was written there. */
+  /** True if the job was restored from an archive and has not started yet. Its maps contain what the restore wrote. */
   restored: boolean;
   snapshot: { readonly id: number; readonly startedAt: number; readonly endedAt: number } | undefined;
-  /** When it last began to run, and when its record last changed. */
+  /** When the job last started. `recordedAt` is when its record last changed. */
   runsSince: number;
   recordedAt: number;
 }
 
-/** What its user says of it. */
+/** The settings that the user provides when submitting a job. */
 export type Submission = Pick<Job, "id" | "protected" | "autoScaling" | "chunks"> & Partial<Pick<Job, "guaranteed">>;
 
-/** Operations in flight on one member from which on the engine loses entries of a snapshot without an error. */
+/** The number of in-flight operations on one member above which the engine silently drops snapshot entries. */
 const inFlightLimit = 1_000;
 
-/** Whether snapshots of this job, taken by so many members, lack entries. */
+/** True if the job's snapshots lose entries on a cluster with this many members. */
 export function losesEntries({ chunks }: Job, members: number): boolean {
   return chunks > inFlightLimit * members;
 }
 
-/** Milliseconds from the end of a snapshot to the next, and that one takes; and until a suspension is in the record. */
+/**
+ * Durations in milliseconds: from the end of one snapshot to the start of the next, of one snapshot, and until a
+ * suspension appears in the record.
+ */
 export const snapshotInterval = 10_000;
-const snapshotTakes = 60;
-const suspensionTakes = 120;
+const snapshotDurationMillis = 60;
+const suspensionDelayMillis = 120;
 
 type Clock = () => number;
 
 export class Jobs {
   readonly #jobs: Map<string, Job>;
   readonly #now: Clock;
-  /** Jobs whose record died with a partition, or that a person made the engine forget. */
+  /** Jobs whose record was lost with a partition or removed by the user. */
   readonly vanished: Set<string>;
 
   constructor(now: Clock, from?: Jobs) {
     this.#now = now;
-    // A snapshot that was under way when a cluster fell apart is finished by neither side.
+    // Neither side finishes a snapshot that was in progress when the cluster split.
     const copy = (job: Job): Job => ({
       ...job,
       status: job.status === "COMPLETING" ? "NOT_RUNNING" : job.status,
@@ -92,7 +105,7 @@ export class Jobs {
     this.#jobs.set(job.id, {
       ...{ guaranteed: true, ...job },
       status: "NOT_RUNNING",
-      quorum: job.protected ? quorumOf(members) : 0,
+      quorum: job.protected ? quorumForMembers(members) : 0,
       suspendedBy: undefined,
       suspensionAskedAt: undefined,
       sizeAtSuspension: undefined,
@@ -102,14 +115,15 @@ export class Jobs {
       endsAtStart: false,
       blocked: false,
       restored: false,
-      // The first snapshot of large state is there when anybody first looks: before it, nobody could know of the size.
+      // A job with large state starts with a snapshot, because the operator cannot know the size of the state before
+      // the first one.
       snapshot: job.chunks > 1 ? { id: 0, startedAt: this.#now(), endedAt: this.#now() } : undefined,
       runsSince: this.#now(),
       recordedAt: this.#now(),
     });
   }
 
-  /** As its records say that somebody wrote past the engine. */
+  /** Creates a job from records that were written directly to the maps. */
   takeOver(record: Job): void {
     const status = record.status === "SUSPENDED" ? "SUSPENDED" : "NOT_RUNNING";
     const fresh = { sizeAtSuspension: undefined, orphaned: false, blocked: false, restored: true };
@@ -117,14 +131,17 @@ export class Jobs {
     this.vanished.delete(record.id);
   }
 
-  /** Only a master that sees a data member join raises quorums (engine.md §1). */
+  /** Quorums are raised only when the master sees a data member join. */
   memberJoined(members: number): void {
     for (const job of this.#jobs.values()) {
-      if (job.protected) job.quorum = Math.max(job.quorum, quorumOf(members));
+      if (job.protected) job.quorum = Math.max(job.quorum, quorumForMembers(members));
     }
   }
 
-  /** A member says that it leaves. Who never ran has no member that could. */
+  /**
+   * Handles a member's announcement that it is leaving. A job that has never run has no member that could request its
+   * termination.
+   */
   memberLeaves(members: number): void {
     for (const job of this.#jobs.values()) {
       if (job.status === "NOT_RUNNING" && job.snapshot) job.endsAtStart = true;
@@ -133,8 +150,8 @@ export class Jobs {
   }
 
   /**
-   * Every job stops, with a last snapshot where a member leaves as it should; what may not scale by itself is suspended when
-   * a member was lost, not when one left.
+   * Stops the running jobs after a membership change, with a final snapshot unless a member was lost. A job without
+   * auto-scaling is suspended when a member is lost, but not when one leaves gracefully.
    */
   interrupted(why: "joined" | "left" | "lost", members: number): void {
     for (const job of this.#jobs.values()) {
@@ -148,7 +165,7 @@ export class Jobs {
     }
   }
 
-  /** Whoever had asked for its end has it, on the last snapshot that was whole. */
+  /** Unblocks the job. A pending suspension then completes, based on the last complete snapshot. */
   #unblocked(job: Job, members: number): void {
     if (!job.blocked) return;
     job.blocked = false;
@@ -156,14 +173,17 @@ export class Jobs {
       this.suspend(job, job.suspensionAskedAt === undefined ? "operator" : "person", members);
   }
 
-  /** The master went, however: jobs that do not scale by themselves wait for their suspension by the next one. */
+  /**
+   * Handles the departure of the master, whatever the cause. Jobs without auto-scaling wait for the next master to
+   * suspend them.
+   */
   masterGone(): string[] {
     const orphans = this.all().filter((job) => !job.autoScaling && ["RUNNING", "NOT_RUNNING"].includes(job.status));
     for (const job of orphans) {
       if (job.status === "RUNNING") this.takeDueSnapshots(job);
       Object.assign(job, { status: "NOT_RUNNING", orphaned: true });
     }
-    // Only the old master knew of it.
+    // Only the old master knew of pending termination requests.
     for (const job of this.all()) this.#freed(job);
     return orphans.map((job) => job.id);
   }
@@ -173,7 +193,7 @@ export class Jobs {
     job.endsAtStart = false;
   }
 
-  /** What the next master does about them. */
+  /** Suspends the orphaned jobs, as the next master does. */
   suspendOrphans(members: number): void {
     for (const job of this.#jobs.values()) {
       if (job.orphaned && job.status === "NOT_RUNNING") this.suspend(job, "engine", members);
@@ -186,21 +206,24 @@ export class Jobs {
     job.suspendedBy = by;
     job.sizeAtSuspension = members;
     job.cause = by === "engine" && job.damaged ? "its snapshot is damaged" : undefined;
-    job.recordedAt = Math.max(this.#now(), (job.snapshot?.endedAt ?? 0) + suspensionTakes);
+    job.recordedAt = Math.max(this.#now(), (job.snapshot?.endedAt ?? 0) + suspensionDelayMillis);
   }
 
-  /** Those that came since it began to run, each an interval after the one before. */
+  /** Takes the periodic snapshots that have become due since the job started. */
   takeDueSnapshots(job: Job): void {
     if (job.status !== "RUNNING" || job.blocked || !job.guaranteed) return;
     for (;;) {
       const begins = Math.max(job.snapshot?.endedAt ?? 0, job.runsSince) + snapshotInterval;
-      if (begins + snapshotTakes > this.#now()) return;
-      this.#take(job, begins, snapshotTakes);
+      if (begins + snapshotDurationMillis > this.#now()) return;
+      this.#take(job, begins, snapshotDurationMillis);
     }
   }
 
-  /** Out of turn. @param takes milliseconds; it ends now. */
-  takeLastSnapshot(job: Job, takes = snapshotTakes): void {
+  /**
+   * Takes a final snapshot outside the regular interval.
+   * @param takes The duration of the snapshot in milliseconds. The snapshot ends now.
+   */
+  takeLastSnapshot(job: Job, takes = snapshotDurationMillis): void {
     this.takeDueSnapshots(job);
     this.#take(job, this.#now() - takes, takes);
   }
@@ -211,12 +234,15 @@ export class Jobs {
     job.recordedAt = startedAt + takes;
   }
 
-  /** Its record is lost, by whatever: the engine says nothing of it. */
+  /** Drops the job's record, whatever the cause. The engine does not report this. */
   forget(id: string): void {
     if (this.#jobs.delete(id)) this.vanished.add(id);
   }
 
-  /** A start attempt of all that wait for one. @returns those that run now */
+  /**
+   * Tries to start all waiting jobs.
+   * @returns the jobs that started
+   */
   start(members: number, isComplete: (job: Job) => boolean): Job[] {
     const started: Job[] = [];
     for (const job of this.#jobs.values()) {
@@ -231,16 +257,16 @@ export class Jobs {
 
   partitionLost(partition: number): void {
     for (const job of this.#jobs.values()) {
-      if (recordPartitionOf(job.id) === partition) this.forget(job.id);
+      if (partitionForJobRecord(job.id) === partition) this.forget(job.id);
       else if (!job.restored && job.guaranteed) job.damaged = true;
     }
   }
 }
 
-export function quorumOf(members: number): number {
+export function quorumForMembers(members: number): number {
   return Math.floor(members / 2) + 1;
 }
 
-export function recordPartitionOf(id: string): number {
+export function partitionForJobRecord(id: string): number {
   return [...id].reduce((sum, letter) => sum + letter.charCodeAt(0), 0) % partitionCount;
 }

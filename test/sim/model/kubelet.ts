@@ -1,39 +1,42 @@
-import { engineContainerName } from "../../../src/api/names.ts";
+import { engineContainerName } from "../../../src/api/jetcluster/names.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { type ApiServer, podGraceMillis, type StoredObject } from "./api-server.ts";
 import { isArchivePod } from "./archive-pods.ts";
 import type { Engine } from "./engine.ts";
 import { isAlive, type Member } from "./member.ts";
-import { versionIn } from "./other-line.ts";
+import { podEngineVersion } from "./other-line.ts";
 import type { Random } from "./random.ts";
-import { ordinalOf } from "./stateful-set-controller.ts";
+import { podOrdinal } from "./stateful-set-controller.ts";
 import type { Timeline } from "./timeline.ts";
 
 const author = "kubelet";
 
-/** Scheduler and kubelet of one node: pods get an address, their engine starts, is probed, restarted, told to stop. */
+/**
+ * Models the scheduler and the kubelet. It assigns addresses to pods, and starts, probes, restarts and stops their
+ * engine processes.
+ */
 export class Kubelet {
-  /** Pods from this ordinal on stay Pending: there is no node for them. */
+  /** Pods with this ordinal or a higher one are unschedulable and stay Pending. */
   noRoomFrom = Number.POSITIVE_INFINITY;
   noRoomFor: number | undefined;
-  /** A pod for which this is true stays Pending for a while. */
+  /** A pod stays Pending for as long as this returns true for its ordinal. */
   unschedulable: (ordinal: number) => boolean = () => false;
-  /** Pods of this version of the engine never start. */
+  /** Pods with this engine version never start. */
   unavailable: string | undefined;
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
   readonly #engine: Engine;
-  /** The address of each pod's node; undefined: nobody looks at that. */
+  /** Returns the address of a pod's node, or undefined if the test does not use node placement. */
   nodeOf: (ordinal: number) => string | undefined = () => undefined;
-  /** Pods whose container was ended last for lack of memory, by uid. */
+  /** UIDs of pods whose container was last terminated by the OOM killer. */
   readonly starved = new Set<string>();
   readonly #starving = new Set<string>();
   readonly #probed = new Set<string>();
   readonly #ending = new Set<string>();
-  /** Pods of nodes that do not report, by uid: nothing can be done to them, and nobody knows whether they run. */
+  /** UIDs of pods on unreachable nodes. They cannot be stopped, and it is unknown whether they run. */
   readonly #lost = new Set<string>();
-  /** Those of them whose container waits for the node to come back. */
+  /** The lost pods whose container restarts when the node returns. */
   readonly #down = new Set<string>();
   #address = 0;
 
@@ -55,7 +58,10 @@ export class Kubelet {
     return this.#engine.members.find((m) => m.podUid === pod.metadata.uid && isAlive(m));
   }
 
-  /** The node is gone with the process on it; the API server keeps what it was last told, but for the readiness. */
+  /**
+   * Simulates the loss of the pod's node and its process. The pod's status stays as last reported, except for
+   * readiness.
+   */
   loseNodeOf(pod: StoredObject): void {
     const member = this.memberOf(pod);
     if (!member || pod.metadata.deletionTimestamp !== undefined) return;
@@ -70,7 +76,7 @@ export class Kubelet {
     });
   }
 
-  /** The kernel ends the process, which had more memory than there is. */
+  /** Simulates the kernel's OOM killer. */
   killForMemory(pod: StoredObject): void {
     const member = this.memberOf(pod);
     if (!member) return;
@@ -78,7 +84,7 @@ export class Kubelet {
     this.#engine.crash(member);
   }
 
-  /** All nodes report again: what was to end ends, the rest is started anew. */
+  /** Brings all nodes back. Terminating pods are removed, and the others are restarted. */
   nodesBack(): void {
     const back = this.#api.list(resources.pods).filter((pod) => this.#lost.has(pod.metadata.uid ?? ""));
     this.#lost.clear();
@@ -92,8 +98,8 @@ export class Kubelet {
     this.#timeline.after(this.#random.between(300, 4_000), () => {
       const now = this.#api.get(resources.pods, pod.metadata.name);
       if (now?.metadata.uid !== pod.metadata.uid || now?.metadata.deletionTimestamp !== undefined) return;
-      const ordinal = ordinalOf(pod);
-      const isUnavailable = versionIn(pod) === this.unavailable;
+      const ordinal = podOrdinal(pod);
+      const isUnavailable = podEngineVersion(pod) === this.unavailable;
       if (isUnavailable || ordinal >= this.noRoomFrom || ordinal === this.noRoomFor || this.unschedulable(ordinal)) {
         this.#setStatus(pod, {
           phase: "Pending",
@@ -114,7 +120,7 @@ export class Kubelet {
     this.#engine.start({
       pod: pod.metadata.name,
       podUid: pod.metadata.uid ?? "",
-      ordinal: ordinalOf(pod),
+      ordinal: podOrdinal(pod),
       address,
       claimUid: this.#api.get(resources.persistentVolumeClaims, `data-${pod.metadata.name}`)?.metadata.uid,
       onExit: () => this.#exited(pod, address),
@@ -129,7 +135,7 @@ export class Kubelet {
     if (pod) this.#setStatus(pod, { ...pod.status, containerStatuses });
   }
 
-  /** In place, with the address it had, unless the pod is on its way out. */
+  /** Restarts the container in place with the same address, unless the pod is terminating. */
   #exited(pod: StoredObject, address: string): void {
     const { uid = "" } = pod.metadata;
     if (this.#starving.delete(uid)) this.starved.add(uid);
@@ -177,11 +183,11 @@ export class Kubelet {
     });
   }
 
-  /** The engine answers whether it has joined; 4.x counts as ready as soon as it answers. */
+  /** The readiness probe succeeds once the member has joined. Version 4.x counts as ready as soon as it responds. */
   #answers(pod: StoredObject): boolean {
     const member = this.memberOf(pod);
     if (!member) return false;
-    return member.phase === "joined" || (versionIn(pod).startsWith("4.") && member.phase === "looking");
+    return member.phase === "joined" || (podEngineVersion(pod).startsWith("4.") && member.phase === "looking");
   }
 
   #setStatus(pod: StoredObject, status: Record<string, unknown>): void {
@@ -190,7 +196,7 @@ export class Kubelet {
     );
   }
 
-  /** Addresses come round again, as those of real nodes do. */
+  /** Addresses are reused, as they are on real nodes. */
   #freeAddress(): string {
     const used = new Set(this.#api.list(resources.pods).map((pod) => pod.status?.podIP));
     for (;;) {

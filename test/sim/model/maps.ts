@@ -3,11 +3,11 @@ import { partitionCount } from "./partitions.ts";
 
 export const executionRecordsMap = "__jet.executionRecords";
 export const recordsMap = "__jet.records";
-/** The one map of clients: a counter a partition. */
+/** The only map that clients use. It holds one counter for each partition. */
 export const clientsMap = "clients";
 const snapshotPrefix = "__jet.snapshot.";
 
-/** A map's entries as they lie in an archive: how many, and what they say. */
+/** A map's entries as stored in an archive: their number and their content. */
 export interface Entries {
   readonly size: number;
   readonly value: unknown;
@@ -15,27 +15,27 @@ export interface Entries {
 
 type ExecutionRecords = Readonly<Record<string, Job>>;
 
-export function snapshotMapOf({ id, snapshot }: Pick<Job, "id" | "snapshot">): string {
+export function snapshotMapName({ id, snapshot }: Pick<Job, "id" | "snapshot">): string {
   return `${snapshotPrefix}${id}.${(snapshot?.id ?? 0) % 2}`;
 }
 
-interface Stored extends Entries {
-  /** Made known by a proxy, so that the master's clean-up sees it. */
+interface StoredSnapshot extends Entries {
+  /** True if the map was created through a proxy, which makes it visible to the master's cleanup. */
   readonly known: boolean;
 }
 
 /**
- * The maps of one island, as a copy finds and leaves them. What a running job has in them follows from the job; kept here is
- * what clients wrote, and what was written past the engine: records that the master has not looked at, snapshots of jobs
- * that have not run yet.
+ * The maps of one island, as the archive program reads and writes them. The entries of a running job are derived from
+ * the job. This class stores only what clients wrote and what was written directly to Jet's internal maps: records that
+ * the master has not scanned, and snapshots of jobs that have not run yet.
  */
 export class Maps {
-  /** Updates by clients that the engine has confirmed, by partition; undefined where the partition was lost. */
+  /** The number of confirmed client updates by partition, or undefined for a lost partition. */
   readonly clients: (number | undefined)[];
   #executionRecords: ExecutionRecords;
   #records: readonly string[];
   #recordsKnown: boolean;
-  readonly #snapshots: Map<string, Stored>;
+  readonly #snapshots: Map<string, StoredSnapshot>;
 
   constructor(from?: Maps) {
     this.clients = from ? [...from.clients] : Array.from({ length: partitionCount }, () => 0);
@@ -49,14 +49,14 @@ export class Maps {
     return this.#executionRecords;
   }
 
-  /** Records that the master can see and has made no job of yet. */
+  /** Records that are visible to the master but have no job yet. */
   get untaken(): readonly string[] {
     return this.#recordsKnown ? this.#records : [];
   }
 
-  /** All maps that an archive of these jobs needs. */
+  /** Returns the names of all maps that an archive of these jobs needs. */
   namesFor(jobs: readonly Job[]): string[] {
-    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapOf), clientsMap];
+    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), clientsMap];
   }
 
   read(name: string, jobs: Jobs): Entries {
@@ -73,14 +73,14 @@ export class Maps {
     }
     const stored = this.#snapshots.get(name);
     if (stored) return { size: stored.size, value: stored.value };
-    const job = all.find((each) => snapshotMapOf(each) === name && !each.restored);
-    if (!job?.snapshot) return nothing;
-    const whole = snapshotOf(job, job.snapshot);
-    // It went with a partition, and nobody has asked the job to go on from it yet.
+    const job = all.find((each) => snapshotMapName(each) === name && !each.restored);
+    if (!job?.snapshot) return noEntries;
+    const whole = completeSnapshotEntries(job, job.snapshot);
+    // An entry was lost with a partition, and the job has not tried to start from this snapshot yet.
     return job.damaged ? { ...whole, size: whole.size - 1 } : whole;
   }
 
-  /** @param known by a proxy, which makes the map visible to the engine itself. */
+  /** @param known True if the write goes through a proxy, which makes the map visible to the engine. */
   write(name: string, { size, value }: Entries, known: boolean): void {
     if (name === clientsMap) {
       for (const [n, count] of (value as (number | undefined)[]).entries()) this.clients[n] = count;
@@ -92,32 +92,38 @@ export class Maps {
     } else this.#snapshots.set(name, { size, value, known });
   }
 
-  /** The master has made a job of its records. */
+  /** Called when the master has created a job from its records. */
   taken(id: string): void {
     this.#records = this.#records.filter((other) => other !== id);
     const { [id]: _, ...others } = this.#executionRecords;
     this.#executionRecords = others;
   }
 
-  /** All of the job's last snapshot is here, so that it can go on from it. */
+  /** True if the job's last snapshot is complete, so that the job can start from it. */
   hasSnapshotOf(job: Job): boolean {
     if (!job.snapshot) return true;
-    const wanted = snapshotOf(job, job.snapshot);
-    return JSON.stringify(this.read(snapshotMapOf(job), noJobs)) === JSON.stringify(wanted);
+    const wanted = completeSnapshotEntries(job, job.snapshot);
+    return JSON.stringify(this.read(snapshotMapName(job), noJobs)) === JSON.stringify(wanted);
   }
 
-  /** It runs: what lies in its maps follows from it from now on. Also that of one that began from nothing. */
+  /**
+   * Drops the stored snapshots of a job that has started, because its entries are now derived from the job. This also
+   * applies to a job that started without state.
+   */
   started({ id }: Job): void {
     for (const name of this.#snapshots.keys()) {
       if (name.startsWith(`${snapshotPrefix}${id}.`)) this.#snapshots.delete(name);
     }
   }
 
-  /** The master's clean-up: snapshots that it knows by name and whose job it does not know. @returns their names */
+  /**
+   * Models the master's cleanup, which deletes the visible snapshot maps that belong to no known job.
+   * @returns the names of the deleted maps
+   */
   cleanUp(jobs: Jobs): string[] {
-    const ofNobody = [...this.#snapshots].filter(([name, { known }]) => known && !this.#isOfSomeJob(name, jobs));
-    for (const [name] of ofNobody) this.#snapshots.delete(name);
-    return ofNobody.map(([name]) => name);
+    const orphaned = [...this.#snapshots].filter(([name, { known }]) => known && !this.#isOfSomeJob(name, jobs));
+    for (const [name] of orphaned) this.#snapshots.delete(name);
+    return orphaned.map(([name]) => name);
   }
 
   #isOfSomeJob(name: string, jobs: Jobs): boolean {
@@ -126,21 +132,21 @@ export class Maps {
     );
   }
 
-  /** One partition's entries are gone: of clients, and some of every snapshot that lies here. */
-  partitionLost(partition: number, isRecordThere: (id: string) => boolean): void {
+  /** Drops one partition's entries: the client updates and part of every stored snapshot. */
+  partitionLost(partition: number, isRecordInPartition: (id: string) => boolean): void {
     this.clients[partition] = undefined;
     for (const [name, stored] of this.#snapshots) this.#snapshots.set(name, { ...stored, size: stored.size - 1 });
     for (const id of [...this.#records, ...Object.keys(this.#executionRecords)]) {
-      if (isRecordThere(id)) this.taken(id);
+      if (isRecordInPartition(id)) this.taken(id);
     }
   }
 }
 
-const nothing: Entries = { size: 0, value: null };
+const noEntries: Entries = { size: 0, value: null };
 
 const noJobs = { all: () => [] } as unknown as Jobs;
 
-/** The chunks and one entry that says that they are all. */
-function snapshotOf({ id, chunks }: Job, { id: snapshot }: { readonly id: number }): Entries {
+/** A snapshot consists of its chunks and one entry that marks it as complete. */
+function completeSnapshotEntries({ id, chunks }: Job, { id: snapshot }: { readonly id: number }): Entries {
   return { size: chunks + 1, value: { of: id, snapshot } };
 }

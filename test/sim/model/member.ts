@@ -1,17 +1,17 @@
-import type { SeenMember } from "../../../src/core/evidence/observation.ts";
+import type { SeenMember } from "../../../src/jetcluster/core/model/observation.ts";
 import type { Island } from "./island.ts";
 
 type Phase =
-  /** The process runs; REST answers nothing yet. */
+  /** The process runs, but its REST API does not respond yet. */
   | "booting"
-  /** REST answers already, with a view of itself alone; it looks for others. */
+  /** The member searches for others. Its REST API already responds, with a view that contains only itself. */
   | "looking"
   | "joined"
-  /** SIGTERM came: it hands its partitions over. */
+  /** The member received SIGTERM and is handing over its partitions. */
   | "leaving"
   | "gone";
 
-/** One engine process: made when a container starts, never used again once it is gone. */
+/** One engine process. It is created when a container starts and is never reused after it exits. */
 export interface Member {
   uuid: string;
   readonly address: string;
@@ -19,22 +19,22 @@ export interface Member {
   readonly podUid: string;
   readonly ordinal: number;
   readonly startedAt: number;
-  /** Its volume, where it has one. */
+  /** The UID of the member's PVC, if it has one. */
   readonly claimUid: string | undefined;
   phase: Phase;
-  /** When it last joined others. */
+  /** When the member last joined an existing cluster. */
   joinedAt?: number;
   island: Island | undefined;
-  /** What this member itself believes; lags behind its island. */
+  /** The member's own view, which lags behind its island. */
   view: readonly SeenMember[];
-  /** What this member itself says of its partitions; lags like its view. */
+  /** Whether the member itself reports its partitions as safe. This lags like the view. */
   believedSafe: boolean;
   /**
-   * What a change to PASSIVE leaves on a master that did not take place: it starts no job, or, where it was none before, knows none,
-   * until the state changes (docs/decisions/0040-refused-passive.md).
+   * The effect of a failed change to PASSIVE on a master. Until the cluster state changes, the master starts no job or,
+   * if it became master during the change, knows of no job (docs/decisions/0040-refused-passive.md).
    */
   barred?: "StartsNone" | "KnowsNone" | undefined;
-  /** The container's end, told to the kubelet once. */
+  /** Notifies the kubelet, once, that the container has exited. */
   onExit: (how: "graceful" | "crashed") => void;
 }
 
@@ -42,11 +42,11 @@ export function isAlive(member: Member): boolean {
   return member.phase !== "gone";
 }
 
-/** A data member that counts for its island. */
-export function isIn(member: Member): boolean {
+/** True if the member is a data member that counts toward its island. */
+export function isInCluster(member: Member): boolean {
   return member.phase === "joined" || member.phase === "leaving";
 }
 
-export function seenAs(member: Member): SeenMember {
+export function toViewEntry(member: Member): SeenMember {
   return { uuid: member.uuid, address: `[${member.address}]:5701` };
 }

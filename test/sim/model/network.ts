@@ -1,6 +1,6 @@
-/** Who reaches whom. Members are known by the address of their pod. */
+/** Models network connectivity. Members are identified by the address of their pod. */
 export class Network {
-  /** Groups of addresses that reach only each other; an address in no group reaches all others in none. */
+  /** Groups of addresses that can reach only each other. Addresses that are in no group form one more group. */
   #sides: readonly ReadonlySet<string>[] = [];
   readonly #silent = new Set<string>();
 
@@ -8,7 +8,7 @@ export class Network {
     return a === b || this.#sideOf(a) === this.#sideOf(b);
   }
 
-  /** The operator reaches every member of every side, but those that were cut off from it. */
+  /** The operator reaches the members on all sides of a split, except those that were silenced. */
   reachedByOperator(address: string): boolean {
     return !this.#silent.has(address) && !this.#silent.has("*");
   }
@@ -25,7 +25,7 @@ export class Network {
     return this.#sides.length > 0;
   }
 
-  /** `*`: every member. */
+  /** Makes a member unreachable for the operator. The address `*` stands for all members. */
   silence(address: string): void {
     this.#silent.add(address);
   }

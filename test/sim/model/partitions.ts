@@ -1,4 +1,4 @@
-/** Few, so that a loss is likely to be seen, and enough that each member holds some. */
+/** Small enough that a loss is likely to be noticed, and large enough that every member holds some partitions. */
 export const partitionCount = 7;
 
 interface Partition {
@@ -6,21 +6,27 @@ interface Partition {
   replicas: readonly string[];
 }
 
-/** Of a member, by its uuid: two of one group have no copy of the same partition. */
-export type GroupOf = (uuid: string) => unknown;
+/**
+ * Returns a member's partition group by UUID. Two members of the same group never hold copies of the same partition.
+ */
+export type PartitionGroupLookup = (uuid: string) => unknown;
 
 /**
- * Where each partition's copies are, on one side of the network. The engine moves one partition at a time; a partition
- * whose last copy goes is lost with the data in it, and begins again empty.
+ * The placement of partition replicas on one side of the network. The engine migrates one partition at a time. A
+ * partition that loses its last replica loses its data and starts again empty.
  */
 export class PartitionTable {
   readonly #partitions: Partition[];
   readonly #backups: number;
-  readonly #groupOf: GroupOf;
-  /** Partitions whose data are gone for good, by number. */
+  readonly #groupOf: PartitionGroupLookup;
+  /** The numbers of the partitions whose data is permanently lost. */
   readonly lost = new Set<number>();
 
-  constructor(backups: number, from?: PartitionTable, groupOf: GroupOf = from ? from.#groupOf : (uuid) => uuid) {
+  constructor(
+    backups: number,
+    from?: PartitionTable,
+    groupOf: PartitionGroupLookup = from ? from.#groupOf : (uuid) => uuid,
+  ) {
     this.#backups = backups;
     this.#groupOf = groupOf;
     this.#partitions = Array.from({ length: partitionCount }, (_, n) => ({ replicas: from?.replicasOf(n) ?? [] }));
@@ -31,7 +37,10 @@ export class PartitionTable {
     return this.#partitions[partition]?.replicas ?? [];
   }
 
-  /** Copies of these members are gone, in this instant. @returns partitions that lost their last copy. */
+  /**
+   * Immediately drops the replicas that these members hold.
+   * @returns the partitions that lost their last replica.
+   */
   drop(uuids: ReadonlySet<string>): number[] {
     const gone: number[] = [];
     for (const [n, partition] of this.#partitions.entries()) {
@@ -45,14 +54,14 @@ export class PartitionTable {
     return gone;
   }
 
-  /** Partitions whose copies are not where they belong among `members`. */
+  /** Returns the partitions whose replicas are not at their target placement among `members`. */
   outOfPlace(members: readonly string[]): number[] {
     return this.#partitions.flatMap((partition, n) =>
       samePlaces(partition.replicas, this.#places(n, members)) ? [] : [n],
     );
   }
 
-  /** Moves one partition to where it belongs; the copies are complete from then on. */
+  /** Migrates one partition to its target placement, after which its replicas are complete. */
   settle(partition: number, members: readonly string[]): void {
     const found = this.#partitions[partition];
     if (found) found.replicas = this.#places(partition, members);
@@ -62,7 +71,7 @@ export class PartitionTable {
     return this.#partitions.some((partition) => partition.replicas.includes(uuid));
   }
 
-  /** Rendezvous hashing: few copies move when a member comes or goes. */
+  /** Uses rendezvous hashing, so that few replicas move when a member joins or leaves. */
   #places(partition: number, members: readonly string[]): string[] {
     const ranked = [...members].sort((a, b) => rank(b, partition) - rank(a, partition) || (a < b ? -1 : 1));
     const groups = ranked.map(this.#groupOf);

@@ -1,27 +1,27 @@
-/** The program with one of its rules left out, for seeded mistakes. */
-export interface ProgramBend {
-  /** Records first, of which the master is told before their execution records are there. */
+/** Mutations of the archive program. Each one disables one of its rules. */
+export interface ProgramMutation {
+  /** Restores the job records first, so the master sees them before their execution records exist. */
   readonly recordsFirst?: boolean;
-  /** Snapshots by proxy, before their jobs are known. */
+  /** Restores the snapshots through proxies before their jobs are known. */
   readonly snapshotsFirst?: boolean;
-  /** Records without their proxies: the master never learns of them. */
+  /** Restores the job records without proxies, so the master never learns of them. */
   readonly recordsUnseen?: boolean;
-  /** Jobs are copied as they are, suspended or not. */
+  /** Copies jobs whether or not they are suspended. */
   readonly takesAnyJob?: boolean;
-  /** The record of one that did not come to rest says so, instead of that it is suspended. */
+  /** Saves the record of a stuck job with its actual status instead of SUSPENDED. */
   readonly leavesBusy?: boolean;
-  /** The mark, and what follows from it, before the files are read back. */
+  /** Marks the archive as verified, and prunes older ones, before the files are read back. */
   readonly markFirst?: boolean;
-  /** Room is made before the new archive is good. */
+  /** Prunes older archives before the new one is verified. */
   readonly pruneFirst?: boolean;
-  /** The archive that the ledger names goes as any other does. */
+  /** Prunes the archive that the ledger names like any other. */
   readonly ignoresNoted?: boolean;
-  /** The newest on the volume instead of the one that was noted. */
+  /** Restores the newest archive on the volume instead of the one that the ledger names. */
   readonly takesNewest?: boolean;
-  /** Whatever the cluster runs is no reason not to restore into it. */
+  /** Restores into a cluster even if it has other jobs. */
   readonly intoAnyCluster?: boolean;
-  /** Once it was PASSIVE it stays so. */
+  /** Assumes that the cluster stays PASSIVE and does not check again after the copy. */
   readonly looksOnce?: boolean;
-  /** What was written is not compared, and the members that it was written to are not looked at again. */
+  /** Does not verify what was written, and does not check the members again afterward. */
   readonly trustsWrites?: boolean;
 }

@@ -1,17 +1,17 @@
-/** Numbers that a seed determines wholly: the same seed gives the same run. */
+/** A deterministic random number generator. The same seed produces the same run. */
 export interface Random {
-  /** At least 0, below 1. */
+  /** Returns a number that is at least 0 and less than 1. */
   next(): number;
-  /** Whole, at least 0, below `bound`. */
+  /** Returns an integer that is at least 0 and less than `bound`. */
   below(bound: number): number;
-  /** Whole, both ends included. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   between(low: number, high: number): number;
   chance(probability: number): boolean;
   /** @throws RangeError for an empty list. */
   pick<T>(from: readonly T[]): T;
 }
 
-/** Mulberry32: small, fast, good enough to choose interleavings. */
+/** Uses Mulberry32, which is small, fast and good enough for choosing interleavings. */
 export function createRandom(seed: number): Random {
   let state = seed >>> 0;
   const next = () => {

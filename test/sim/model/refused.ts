@@ -1,2 +1,2 @@
-/** Something that the archive's program itself gives up for. */
-export class Refused extends Error {}
+/** An error with which the archive program deliberately aborts. */
+export class ProgramAborted extends Error {}

@@ -1,16 +1,17 @@
-import { label } from "../../../src/api/names.ts";
+import { label } from "../../../src/api/jetcluster/names.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
-import { imageOf } from "./other-line.ts";
+import { podImage } from "./other-line.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
 const author = "stateful-set-controller";
 
 /**
- * Parallel pod management and OnDelete, as the real controller does them: missing ordinals are all made at once, those
- * above the size all deleted at once, orphans of the right name adopted, a pod is never replaced before it is gone.
+ * Models the StatefulSet controller with Parallel pod management and the OnDelete strategy. It creates all missing pods
+ * at once, deletes all surplus pods at once, adopts orphans with matching names, and never replaces a pod before it is
+ * gone.
  */
 export class StatefulSetController {
   readonly #api: ApiServer;
@@ -39,7 +40,7 @@ export class StatefulSetController {
   #sync(statefulSet: StoredObject): void {
     if (statefulSet.metadata.deletionTimestamp !== undefined) return;
     const { name } = statefulSet.metadata;
-    const replicas = replicasOf(statefulSet);
+    const replicas = specReplicas(statefulSet);
     for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
       const pod = this.#api.get(resources.pods, `${name}-${ordinal}`);
       if (!pod) this.#create(statefulSet, ordinal);
@@ -47,7 +48,7 @@ export class StatefulSetController {
     }
     for (const pod of this.#api.list(resources.pods)) {
       const ours = pod.metadata.ownerReferences?.some((owner) => owner.uid === statefulSet.metadata.uid);
-      if (ours && ordinalOf(pod) >= replicas) this.#api.delete(author, resources.pods, pod.metadata.name);
+      if (ours && podOrdinal(pod) >= replicas) this.#api.delete(author, resources.pods, pod.metadata.name);
     }
     this.#api.change(author, resources.statefulSets, name, (object) => ({ ...object, status: this.#status(object) }));
   }
@@ -67,8 +68,8 @@ export class StatefulSetController {
         annotations: { ...template?.metadata.annotations },
         ownerReferences: [controllerReference(resources.statefulSets, statefulSet)],
       },
-      // Of the template only what the models read.
-      spec: { containers: [{ image: imageOf(template) }] } as NonNullable<StoredObject["spec"]>,
+      // Copy only the template fields that the models read.
+      spec: { containers: [{ image: podImage(template) }] } as NonNullable<StoredObject["spec"]>,
       status: { phase: "Pending" },
     });
   }
@@ -89,11 +90,11 @@ export class StatefulSetController {
   }
 }
 
-export function replicasOf(statefulSet: StoredObject | undefined): number {
+export function specReplicas(statefulSet: StoredObject | undefined): number {
   return statefulSet?.spec?.replicas ?? 0;
 }
 
-export function ordinalOf(pod: StoredObject): number {
+export function podOrdinal(pod: StoredObject): number {
   return Number(/-(\d+)$/.exec(pod.metadata.name)?.[1] ?? -1);
 }
 

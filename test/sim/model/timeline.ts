@@ -1,4 +1,4 @@
-/** What is to happen; may be taken back until it has. */
+/** A scheduled event, which can be canceled until it runs. */
 export interface Timer {
   cancel(): void;
 }
@@ -11,18 +11,18 @@ interface Entry {
 }
 
 /**
- * The virtual clock and all that is still to happen, in order of time and, at the same time, of asking. Nothing here
- * waits for real: a run of an hour takes as long as its events do.
+ * The virtual clock and the queue of pending events, ordered by time and then by the order of scheduling. Nothing waits
+ * in real time, so a simulated hour takes only as long as its events take to run.
  */
 export class Timeline {
   now: number;
-  /** Called before each event, at its time. */
+  /** Called before each event, after the clock has advanced to its time. */
   beforeEach: () => void = () => {};
   /** Called after each event. */
   afterEach: () => void = () => {};
-  /** Nothing more happens. */
+  /** When true, no more events run. */
   stopped = false;
-  /** Events that have run. */
+  /** The number of events that have run. */
   events = 0;
   readonly #entries: Entry[] = [];
   #order = 0;
@@ -36,7 +36,7 @@ export class Timeline {
   after(millis: number, run: () => void): Timer {
     const entry: Entry = { at: this.now + millis, order: this.#order++, run, cancelled: false };
     let index = this.#entries.length;
-    while (index > 0 && later(this.#entries[index - 1] as Entry, entry)) index -= 1;
+    while (index > 0 && isLater(this.#entries[index - 1] as Entry, entry)) index -= 1;
     this.#entries.splice(index, 0, entry);
     return {
       cancel: () => {
@@ -45,14 +45,14 @@ export class Timeline {
     };
   }
 
-  /** Ends after this long: for what takes its time while the rest of the world goes on. */
+  /** Resolves after the given virtual time. Other events keep running in the meantime. */
   sleep(millis: number): Promise<void> {
     return new Promise((resolve) => {
       this.after(millis, resolve);
     });
   }
 
-  /** Something that sleeps now and then goes on beside everything else. Its failure ends the run. */
+  /** Registers asynchronous work that runs concurrently with other events. If it fails, the run ends. */
   beside(work: Promise<void>): void {
     this.#beside += 1;
     work
@@ -64,7 +64,7 @@ export class Timeline {
       });
   }
 
-  /** Lets time pass: what falls due runs, in order, each to its end or its next sleep. */
+  /** Advances the clock. Due events run in order, each until it finishes or sleeps. */
   async advance(millis: number): Promise<void> {
     const end = this.now + millis;
     for (;;) {
@@ -76,8 +76,8 @@ export class Timeline {
       this.events += 1;
       this.beforeEach();
       next.run();
-      // Every promise that can go on by now does so before the next event: the order stays the same in each run.
-      if (this.#beside > 0) await everythingElse();
+      // Let all runnable promises continue before the next event, so that the order is the same in every run.
+      if (this.#beside > 0) await flushPromises();
       if (this.#failure) throw this.#failure.error;
       this.afterEach();
     }
@@ -85,12 +85,12 @@ export class Timeline {
   }
 }
 
-function everythingElse(): Promise<void> {
+function flushPromises(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
 }
 
-function later(a: Entry, b: Entry): boolean {
+function isLater(a: Entry, b: Entry): boolean {
   return a.at > b.at || (a.at === b.at && a.order > b.order);
 }

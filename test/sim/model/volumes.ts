@@ -3,7 +3,7 @@ import type { ApiServer } from "./api-server.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Claims are bound a little after they are made. */
+/** Binds PVCs shortly after they are created. */
 export function bindVolumes(api: ApiServer, timeline: Timeline, random: Random): void {
   api.listen(({ resource, type, object }) => {
     if (resource !== resources.persistentVolumeClaims || type !== "ADDED") return;

@@ -1,5 +1,5 @@
-import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
-import { agreeingProperties } from "../../../src/api/owned.ts";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { agreeingProperties } from "../../../src/api/jetcluster/owned-settings.ts";
 
 /** For a JetCluster named orders: settings that the operator manages, with the values that it sets anyway. */
 export const agreeingSpecs: readonly { base: JetClusterSpecInput; agreeing: JetClusterSpecInput }[] = [

@@ -8,7 +8,7 @@ import { apiDocsOutputs } from "../../../scripts/generate/api-docs.ts";
 import { crdOutputs, jetClusterSchema } from "../../../scripts/generate/crd.ts";
 import { digestsFile, matchesDigest, recordDigest } from "../../../scripts/generate/digests.ts";
 import { engineKeysOutputs } from "../../../scripts/generate/engine-keys-docs.ts";
-import { staleFiles, write } from "../../../scripts/generate/files.ts";
+import { staleFiles, writeGeneratedFile } from "../../../scripts/generate/files.ts";
 import { metricsDocsOutputs } from "../../../scripts/generate/metrics-docs.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 
@@ -37,13 +37,13 @@ describe("a made file", () => {
       { file: "a/b/one.yaml", wanted: "one\n", why: "is missing" },
       { file: "two.md", wanted: "two\n", why: "is missing" },
     ]);
-    for (const file of stale) write(file, directory);
+    for (const file of stale) writeGeneratedFile(file, directory);
     expect(await staleFiles(outputs, directory)).toEqual([]);
     expect(readFileSync(join(directory, "a/b/one.yaml"), "utf8")).toBe("one\n");
   });
 
   test("is named when somebody edits it", async () => {
-    for (const file of await staleFiles(outputs, directory)) write(file, directory);
+    for (const file of await staleFiles(outputs, directory)) writeGeneratedFile(file, directory);
     writeFileSync(join(directory, "two.md"), "two\nby hand\n");
     expect(await staleFiles(outputs, directory)).toEqual([{ file: "two.md", wanted: "two\n", why: "is not current" }]);
   });
@@ -52,7 +52,7 @@ describe("a made file", () => {
 describe("a file that needs Java or Helm to be generated", () => {
   const output = { file: "made.yaml", content: () => "made\n", inputs: ["chart"] };
   let directory: string;
-  const put = (file: string, wanted: string) => write({ file, wanted, why: "is missing" }, directory);
+  const put = (file: string, wanted: string) => writeGeneratedFile({ file, wanted, why: "is missing" }, directory);
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "jet-generate-"));
     put("chart/templates/one.yaml", "one\n");

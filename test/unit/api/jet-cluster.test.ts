@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { jetClusterSpec, jetClusterStatus } from "../../../src/api/jet-cluster.ts";
-import { maxReplicas, quantityPattern, statusLimit, versionPattern } from "../../../src/api/limits.ts";
+import { maxReplicas, quantityPattern, statusLimit, versionPattern } from "../../../src/api/common/limits.ts";
+import { jetClusterSpec, jetClusterStatus } from "../../../src/api/jetcluster/jet-cluster.ts";
 
 describe("defaults", () => {
   test("make a cluster of three with one backup out of an empty spec", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { hasMapStore, mapStoresOf, readMapStores } from "../../../src/api/map-stores.ts";
+import { hasMapStore, mapStoresFromSpec, readMapStores } from "../../../src/api/jetcluster/maps/map-stores.ts";
 
 const store = { "class-name": "com.example.Store" };
 
@@ -17,7 +17,7 @@ describe("maps with a store", () => {
     ["no store but nonsense", { orders: { "map-store": "yes" }, other: [] }, {}],
   ])("are known from a configuration with %s", (_, map, expected) => {
     const config = map === undefined ? {} : { hazelcast: { map } };
-    expect(mapStoresOf({ config })).toEqual(expected);
+    expect(mapStoresFromSpec({ config })).toEqual(expected);
   });
 });
 

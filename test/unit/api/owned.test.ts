@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { jetClusterSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
-import type { JetClusterSpecInput } from "../../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import {
   type OwnedKey,
   ownedEnvironment,
@@ -9,10 +9,10 @@ import {
   ownedHazelcastKeys,
   ownedJvmOptions,
   ownedProperties,
-} from "../../../src/api/owned.ts";
-import { engineFiles } from "../../../src/core/desired/engine-config.ts";
-import { podTemplate } from "../../../src/core/desired/pod-template.ts";
-import { restartHash } from "../../../src/core/desired/spec-hash.ts";
+} from "../../../src/api/jetcluster/owned-settings.ts";
+import { engineFiles } from "../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
+import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import { restartHash } from "../../../src/jetcluster/core/desired/spec-hash.ts";
 import { desiredContext } from "../core/desired/desired-fixture.ts";
 import { agreeingSpecs } from "./agreeing-specs.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { inOrderAhead } from "../../../src/archive/ahead.ts";
+import { prefetchInOrder } from "../../../src/archive/async/prefetch.ts";
 
 const turn = () => new Promise(setImmediate);
 
@@ -26,7 +26,7 @@ describe("sources read ahead", () => {
   test("give everything in order, with no more of them open than allowed", async () => {
     const { all, begun, ended } = sources([2, 0, 1, 3]);
     const got: string[] = [];
-    for await (const value of inOrderAhead(all, () => 2)) {
+    for await (const value of prefetchInOrder(all, () => 2)) {
       got.push(value);
       expect(begun.length - ended.length).toBeLessThanOrEqual(2);
       if (value === "0.0") expect(begun).toEqual([0, 1]);
@@ -37,7 +37,7 @@ describe("sources read ahead", () => {
 
   test("ask for nothing ahead where there is no room for it", async () => {
     const { all, begun, ended } = sources([1, 1]);
-    const reading = inOrderAhead(all, () => 0);
+    const reading = prefetchInOrder(all, () => 0);
     expect(await reading.next()).toEqual({ done: false, value: "0.0" });
     for (const _ of Array(5)) await turn();
     expect([begun, ended]).toEqual([[0], []]);
@@ -49,7 +49,7 @@ describe("sources read ahead", () => {
     const { all, begun, ended } = sources([1, 1, 1, 1], 1);
     const got: string[] = [];
     const reading = (async () => {
-      for await (const value of inOrderAhead(all, () => 3)) got.push(value);
+      for await (const value of prefetchInOrder(all, () => 3)) got.push(value);
     })();
     await expect(reading).rejects.toThrow("source 1");
     expect(got).toEqual(["0.0"]);
@@ -58,7 +58,7 @@ describe("sources read ahead", () => {
 
   test("end what is open when the reader has enough", async () => {
     const { all, begun, ended } = sources([3, 3, 3, 3]);
-    for await (const _ of inOrderAhead(all, () => 2)) break;
+    for await (const _ of prefetchInOrder(all, () => 2)) break;
     expect(begun).toEqual([0, 1]);
     expect(ended.sort()).toEqual([0, 1]);
   });

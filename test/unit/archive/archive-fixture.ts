@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inThisThread } from "../../../src/archive/file-work.ts";
-import { completeGeneration, createGeneration } from "../../../src/archive/generations.ts";
-import type { VerifiedGeneration } from "../../../src/archive/keep-generation.ts";
-import { type Restored, type RestoreRequest, restoreInto } from "../../../src/archive/restore.ts";
-import { copyFrom, type SaveRequest } from "../../../src/archive/save.ts";
-import { type JobId, parseJobId } from "../../../src/engine/job-id.ts";
-import { longData } from "../../../src/engine/protocol/data.ts";
+import { type Restored, type RestoreRequest, restoreInto } from "../../../src/archive/restore/restore.ts";
+import { copyFrom, type SaveRequest } from "../../../src/archive/save/save.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { completeGeneration, createGeneration } from "../../../src/archive/volume/generations.ts";
+import { localFileProcessor } from "../../../src/archive/worker/file-processor.ts";
+import { type JobId, parseJobId } from "../../../src/engine/jobs/job-id.ts";
+import { serializeLong } from "../../../src/engine/protocol/serialization.ts";
 import { executionRecord, FakeCluster } from "./fake-cluster.ts";
 
 export const ran = "0000-0000-0000-0001";
@@ -19,12 +19,12 @@ const chunks = 20;
 /** As many entries as wanted, with keys and values of their own. */
 export function someEntries(count: number, first = 0) {
   return Array.from({ length: count }, (_, index) => {
-    return { key: longData(BigInt(first + index)), value: Buffer.from(`value ${first + index}`) };
+    return { key: serializeLong(BigInt(first + index)), value: Buffer.from(`value ${first + index}`) };
   });
 }
 
 export function addRecord(cluster: FakeCluster, id: JobId): void {
-  cluster.put("__jet.records", [{ key: longData(parseJobId(id)), value: Buffer.from(`record ${id}`) }]);
+  cluster.put("__jet.records", [{ key: serializeLong(parseJobId(id)), value: Buffer.from(`record ${id}`) }]);
 }
 
 /** Two suspended jobs with snapshots and a jar, one of them unknown by its maps' names, and two maps of users. */
@@ -60,7 +60,7 @@ export function copyRequest(more: Partial<SaveRequest> = {}): SaveRequest {
     snapshots: "Whole",
     choice: { exclude: [], mapStores: {} },
     streams: 3,
-    files: inThisThread,
+    files: localFileProcessor,
     signal: new AbortController().signal,
     onProgress: () => {},
     ...more,

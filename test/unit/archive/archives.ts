@@ -1,13 +1,13 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { Manifest } from "../../../src/archive/format/manifest.ts";
 import {
   completeGeneration,
   createGeneration,
   type Generation,
   markVerified,
-} from "../../../src/archive/generations.ts";
-import type { Manifest } from "../../../src/archive/manifest.ts";
-import { claimVolume } from "../../../src/archive/volume.ts";
+} from "../../../src/archive/volume/generations.ts";
+import { claimVolume } from "../../../src/archive/volume/volume.ts";
 import { manifestOf } from "./manifest-fixture.ts";
 import { entry, writeMapFile } from "./map-files.ts";
 

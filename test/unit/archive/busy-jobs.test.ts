@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createGeneration } from "../../../src/archive/generations.ts";
-import { copyFrom } from "../../../src/archive/save.ts";
+import { copyFrom } from "../../../src/archive/save/save.ts";
+import { createGeneration } from "../../../src/archive/volume/generations.ts";
 import { copyRequest, ran, rested, someEntries, stoppedCluster, temporaryVolume } from "./archive-fixture.ts";
 import { executionRecord, type FakeCluster } from "./fake-cluster.ts";
 

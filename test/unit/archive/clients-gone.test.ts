@@ -1,6 +1,6 @@
 import { createServer, type Socket } from "node:net";
 import { expect, test } from "vitest";
-import { endClients } from "../../../src/archive/clients-gone.ts";
+import { disconnectClients } from "../../../src/archive/save/disconnect-clients.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
 import { answer, serveProtocol, welcome } from "../engine/fake-member.ts";
 import { httpReply } from "../engine/wire.ts";
@@ -50,13 +50,13 @@ async function memberWithClient(closesAfter: number) {
 
 test("clients are ended once the network has had time to keep them out", async () => {
   await using member = await memberWithClient(150);
-  await endClients(member.cluster, "Gone", times);
+  await disconnectClients(member.cluster, "Gone", times);
   expect(member.cuts()).toBe(1);
 });
 
 test("a network that lets them in again is no reason to save what they write meanwhile, unless there is no other chance", async () => {
   await using member = await memberWithClient(60_000);
-  await expect(endClients(member.cluster, "Gone", times)).rejects.toMatchObject({ reason: "ClientsConnected" });
-  await endClients(member.cluster, "Any", times);
+  await expect(disconnectClients(member.cluster, "Gone", times)).rejects.toMatchObject({ reason: "ClientsConnected" });
+  await disconnectClients(member.cluster, "Any", times);
   expect(member.cuts()).toBe(2);
 });

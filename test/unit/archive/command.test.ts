@@ -2,8 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, renameSync, writeFileSync } from "node:
 import { basename, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { type Output, runCommand } from "../../../src/archive/command/command.ts";
-import { createGeneration } from "../../../src/archive/generations.ts";
-import { encodeManifest } from "../../../src/archive/manifest.ts";
+import { encodeManifest } from "../../../src/archive/format/manifest.ts";
+import { createGeneration } from "../../../src/archive/volume/generations.ts";
 import { naming } from "../../naming.ts";
 import { freshVolume, type Saved, save } from "./archives.ts";
 import { manifestOf } from "./manifest-fixture.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { constants, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { Compressor, decompress } from "../../../src/archive/compression.ts";
+import { Compressor, decompress } from "../../../src/archive/format/compression.ts";
 
 const blockBytes = 256 * 1024;
 /** Being thorough makes these half as large, being less thorough less so. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { contentsOf } from "../../../src/archive/contents.ts";
+import { selectContents } from "../../../src/archive/cluster/contents.ts";
 
 const id = "0000-0000-0000-0001";
 const gone = "0000-0000-0000-0002";
@@ -9,8 +9,8 @@ function map(name: string) {
   return { service: "hz:impl:mapService", name };
 }
 
-function chosen(names: readonly string[], choice: Parameters<typeof contentsOf>[2] = everything) {
-  const { maps, leftOut } = contentsOf(names.map(map), [id], choice);
+function chosen(names: readonly string[], choice: Parameters<typeof selectContents>[2] = everything) {
+  const { maps, leftOut } = selectContents(names.map(map), [id], choice);
   return { maps: Object.fromEntries(maps.map(({ name, kind }) => [name, kind])), leftOut };
 }
 
@@ -84,7 +84,7 @@ describe("what goes into an archive", () => {
       { service: "hz:impl:topicService", name: "news" },
       { service: "hz:impl:flakeIdGeneratorService", name: "__jet.ids" },
     ];
-    const { structures, leftOut } = contentsOf(objects, [], everything);
+    const { structures, leftOut } = selectContents(objects, [], everything);
     expect(structures).toEqual([
       { kind: "queue", name: "inbox" },
       { kind: "list", name: "inbox" },

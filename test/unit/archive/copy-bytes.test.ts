@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { ByteCopier } from "../../../src/archive/copy-bytes.ts";
+import { ByteCopier } from "../../../src/archive/format/byte-copier.ts";
 
 const mostBytes = 600;
 

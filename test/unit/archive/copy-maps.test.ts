@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { copyMaps } from "../../../src/archive/copy-maps.ts";
-import { inThisThread } from "../../../src/archive/file-work.ts";
-import { createGeneration } from "../../../src/archive/generations.ts";
-import { Meter } from "../../../src/archive/progress.ts";
+import { ProgressMeter } from "../../../src/archive/cluster/progress.ts";
+import { copyMaps } from "../../../src/archive/save/copy-maps.ts";
+import { createGeneration } from "../../../src/archive/volume/generations.ts";
+import { localFileProcessor } from "../../../src/archive/worker/file-processor.ts";
 import { someEntries, temporaryVolume } from "./archive-fixture.ts";
 import { FakeCluster } from "./fake-cluster.ts";
 
@@ -25,8 +25,8 @@ async function mostHeld(largestBatch: number): Promise<number> {
   });
   using volume = temporaryVolume();
   const copied = await copyMaps({ ...maps, reader }, [{ name: "orders", kind: "snapshot", size: 5_000 }], {
-    ...{ generation: await createGeneration(volume.path), files: inThisThread, signal, streams: 5, firstFile: 0 },
-    meter: new Meter("copying", 150, () => {}),
+    ...{ generation: await createGeneration(volume.path), files: localFileProcessor, signal, streams: 5, firstFile: 0 },
+    meter: new ProgressMeter("copying", 150, () => {}),
     onEntries: async () => pause(1),
   });
   expect(copied.get("orders")?.files.reduce((sum, { entries }) => sum + entries, 0)).toBe(150);

@@ -1,13 +1,13 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { copyRunningFrom, type RunningRequest } from "../../../src/archive/copy-running.ts";
-import { completeGeneration, createGeneration } from "../../../src/archive/generations.ts";
-import { decodeManifest, encodeManifest } from "../../../src/archive/manifest.ts";
-import { requireVerified } from "../../../src/archive/verify.ts";
-import { readExecutionRecord } from "../../../src/engine/job-data.ts";
-import type { JobId } from "../../../src/engine/job-id.ts";
-import { longData } from "../../../src/engine/protocol/data.ts";
+import { decodeManifest, encodeManifest } from "../../../src/archive/format/manifest.ts";
+import { copyRunningFrom, type LiveBackupRequest } from "../../../src/archive/save/live-backup.ts";
+import { completeGeneration, createGeneration } from "../../../src/archive/volume/generations.ts";
+import { requireVerified } from "../../../src/archive/volume/verify.ts";
+import { readExecutionRecord } from "../../../src/engine/jobs/job-data.ts";
+import type { JobId } from "../../../src/engine/jobs/job-id.ts";
 import { NoAnswerError } from "../../../src/engine/protocol/errors.ts";
+import { serializeLong } from "../../../src/engine/protocol/serialization.ts";
 import { naming } from "../../naming.ts";
 import {
   addRecord,
@@ -57,7 +57,7 @@ function end(cluster: FakeCluster, id: JobId): void {
 }
 
 /** Copies it, verifies that, and restores it into an empty cluster. */
-async function copied(cluster: FakeCluster, more: Partial<RunningRequest> = {}) {
+async function copied(cluster: FakeCluster, more: Partial<LiveBackupRequest> = {}) {
   using volume = temporaryVolume();
   const generation = await createGeneration(volume.path);
   const manifest = await copyRunningFrom(cluster.open(), { ...request, ...more }, generation);
@@ -162,7 +162,7 @@ describe("a copy of a cluster that works", () => {
     cluster.meanwhile = (call) => {
       meanwhile(call);
       cluster.put("orders", someEntries(1, 10_000 + call));
-      cluster.map("orders").delete(longData(BigInt(call)).toString("hex"));
+      cluster.map("orders").delete(serializeLong(BigInt(call)).toString("hex"));
       if (call > 60) cluster.map("emptied").clear();
     };
     const { restored } = await copied(cluster);
@@ -260,7 +260,7 @@ describe("a copy of a cluster that works", () => {
 
   test("takes its time where it may copy only so many bytes a second, and for many small entries, too", async () => {
     const cluster = runningCluster(50);
-    cluster.put("values", [{ key: longData(1n), value: Buffer.alloc(1_000_000) }]);
+    cluster.put("values", [{ key: serializeLong(1n), value: Buffer.alloc(1_000_000) }]);
     cluster.proxies.add("values");
     const began = performance.now();
     const bytesPerSecond = 10_000_000;

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { DamagedFileError } from "../../../src/archive/errors.ts";
-import { decodeExpiring, encodeExpiring } from "../../../src/archive/expiry-format.ts";
-import { mayExpire } from "../../../src/archive/expiry-samples.ts";
+import { DamagedFileError } from "../../../src/archive/format/errors.ts";
+import { decodeExpiring, encodeExpiring } from "../../../src/archive/format/expiry-format.ts";
+import { mayExpire } from "../../../src/archive/save/expiry-sampling.ts";
 import { archiveOf, load, someEntries, temporaryVolume } from "./archive-fixture.ts";
 import { FakeCluster } from "./fake-cluster.ts";
 

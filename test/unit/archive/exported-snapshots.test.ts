@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { VerifiedGeneration } from "../../../src/archive/keep-generation.ts";
-import type { RefusalReason } from "../../../src/archive/refusal.ts";
-import { readerOf, textData } from "../../../src/engine/protocol/data.ts";
+import type { RefusalReason } from "../../../src/archive/cluster/refused-error.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { objectReader, serializeString } from "../../../src/engine/protocol/serialization.ts";
 import { naming } from "../../naming.ts";
 import {
   archiveOf,
@@ -18,14 +18,14 @@ import { executionRecord, FakeCluster } from "./fake-cluster.ts";
 /** The engine's own entry in a snapshot. */
 function summary(of: string) {
   const head = Buffer.from("00000000fffffffe01ffffd8ee00000020", "hex");
-  return { key: textData("summary"), value: Buffer.concat([head, Buffer.from(of)]) };
+  return { key: serializeString("summary"), value: Buffer.concat([head, Buffer.from(of)]) };
 }
 
 const jobs = "AsSnapshots";
 const exported = (name: string) => `__jet.exportedSnapshot.${name}`;
 const [nameOfRan, nameOfRested] = [`job ${ran}`, `job ${rested}`];
 const listOf = (cluster: FakeCluster) =>
-  [...cluster.map("__jet.exportedSnapshotsCache").values()].map(({ key }) => readerOf(key).textObject()).sort();
+  [...cluster.map("__jet.exportedSnapshotsCache").values()].map(({ key }) => objectReader(key).textObject()).sort();
 
 /** Of another line, with a snapshot that was exported before under a job's name, and one that no job has taken. */
 function olderCluster(): FakeCluster {

@@ -1,19 +1,19 @@
-import type { OpenCluster } from "../../../src/archive/cluster.ts";
-import { unknown, type Why } from "../../../src/engine/answer.ts";
-import { readExecutionRecord } from "../../../src/engine/job-data.ts";
-import { type JobId, jobIdOf, parseJobId } from "../../../src/engine/job-id.ts";
-import type { EngineJobs, Job, JobStatus } from "../../../src/engine/jobs.ts";
+import type { OpenCluster } from "../../../src/archive/cluster/connection.ts";
+import { type UnknownCause, unknown } from "../../../src/engine/answer.ts";
+import type { EngineJobs, Job, JobStatus } from "../../../src/engine/jobs/client.ts";
+import { readExecutionRecord } from "../../../src/engine/jobs/job-data.ts";
+import { formatJobId, type JobId, parseJobId } from "../../../src/engine/jobs/job-id.ts";
 import type {
   ClusterMaps,
-  ClusterSight,
+  ClusterView,
   CompactSchema,
   EntriesByExpiry,
   ExpiringEntry,
   OwnedEntries,
   RawEntry,
-} from "../../../src/engine/maps.ts";
-import { longData, partitionOf, readLong } from "../../../src/engine/protocol/data.ts";
-import { serviceOf } from "../../../src/engine/protocol/structure-messages.ts";
+} from "../../../src/engine/maps/client.ts";
+import { structureServiceName } from "../../../src/engine/protocol/messages/structures.ts";
+import { partitionForKey, readLong, serializeLong } from "../../../src/engine/protocol/serialization.ts";
 import type { StructureConfig } from "../../../src/hazelcast/structure-config.ts";
 import { FakeStructures } from "./fake-structures.ts";
 
@@ -35,13 +35,13 @@ export class FakeCluster {
   /** Jobs among them that the engine keeps no record of. */
   readonly light = new Set<JobId>();
   /** Why nobody but members can read what jobs are configured with; undefined: everybody can. */
-  configsUnread: Why | undefined;
+  configsUnread: UnknownCause | undefined;
   /** Jobs that the master leaves out of its list. */
   readonly unlisted = new Set<JobId>();
   /** Of values in Compact form, by id. */
   readonly schemas = new Map<bigint, CompactSchema>();
   readonly added: CompactSchema[] = [];
-  sight: ClusterSight;
+  sight: ClusterView;
   /** Throws at this call, counted from 0, and at every later one. */
   failsAt = Number.POSITIVE_INFINITY;
   calls = 0;
@@ -106,7 +106,7 @@ export class FakeCluster {
   }
 
   #records(name: string): Set<JobId> {
-    return new Set([...this.map(name).values()].map(({ key }) => jobIdOf(readLong(key))));
+    return new Set([...this.map(name).values()].map(({ key }) => formatJobId(readLong(key))));
   }
 
   #scan(): void {
@@ -129,7 +129,7 @@ export class FakeCluster {
   #maps(): ClusterMaps {
     const called = () => this.#called();
     const partition = (name: string, index: number) =>
-      [...this.map(name).values()].filter(({ key }) => partitionOf(key, partitionCount) === index);
+      [...this.map(name).values()].filter(({ key }) => partitionForKey(key, partitionCount) === index);
     const aged = (name: string, entries: readonly RawEntry[]): EntriesByExpiry => {
       const dated = entries.map((entry) => ({
         ...entry,
@@ -153,13 +153,13 @@ export class FakeCluster {
       state: async () => this.sight.state,
       keys: async (name) => {
         called();
-        const keys = [...this.map(name).values()].map(({ key }) => partitionOf(key, partitionCount));
+        const keys = [...this.map(name).values()].map(({ key }) => partitionForKey(key, partitionCount));
         return { count: keys.length, partitions: new Set(keys) };
       },
       objects: async () => {
         called();
         const held = [...this.structures.contents.values()].map(({ structure: { kind, name } }) => ({
-          ...{ service: serviceOf(kind), name },
+          ...{ service: structureServiceName(kind), name },
         }));
         return [...[...this.proxies].map((name) => ({ service: "hz:impl:mapService", name })), ...held];
       },
@@ -249,7 +249,7 @@ export class FakeCluster {
     const { configsUnread: why } = this;
     const read = why === undefined ? ({ known: true, value: config } as const) : unknown(why, "not read");
     const recordOf = (id: JobId) => {
-      const entry = this.map("__jet.executionRecords").get(longData(parseJobId(id)).toString("hex"));
+      const entry = this.map("__jet.executionRecords").get(serializeLong(parseJobId(id)).toString("hex"));
       return { known: true, value: entry && readExecutionRecord(entry.value) } as const;
     };
     const some: Partial<EngineJobs> = {
@@ -293,7 +293,7 @@ export function executionRecord(id: JobId, snapshotId: number, chunks: number, q
     ...numbers,
     ...[int(0), int(0), Buffer.from([1]), long(7n)],
   ]);
-  return { key: longData(parseJobId(id)), value };
+  return { key: serializeLong(parseJobId(id)), value };
 }
 
 /** Whoever looks at them after they were disposed of finds something else. */

@@ -1,4 +1,4 @@
-import type { ClusterStructures, NamedStructure } from "../../../src/engine/maps.ts";
+import type { ClusterStructures, NamedStructure } from "../../../src/engine/maps/client.ts";
 
 const mostItems = 7;
 

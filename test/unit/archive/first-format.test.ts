@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { listGenerations } from "../../../src/archive/generations.ts";
-import { openGeneration } from "../../../src/archive/keep-generation.ts";
-import { encodeManifest, manifestDigest } from "../../../src/archive/manifest.ts";
+import { encodeManifest, manifestDigest } from "../../../src/archive/format/manifest.ts";
+import { openGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { listGenerations } from "../../../src/archive/volume/generations.ts";
 import { load } from "./archive-fixture.ts";
 import { FakeCluster } from "./fake-cluster.ts";
 

@@ -11,7 +11,7 @@ import {
   prune,
   removeInterrupted,
   removeUnverified,
-} from "../../../src/archive/generations.ts";
+} from "../../../src/archive/volume/generations.ts";
 import { freshVolume, type Saved, save } from "./archives.ts";
 import { temporaryDirectory } from "./map-files.ts";
 

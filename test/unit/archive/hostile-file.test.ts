@@ -3,16 +3,16 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32, zstdCompressSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { checkMapFile, readMapFile } from "../../../src/archive/block-reader.ts";
-import { DamagedFileError } from "../../../src/archive/errors.ts";
-import { FileDigests } from "../../../src/archive/file-digests.ts";
+import { checkMapFile, readMapFile } from "../../../src/archive/format/block-reader.ts";
+import { DamagedFileError } from "../../../src/archive/format/errors.ts";
+import { FileDigests } from "../../../src/archive/format/file-digests.ts";
 import {
   encodeFooter,
   encodeHeader,
   encodeRecordHead,
   footerPayloadBytes,
   recordHeadBytes,
-} from "../../../src/archive/format.ts";
+} from "../../../src/archive/format/map-file.ts";
 import { naming } from "../../naming.ts";
 import { asText, entry, header, readAll, temporaryDirectory, writeMapFile } from "./map-files.ts";
 

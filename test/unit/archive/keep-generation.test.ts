@@ -1,17 +1,17 @@
 import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { footerPayloadBytes, recordHeadBytes } from "../../../src/archive/format.ts";
+import type { Manifest } from "../../../src/archive/format/manifest.ts";
+import { footerPayloadBytes, recordHeadBytes } from "../../../src/archive/format/map-file.ts";
+import { openGeneration, writeVerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
 import {
   completeGeneration,
   createGeneration,
   type Generation,
   listGenerations,
   markVerified,
-} from "../../../src/archive/generations.ts";
-import { keepGeneration, openGeneration } from "../../../src/archive/keep-generation.ts";
-import type { Manifest } from "../../../src/archive/manifest.ts";
-import { openBackups } from "../../../src/archive/volume.ts";
+} from "../../../src/archive/volume/generations.ts";
+import { openBackups } from "../../../src/archive/volume/volume.ts";
 import { naming } from "../../naming.ts";
 import { freshVolume, owner, writeMaps } from "./archives.ts";
 import { temporaryDirectory } from "./map-files.ts";
@@ -32,14 +32,14 @@ async function freshArchiveVolume() {
 describe("a generation that is kept", () => {
   test("is verified, and then lets those go that are too many", async () => {
     const volume = await freshArchiveVolume();
-    await keepGeneration(volume, 1, { copy: writeMaps });
+    await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
     let during: string[] = [];
     const copy = async (generation: Generation) => {
       const manifest = await writeMaps(generation);
       during = await states(volume.directory);
       return manifest;
     };
-    const kept = await keepGeneration(volume, 1, { copy });
+    const kept = await writeVerifiedGeneration(volume, 1, { copy });
     expect(during).toEqual(["2 interrupted false", "1 complete true"]);
     expect(kept).toMatchObject({ number: 2, removed: [1] });
     expect(await states(volume.directory)).toEqual(["2 complete true"]);
@@ -65,16 +65,16 @@ describe("a generation that is kept", () => {
       await markVerified(laid, await completeGeneration(laid, await writeMaps(laid)));
       return manifest;
     };
-    const kept = await keepGeneration(volume, 1, { copy });
+    const kept = await writeVerifiedGeneration(volume, 1, { copy });
     expect((await openGeneration(volume, kept)).number).toBe(1);
     expect(await states(volume.directory)).toEqual(["2 complete true", "1 complete true"]);
   });
 
   test("is found among backups where it is not beside the archives of stops", async () => {
     const volume = await freshArchiveVolume();
-    await keepGeneration(volume, 1, { copy: writeMaps });
+    await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
     const backups = { ...volume, directory: await openBackups(volume.directory, owner) };
-    const backup = await keepGeneration(backups, 1, { copy: writeMaps });
+    const backup = await writeVerifiedGeneration(backups, 1, { copy: writeMaps });
     expect((await openGeneration(volume, backup)).nonce).toBe(backup.nonce);
   });
 
@@ -109,8 +109,8 @@ describe("a generation that is kept", () => {
 
   test.each(failures)("leaves nothing and takes nothing away when $name", async ({ copy, error }) => {
     const volume = await freshArchiveVolume();
-    const first = await keepGeneration(volume, 1, { copy: writeMaps });
-    await expect(keepGeneration(volume, 1, { copy })).rejects.toMatchObject(error);
+    const first = await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
+    await expect(writeVerifiedGeneration(volume, 1, { copy })).rejects.toMatchObject(error);
     expect(await states(volume.directory)).toEqual(["1 complete true"]);
     expect(readdirSync(volume.directory)).toHaveLength(2);
     expect((await openGeneration(volume, first)).number).toBe(1);
@@ -119,7 +119,7 @@ describe("a generation that is kept", () => {
   test("is not begun on another cluster's volume", async () => {
     const volume = await freshArchiveVolume();
     const stranger = { ...volume, owner: { namespace: "demo", name: "other" } };
-    await expect(keepGeneration(stranger, 1, { copy: writeMaps })).rejects.toMatchObject({
+    await expect(writeVerifiedGeneration(stranger, 1, { copy: writeMaps })).rejects.toMatchObject({
       ...{ name: "WrongFileError", found: "demo/orders" },
     });
     expect(readdirSync(volume.directory)).toEqual(["volume.json"]);
@@ -128,7 +128,7 @@ describe("a generation that is kept", () => {
   test("ends unverified, and so not at all, when it is told to end", async () => {
     const volume = await freshArchiveVolume();
     const signal = AbortSignal.abort(new Error("time is up"));
-    await expect(keepGeneration(volume, 1, { copy: writeMaps, signal })).rejects.toThrow("time is up");
+    await expect(writeVerifiedGeneration(volume, 1, { copy: writeMaps, signal })).rejects.toThrow("time is up");
     expect(await states(volume.directory)).toEqual([]);
   });
 });
@@ -136,7 +136,7 @@ describe("a generation that is kept", () => {
 describe("an archive to restore", () => {
   test("is refused when one of its files is damaged, although it was verified once", async () => {
     const volume = await freshArchiveVolume();
-    const kept = await keepGeneration(volume, 1, { copy: writeMaps });
+    const kept = await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
     const directory = join(volume.directory, `generation-1-${kept.nonce}`);
     const file = join(directory, kept.manifest.maps[0]?.files[0]?.path ?? "");
     expect(existsSync(file)).toBe(true);
@@ -146,7 +146,7 @@ describe("an archive to restore", () => {
 
   test("is refused with the place of the damage, although only the digest was looked at first", async () => {
     const volume = await freshArchiveVolume();
-    const kept = await keepGeneration(volume, 1, { copy: writeMaps });
+    const kept = await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
     const file = join(volume.directory, `generation-1-${kept.nonce}`, kept.manifest.maps[0]?.files[0]?.path ?? "");
     const bytes = readFileSync(file);
     const footer = recordHeadBytes + footerPayloadBytes;
@@ -160,7 +160,7 @@ describe("an archive to restore", () => {
 
   test("is refused under another digest, and to another cluster", async () => {
     const volume = await freshArchiveVolume();
-    const kept = await keepGeneration(volume, 1, { copy: writeMaps });
+    const kept = await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
     await expect(openGeneration(volume, { ...kept, digest: "0".repeat(64) })).rejects.toMatchObject({
       ...{ name: "WrongFileError", expected: "0".repeat(64) },
     });

@@ -1,4 +1,4 @@
-import type { Manifest } from "../../../src/archive/manifest.ts";
+import type { Manifest } from "../../../src/archive/format/manifest.ts";
 
 /** A whole manifest of nothing much; only what a case is about needs to be given. */
 export function manifestOf(overrides: Partial<Manifest> = {}): Manifest {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { ArchiveError, UnknownFormatError } from "../../../src/archive/errors.ts";
-import { decodeManifest, encodeManifest, manifestDigest } from "../../../src/archive/manifest.ts";
+import { ArchiveError, UnknownFormatError } from "../../../src/archive/format/errors.ts";
+import { decodeManifest, encodeManifest, manifestDigest } from "../../../src/archive/format/manifest.ts";
 import { manifestOf } from "./manifest-fixture.ts";
 
 const file = "volume/generation-1/manifest.json";

@@ -4,10 +4,10 @@ import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { compareMapFile, readMapFile } from "../../../src/archive/block-reader.ts";
-import { createMapFileWriter } from "../../../src/archive/block-writer.ts";
-import { ArchiveError } from "../../../src/archive/errors.ts";
-import type { FileTotals } from "../../../src/archive/format.ts";
+import { compareMapFile, readMapFile } from "../../../src/archive/format/block-reader.ts";
+import { createMapFileWriter } from "../../../src/archive/format/block-writer.ts";
+import { ArchiveError } from "../../../src/archive/format/errors.ts";
+import type { FileTotals } from "../../../src/archive/format/map-file.ts";
 import { asText, entry, header, readAll, temporaryDirectory, writeMapFile } from "./map-files.ts";
 
 const directory = temporaryDirectory();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { ContentSum } from "../../../src/archive/content-sum.ts";
-import { inParallel } from "../../../src/archive/parallel.ts";
-import { Meter, type Progress } from "../../../src/archive/progress.ts";
+import { inParallel } from "../../../src/archive/async/parallel.ts";
+import { type Progress, ProgressMeter } from "../../../src/archive/cluster/progress.ts";
+import { ContentChecksum } from "../../../src/archive/format/content-checksum.ts";
 
 const never = new AbortController().signal;
 const turn = () => new Promise(setImmediate);
@@ -53,7 +53,7 @@ describe("tasks in parallel", () => {
 describe("a sum over entries", () => {
   const entry = (key: string, value: string) => ({ key: Buffer.from(key), value: Buffer.from(value) });
   const sum = (...entries: ReturnType<typeof entry>[]) => {
-    const it = new ContentSum();
+    const it = new ContentChecksum();
     it.add(entries);
     return String(it);
   };
@@ -78,7 +78,7 @@ describe("a sum over entries", () => {
 describe("a meter", () => {
   test("tells where it begins and where it ends, with what was counted between", () => {
     const told: Progress[] = [];
-    const meter = new Meter("copying", 10, (progress) => told.push(progress));
+    const meter = new ProgressMeter("copying", 10, (progress) => told.push(progress));
     meter.add({ entries: 1, bytes: 10 });
     meter.end();
     expect(told[0]).toMatchObject({ step: "copying", entries: 0, entriesTotal: 10, bytes: 0, millisLeft: undefined });

@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { readInventory } from "../../../src/api/inventory.ts";
+import { readInventory } from "../../../src/api/jetcluster/archive-inventory.ts";
 import { runCommand } from "../../../src/archive/command/command.ts";
-import { createGeneration, listGenerations } from "../../../src/archive/generations.ts";
-import { keepGeneration } from "../../../src/archive/keep-generation.ts";
+import { prepareVolume, removeExpiredBackups } from "../../../src/archive/job/free-space.ts";
 import { runStorageCommand } from "../../../src/archive/object-storage/command.ts";
-import { openBackups } from "../../../src/archive/volume.ts";
-import { makeRoom, removeAged } from "../../../src/archive/work/room.ts";
+import { writeVerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { createGeneration, listGenerations } from "../../../src/archive/volume/generations.ts";
+import { openBackups } from "../../../src/archive/volume/volume.ts";
 import { naming } from "../../naming.ts";
 import { freshVolume, owner, save, writeMaps } from "./archives.ts";
 import { temporaryDirectory } from "./map-files.ts";
@@ -60,9 +60,9 @@ describe("a pinned generation", () => {
     const directory = await freshVolume(parent);
     const { nonce: pinned } = await save(directory);
     await save(directory);
-    await makeRoom({ ...archiving, directory, keep: 1, pinned });
-    const { nonce } = await keepGeneration({ directory, owner }, 1, { copy: writeMaps, pinned });
-    await removeAged({ directory, keepDays: 1, nonce, pinned }, Date.parse("2100-01-01"));
+    await prepareVolume({ ...archiving, directory, keep: 1, pinned });
+    const { nonce } = await writeVerifiedGeneration({ directory, owner }, 1, { copy: writeMaps, pinned });
+    await removeExpiredBackups({ directory, keepDays: 1, nonce, pinned }, Date.parse("2100-01-01"));
     expect((await listGenerations(directory)).map(({ number }) => number)).toEqual([3, 1]);
   });
 

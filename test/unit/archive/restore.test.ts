@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { VerifiedGeneration } from "../../../src/archive/keep-generation.ts";
-import type { RefusalReason } from "../../../src/archive/refusal.ts";
-import { readExecutionRecord, recordToRestore } from "../../../src/engine/job-data.ts";
+import type { RefusalReason } from "../../../src/archive/cluster/refused-error.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import { readExecutionRecord, recordToRestore } from "../../../src/engine/jobs/job-data.ts";
 import { naming } from "../../naming.ts";
 import {
   addRecord,

@@ -1,10 +1,10 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { createGeneration, listGenerations } from "../../../src/archive/generations.ts";
-import type { Progress } from "../../../src/archive/progress.ts";
-import type { RefusalReason } from "../../../src/archive/refusal.ts";
-import { copyFrom } from "../../../src/archive/save.ts";
-import { verifyGeneration } from "../../../src/archive/verify.ts";
+import type { Progress } from "../../../src/archive/cluster/progress.ts";
+import type { RefusalReason } from "../../../src/archive/cluster/refused-error.ts";
+import { copyFrom } from "../../../src/archive/save/save.ts";
+import { createGeneration, listGenerations } from "../../../src/archive/volume/generations.ts";
+import { verifyGeneration } from "../../../src/archive/volume/verify.ts";
 import { copyRequest, ran, rested, someEntries, stoppedCluster, stranger, temporaryVolume } from "./archive-fixture.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 

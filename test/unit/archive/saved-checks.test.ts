@@ -1,6 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { checkCounts } from "../../../src/archive/saved-counts.ts";
-import { type CopiedMaps, checkJobs, damagedSnapshots, type SavedJob } from "../../../src/archive/saved-jobs.ts";
+import { checkEntryCounts } from "../../../src/archive/save/entry-counts.ts";
+import {
+  type CopiedMaps,
+  checkJobRecords,
+  damagedSnapshots,
+  type SavedJob,
+} from "../../../src/archive/save/saved-jobs.ts";
 
 const id = "0000-0000-0000-0001";
 
@@ -31,7 +36,7 @@ function copied(entries: Record<string, number>, records = [id], executionRecord
 describe("the jobs of a copy", () => {
   test("are right when each has its records and all chunks of its last snapshot, or never had one", () => {
     const check = (jobs: readonly SavedJob[], copy: CopiedMaps) => {
-      checkJobs(jobs, copy);
+      checkJobRecords(jobs, copy);
       expect(damagedSnapshots(jobs, copy, "Whole")).toEqual([]);
     };
     check([job(14)], copied({ [`__jet.snapshot.${id}.1`]: 15 }));
@@ -51,7 +56,7 @@ describe("the jobs of a copy", () => {
   ])("are refused when %s", (_, copy) => {
     // By its job the operator tells whether it is the same the next time.
     const refusal = expect.objectContaining({ reason: "JobRecordsIncomplete", job: expect.any(String) });
-    expect(() => checkJobs([job(14)], copy)).toThrow(refusal);
+    expect(() => checkJobRecords([job(14)], copy)).toThrow(refusal);
   });
 });
 
@@ -71,7 +76,7 @@ test.each([
 describe("the counts of a copy", () => {
   const counts = (kind: "user" | "snapshot", before: number, entries: number, after: number) => {
     const map = { name: "m", kind };
-    return () => checkCounts([{ ...map, entries }], [{ ...map, size: before }], [{ ...map, size: after }]);
+    return () => checkEntryCounts([{ ...map, entries }], [{ ...map, size: before }], [{ ...map, size: after }]);
   };
 
   test("are right when nothing changed, or entries of a user's map have ended", () => {

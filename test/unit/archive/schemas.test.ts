@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { SchemaCollection } from "../../../src/archive/schemas.ts";
-import type { CompactSchema } from "../../../src/engine/maps.ts";
+import { SchemaCollection } from "../../../src/archive/save/compact-schemas.ts";
+import type { CompactSchema } from "../../../src/engine/maps/client.ts";
 
 const own = 7n;
 const schema: CompactSchema = { typeName: "phone", fields: [{ name: "number", kind: 7 }] };

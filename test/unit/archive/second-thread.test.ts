@@ -1,15 +1,15 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { writerInto } from "../../../src/archive/block-writer.ts";
-import { ArchiveError } from "../../../src/archive/errors.ts";
-import { FileDigests } from "../../../src/archive/file-digests.ts";
-import { type FileWork, inThisThread } from "../../../src/archive/file-work.ts";
-import { startSecondThread } from "../../../src/archive/second-thread.ts";
+import { createBlockWriter } from "../../../src/archive/format/block-writer.ts";
+import { ArchiveError } from "../../../src/archive/format/errors.ts";
+import { FileDigests } from "../../../src/archive/format/file-digests.ts";
+import { type FileProcessor, localFileProcessor } from "../../../src/archive/worker/file-processor.ts";
+import { startWorkerThread } from "../../../src/archive/worker/worker-thread.ts";
 import { entry, header, readAll, temporaryDirectory } from "./map-files.ts";
 
 const directory = temporaryDirectory();
-const both = startSecondThread();
+const both = startWorkerThread();
 afterAll(() => both[Symbol.asyncDispose]());
 let files = 0;
 const freshPath = () => join(directory, `file-${files++}`);
@@ -21,15 +21,15 @@ const some = [
   ...Array.from({ length: 30_000 }, (_, i) => entry(`key ${30_000 + i}`, `${i} `.repeat(i % 20))),
 ];
 
-async function written(by: FileWork, digests = new FileDigests()) {
+async function written(by: FileProcessor, digests = new FileDigests()) {
   const path = freshPath();
-  const writer = writerInto(await by.create(path, header, digests));
+  const writer = createBlockWriter(await by.create(path, header, digests));
   await writer.add(some);
   return { path, digests, totals: await writer.finish() };
 }
 
 test("both threads write the same file, and read back what either has written", async () => {
-  const here = await written(inThisThread);
+  const here = await written(localFileProcessor);
   const all = await Promise.all([1, 2, 3].map(() => written(both)));
   for (const { path, totals } of all) {
     expect(totals).toEqual(here.totals);
@@ -59,7 +59,7 @@ test("a byte that changed since it was written is found, by whichever thread rea
 test("what the second thread cannot write is refused as by the first", async () => {
   const path = freshPath();
   writeFileSync(path, "somebody's");
-  for (const by of [both, inThisThread]) {
+  for (const by of [both, localFileProcessor]) {
     const error: unknown = await by.create(path, header, new FileDigests()).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(ArchiveError);
     expect(error).toMatchObject({ name: "ArchiveIoError", file: path, code: "EEXIST" });
@@ -71,7 +71,7 @@ test("what the second thread cannot write is refused as by the first", async () 
 test("a file is gone after abort, also when the caller has had enough of a check", async () => {
   for (const path of [freshPath(), freshPath()]) {
     const file = await both.create(path, header, new FileDigests());
-    await writerInto(file).add(some);
+    await createBlockWriter(file).add(some);
     expect(existsSync(path)).toBe(true);
     await file.abort();
     await file.abort();
@@ -86,7 +86,7 @@ test("a file is gone after abort, also when the caller has had enough of a check
 
 test("a file that was finished can still be taken back: another one of the same map may have failed", async () => {
   for (const path of [freshPath(), freshPath(), freshPath()]) {
-    const writer = writerInto(await both.create(path, header, new FileDigests()));
+    const writer = createBlockWriter(await both.create(path, header, new FileDigests()));
     await writer.finish();
     await writer.abort();
     expect(existsSync(path)).toBe(false);
@@ -94,9 +94,9 @@ test("a file that was finished can still be taken back: another one of the same 
 });
 
 test("a thread that has ended fails whoever waits for it", async () => {
-  const ending = startSecondThread();
+  const ending = startWorkerThread();
   const file = await ending.create(freshPath(), header, new FileDigests());
-  const finished = writerInto(file).finish();
+  const finished = createBlockWriter(file).finish();
   await ending[Symbol.asyncDispose]();
   const later = ending.create(freshPath(), header, new FileDigests());
   await expect(Promise.allSettled([finished, later])).resolves.toContainEqual(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { createGeneration } from "../../../src/archive/generations.ts";
-import { copyFrom } from "../../../src/archive/save.ts";
-import type { NamedStructure } from "../../../src/engine/maps.ts";
+import { copyFrom } from "../../../src/archive/save/save.ts";
+import { createGeneration } from "../../../src/archive/volume/generations.ts";
+import type { NamedStructure } from "../../../src/engine/maps/client.ts";
 import { naming } from "../../naming.ts";
 import { archiveOf, copyRequest, load, stoppedCluster, temporaryVolume } from "./archive-fixture.ts";
 import { FakeCluster } from "./fake-cluster.ts";

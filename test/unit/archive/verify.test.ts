@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { encodeManifest } from "../../../src/archive/manifest.ts";
-import { requireVerified, verifyGeneration } from "../../../src/archive/verify.ts";
+import { encodeManifest } from "../../../src/archive/format/manifest.ts";
+import { requireVerified, verifyGeneration } from "../../../src/archive/volume/verify.ts";
 import { naming } from "../../naming.ts";
 import { freshVolume, type Saved, save } from "./archives.ts";
 import { temporaryDirectory } from "./map-files.ts";

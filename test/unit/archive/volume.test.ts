@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ArchiveError } from "../../../src/archive/errors.ts";
-import { checkVolume, claimVolume, volumeOwner } from "../../../src/archive/volume.ts";
+import { ArchiveError } from "../../../src/archive/format/errors.ts";
+import { checkVolume, claimVolume, volumeOwner } from "../../../src/archive/volume/volume.ts";
 import { freshVolume, owner, save } from "./archives.ts";
 import { temporaryDirectory } from "./map-files.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { watched } from "../../../src/archive/watched.ts";
+import { withWatchdog } from "../../../src/archive/async/watchdog.ts";
 
 const { signal } = new AbortController();
 const late = new Error("late");
@@ -8,9 +8,9 @@ const look = () => Promise.reject(late);
 
 test("work ends when a look says that it is of no use", async () => {
   const work = (stop: AbortSignal) => pause(60_000, "done", { signal: stop });
-  await expect(watched(work, { look, every: 1, signal })).rejects.toBe(late);
+  await expect(withWatchdog(work, { look, every: 1, signal })).rejects.toBe(late);
 });
 
 test("work that is done by then is given, so that what it has made can be removed", async () => {
-  expect(await watched(() => pause(50, "done"), { look, every: 1, signal })).toBe("done");
+  expect(await withWatchdog(() => pause(50, "done"), { look, every: 1, signal })).toBe("done");
 });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
-import { annotation } from "../../../src/api/names.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../src/api/jetcluster/names.ts";
 import { naming } from "../../naming.ts";
 import { type ApiServer, apiServer, now, touch } from "./api-server.ts";
 import { cluster, lost } from "./clusters.ts";

@@ -3,9 +3,9 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
+import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { runPlugin } from "../../../src/cli/main.ts";
-import type { JsonPatchOperation } from "../../../src/kube/client.ts";
+import type { JsonPatchOperation } from "../../../src/kube/client/client.ts";
 import { json, stubServer } from "../kube/stub-server.ts";
 
 interface Stored {

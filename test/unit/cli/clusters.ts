@@ -1,5 +1,5 @@
-import type { JetCluster, JetClusterStatus } from "../../../src/api/jet-cluster.ts";
-import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
+import type { JetCluster, JetClusterStatus } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 
 const since = "2026-01-01T11:57:00Z";
 

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
-import { annotation, finalizer, label, managedBy } from "../../../src/api/names.ts";
-import { desiredHashes } from "../../../src/core/desired/desired-hashes.ts";
-import { statefulSet } from "../../../src/core/desired/stateful-set.ts";
-import { engineOf } from "../../../src/core/evidence/capabilities.ts";
-import { type Ledger, writeLedger } from "../../../src/core/ledger.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, finalizer, label, managedBy } from "../../../src/api/jetcluster/names.ts";
+import { desiredHashes } from "../../../src/jetcluster/core/desired/desired-hashes.ts";
+import { statefulSet } from "../../../src/jetcluster/core/desired/stateful-set.ts";
+import { type Ledger, writeLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import { engineCapabilities } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { recorded } from "../core/first-release.ts";
 import { formed } from "../core/observation-fixture.ts";
 import { type ApiServer, apiServer, refuse } from "./api-server.ts";
@@ -29,7 +29,7 @@ function running(spec: object = {}, noted: Partial<Ledger> = {}): JetCluster {
   const orders = cluster("orders", {}, spec);
   orders.metadata.finalizers = [finalizer];
   for (const member of orders.status?.members ?? []) member.uuid = `uuid-${member.pod.slice(-1)}`;
-  const engine = engineOf("5.7.0", "OpenSource");
+  const engine = engineCapabilities("5.7.0", "OpenSource");
   const context = {
     ...operator,
     cluster: orders,

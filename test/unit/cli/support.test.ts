@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { naming } from "../../naming.ts";
 import { type ApiServer, apiServer, refuse } from "./api-server.ts";
 import { cluster } from "./clusters.ts";

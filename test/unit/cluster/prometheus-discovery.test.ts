@@ -1,7 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { KubeApi } from "../../cluster/kube-watch.ts";
 import type { Pod } from "../../cluster/network-policy-rules.ts";
-import { type PodMonitor, requireUnderstood, startDiscovery, targetsFor } from "../../cluster/prometheus-discovery.ts";
+import {
+  type PodMonitor,
+  requireSupportedFields,
+  startDiscovery,
+  targetsFor,
+} from "../../cluster/prometheus-discovery.ts";
 
 function pod(name: string, namespace: string, labels: Record<string, string>, phase = "Running"): Pod {
   const ports = [
@@ -64,12 +69,12 @@ describe("a monitor with a field that is not understood is refused", () => {
     ["of the endpoint", { podMetricsEndpoints: [{ port: "metrics", relabelings: [] }] }, "relabelings"],
     ["of the monitor", { sampleLimit: 5 }, "sampleLimit"],
   ])("%s", (_, spec, field) => {
-    expect(() => requireUnderstood(monitor(spec as Partial<PodMonitor["spec"]>))).toThrow(field);
+    expect(() => requireSupportedFields(monitor(spec as Partial<PodMonitor["spec"]>))).toThrow(field);
   });
 
   test("and one with the fields of our chart is not", () => {
     expect(() =>
-      requireUnderstood(monitor({ podMetricsEndpoints: [{ port: "metrics", path: "/", interval: "30s" }] })),
+      requireSupportedFields(monitor({ podMetricsEndpoints: [{ port: "metrics", path: "/", interval: "30s" }] })),
     ).not.toThrow();
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../cluster/volumes.ts";
-import { bytes, directoryOf, expansion, isReleased, volumeFor } from "../../cluster/volumes.ts";
+import { isReleased, pendingExpansion, quantityToBytes, volumeDirectory, volumeFor } from "../../cluster/volumes.ts";
 
 interface ClaimTraits {
   node?: string;
@@ -69,7 +69,7 @@ describe("a volume goes with its claim", () => {
   });
 
   test("and only our own directory is removed, whatever path the object names", () => {
-    expect(directoryOf(volume(), "/volumes")).toBe("/volumes/pvc-u1");
+    expect(volumeDirectory(volume(), "/volumes")).toBe("/volumes/pvc-u1");
   });
 });
 
@@ -81,12 +81,12 @@ describe("growing a claim", () => {
     ["the claim is not bound", claim({ wanted: "2Gi" }), volume(), undefined],
     ["the volume is not ours", claim({ wanted: "2Gi", capacity: "1Gi" }), volume({ by: "other" }), undefined],
   ])("%s", (_, asking, present, expected) => {
-    expect(expansion(asking, present)).toBe(expected);
+    expect(pendingExpansion(asking, present)).toBe(expected);
   });
 
   test("understands the units of Kubernetes and names a wrong one", () => {
-    expect(bytes("1Gi")).toBe(1_073_741_824);
-    expect(bytes("1.5G")).toBe(1_500_000_000);
-    expect(() => bytes("1Gb")).toThrow('volume size "1Gb"');
+    expect(quantityToBytes("1Gi")).toBe(1_073_741_824);
+    expect(quantityToBytes("1.5G")).toBe(1_500_000_000);
+    expect(() => quantityToBytes("1Gb")).toThrow('volume size "1Gb"');
   });
 });

@@ -1,15 +1,15 @@
 import { createServer } from "node:net";
 import { describe, expect, test } from "vitest";
-import { serveHealth } from "../../../src/archive/work/health.ts";
-import { createProgressSource } from "../../../src/controller/archive-progress.ts";
-import type { ArchiveWork } from "../../../src/core/evidence/archive.ts";
+import { serveHealth } from "../../../src/archive/job/health-server.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { createProgressSource } from "../../../src/jetcluster/controller/observe/archive-progress.ts";
+import type { ArchiveJobFacts } from "../../../src/jetcluster/core/model/archive/archive.ts";
 import { freePort } from "../../integration/free-port.ts";
 import { naming } from "../../naming.ts";
 
 const { signal } = new AbortController();
 const key = "shop/orders";
-const work: ArchiveWork = {
+const work: ArchiveJobFacts = {
   ...{ name: "orders-archive", uid: "j1", run: "save/n", phase: "Ready", deleting: false, address: "127.0.0.1" },
   ...{ endedAt: undefined, trouble: undefined, result: undefined },
 };
@@ -19,7 +19,7 @@ function source(port: number, limits = {}) {
   let now = 5;
   const asked = createProgressSource({ now: () => now, addresses: podOrLoopbackAddresses(), port, limits });
   return {
-    at: (seconds: number, by: ArchiveWork | undefined = work) => {
+    at: (seconds: number, by: ArchiveJobFacts | undefined = work) => {
       now = 5 + seconds * 1_000;
       return asked.observe(key, by, signal);
     },
@@ -95,7 +95,7 @@ describe("how far the Job is", () => {
     expect(server.counts.opened).toBe(3);
   });
 
-  test.each<[string, Partial<ArchiveWork>]>([
+  test.each<[string, Partial<ArchiveJobFacts>]>([
     ["has no pod yet", { address: undefined }],
     ["is over", { phase: "Succeeded" }],
     ["failed", { phase: "Failed" }],

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { createBriefStatus } from "../../../src/controller/brief-status.ts";
-import type { Refusal } from "../../../src/core/evidence/observation.ts";
-import { openLedger } from "../../../src/core/ledger-transitions.ts";
-import { planEffect } from "../../../src/core/plan/evidence.ts";
-import { plan } from "../../../src/core/plan/plan.ts";
-import type { Step } from "../../../src/core/plan/step.ts";
+import { createStatusDebouncer } from "../../../src/jetcluster/controller/status-debounce.ts";
+import { openLedger } from "../../../src/jetcluster/core/ledger/transitions.ts";
+import type { RejectedRequest } from "../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
+import { planEffect } from "../../../src/jetcluster/core/plan/step/effect.ts";
+import type { Step } from "../../../src/jetcluster/core/plan/step/step.ts";
 import { type Case, clusterUid, now, observe } from "../core/observation-fixture.ts";
 
 const writing = planEffect(observe({}), { kind: "AddFinalizer" }, "");
@@ -18,7 +18,7 @@ const other = { ...ready("False"), replicas: 3 };
 
 /** Is the status of passes with these steps, four seconds after each other, left unwritten? */
 function left(status: "True" | "False" | undefined, steps: readonly Step[]): boolean[] {
-  const briefly = createBriefStatus();
+  const briefly = createStatusDebouncer();
   const seen = observe(status ? { status: ready(status) } : {});
   return steps.map(
     (step, index) => briefly.timingOf(key, { ...seen, now: now + index * 4_000 }, step, other).write === "Later",
@@ -38,9 +38,9 @@ test("of a new cluster, of one that is Ready, and before members are asked to do
 
 test("a write that the API server refuses, or that waits for a child that it refuses, outdates nothing", () => {
   const making = plan(observe({}));
-  const isBrief = (step: Step, refusal: Refusal) =>
-    createBriefStatus().timingOf(key, observe({ status: ready("False"), refused: [refusal] }), step, other).write ===
-    "Later";
+  const isBrief = (step: Step, refusal: RejectedRequest) =>
+    createStatusDebouncer().timingOf(key, observe({ status: ready("False"), refused: [refusal] }), step, other)
+      .write === "Later";
   expect(isBrief(making, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(false);
   expect(isBrief(writing, { object: "JetCluster/orders", effect: "AddFinalizer", says: "no" })).toBe(false);
   expect(isBrief(writing, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(true);
@@ -52,7 +52,7 @@ const forming: Case = {
 };
 
 function timings(about: Case, seconds: readonly number[], status = other) {
-  const briefly = createBriefStatus();
+  const briefly = createStatusDebouncer();
   const seen = observe(about);
   return seconds.map((at) => briefly.timingOf(key, { ...seen, now: now + at * 1_000 }, plan(seen), status));
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { allCaches, createCaches, unreadIn } from "../../../src/controller/caches.ts";
-import type { KubeClient } from "../../../src/kube/client.ts";
+import { allCaches, createCaches, unreadableKinds } from "../../../src/jetcluster/controller/caches.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
 import { createSharedInformers } from "../../../src/runtime/shared-informers.ts";
 import { scriptedWatches } from "../kube/fake-client.ts";
@@ -18,7 +18,10 @@ async function without(forbidden: string, namespaces: readonly string[] | undefi
   const stop = new AbortController();
   const running = allCaches(caches).map((cache) => cache.run(stop.signal));
   await settle();
-  const found = { begins: allCaches(caches).every(({ hasSynced }) => hasSynced), unread: unreadIn(caches, "shop") };
+  const found = {
+    begins: allCaches(caches).every(({ hasSynced }) => hasSynced),
+    unread: unreadableKinds(caches, "shop"),
+  };
   stop.abort();
   await Promise.allSettled(running);
   return found;

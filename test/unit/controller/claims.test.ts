@@ -1,19 +1,19 @@
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { annotation } from "../../../src/api/names.ts";
-import { ensureClaims } from "../../../src/controller/claims.ts";
-import { createRefusals } from "../../../src/controller/refusals.ts";
-import type { DesiredContext } from "../../../src/core/desired/context.ts";
-import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
-import { archiveClaimFacts } from "../../../src/core/evidence/archive-objects.ts";
-import { readStamp, type Stamp, stampOf } from "../../../src/core/stamp.ts";
-import type { KubeClient } from "../../../src/kube/client.ts";
+import { annotation } from "../../../src/api/jetcluster/names.ts";
+import { ensurePvcs } from "../../../src/jetcluster/controller/apply/pvcs.ts";
+import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
+import type { DesiredContext } from "../../../src/jetcluster/core/desired/context.ts";
+import { type ClaimRecord, parseClaimRecord, toClaimRecord } from "../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { ArchiveFacts } from "../../../src/jetcluster/core/model/archive/archive.ts";
+import { archiveClaimFacts } from "../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { ForbiddenError } from "../../../src/kube/errors.ts";
 import { archiveMode, claim, saved } from "../core/archive-cases.ts";
 import { type Case, formed, now, observe } from "../core/observation-fixture.ts";
 
 const { signal } = new AbortController();
-const stamp = stampOf(formed(1), "orders");
+const stamp = toClaimRecord(formed(1), "orders");
 
 /** The sizes that were sent for a claim of `requested`, and how many writes succeeded. */
 async function sent(requested: string, size: string, refuse = false, stamped = true) {
@@ -31,8 +31,8 @@ async function sent(requested: string, size: string, refuse = false, stamped = t
     },
   } as unknown as KubeClient;
   const context = { cluster: observation.cluster, engine: observation.engine } as DesiredContext;
-  const writes = createRefusals(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
-  const written = await ensureClaims(client, context, observation, writes, signal);
+  const writes = createRejectedWrites(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  const written = await ensurePvcs(client, context, observation, writes, signal);
   return { sizes, written: written.length, refused: writes.refused().map(({ object }) => object) };
 }
 
@@ -58,7 +58,7 @@ test("the stamp is written whatever becomes of the size", async () => {
 });
 
 /** What is written about the claim of archives: the uid that it is stamped with, and whose it is. */
-async function stampedWith(found: Stamp, about: Case, more: Partial<ArchiveFacts["claim"]> = {}) {
+async function stampedWith(found: ClaimRecord, about: Case, more: Partial<ArchiveFacts["claim"]> = {}) {
   const observation = observe({
     archive: { claim: { ...claim, stamp: found, ...more }, work: undefined },
     ...about,
@@ -69,22 +69,22 @@ async function stampedWith(found: Stamp, about: Case, more: Partial<ArchiveFacts
       _: unknown,
       { metadata }: { metadata: { annotations: Record<string, string>; ownerReferences?: unknown[] } },
     ) {
-      const { uid, archive } = JSON.parse(metadata.annotations[annotation.stamp] ?? "{}") as Stamp;
+      const { uid, archive } = JSON.parse(metadata.annotations[annotation.stamp] ?? "{}") as ClaimRecord;
       written.push([uid, archive?.generation, metadata.ownerReferences?.length ?? 0]);
       return { kind: "PersistentVolumeClaim", metadata: { name: "orders-archive" } };
     },
   } as unknown as KubeClient;
   const context = { cluster: observation.cluster, engine: observation.engine } as DesiredContext;
-  const writes = createRefusals(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
-  await ensureClaims(client, context, observation, writes, signal);
+  const writes = createRejectedWrites(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  await ensurePvcs(client, context, observation, writes, signal);
   return written;
 }
 
-const before = stampOf(formed(3, { archive: saved, stopped: { lossless: true, at: "" } }), "orders");
+const before = toClaimRecord(formed(3, { archive: saved, stopped: { lossless: true, at: "" } }), "orders");
 const { archive: _, stopped: __, ...empty } = before;
 const archiving = { size: 3, spec: archiveMode };
 
-test.each<[string, Stamp, Case, unknown[]]>([
+test.each<[string, ClaimRecord, Case, unknown[]]>([
   ["of another cluster name stays", { ...before, uid: "old", clusterName: "other" }, archiving, []],
   ["of a predecessor that was stopped with it stays", { ...before, uid: "old" }, archiving, []],
   [
@@ -118,16 +118,16 @@ test("the stamp is written before the owner, which an admission plugin may refus
   const tie = { spec: { ...archiveMode, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" as const } } };
   const about = { size: 3, ledger: formed(3, { archive: saved }), ...tie };
   expect(await stampedWith({ ...before, uid: "old" }, about)).toEqual([["cluster-uid", 4, 0]]);
-  const written = stampOf(formed(3, { archive: saved }), "orders");
+  const written = toClaimRecord(formed(3, { archive: saved }), "orders");
   expect(await stampedWith(written, about)).toEqual([["cluster-uid", 4, 1]]);
 });
 
 test("a stamp that says the same is not written again, whatever the order of its fields", async () => {
   const unsaved = { at: "2026-01-01T12:00:00.000Z", jobs: ["orders (job-1)"] };
   const ledger = formed(3, { archive: saved, clusterId: "cluster-1", unsaved });
-  const made = stampOf(ledger, "orders");
-  const read = readStamp(JSON.stringify(made));
-  const turned = Object.fromEntries(Object.entries(made).reverse()) as Stamp;
+  const made = toClaimRecord(ledger, "orders");
+  const read = parseClaimRecord(JSON.stringify(made));
+  const turned = Object.fromEntries(Object.entries(made).reverse()) as ClaimRecord;
   expect(await stampedWith(read ?? made, { ...archiving, ledger })).toEqual([]);
   expect(await stampedWith(turned, { ...archiving, ledger })).toEqual([]);
 });
@@ -149,8 +149,8 @@ test.each([
     },
   } as unknown as KubeClient;
   const context = { cluster: observation.cluster, archiveHasLegacyOwner: facts()?.hasLegacyOwner } as DesiredContext;
-  const writes = createRefusals(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
-  await ensureClaims(client, context, observation, writes, signal);
+  const writes = createRejectedWrites(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  await ensurePvcs(client, context, observation, writes, signal);
   expect(facts()?.stamp?.archive?.generation).toBe(5);
   expect(facts()?.hasLegacyOwner).toBe(expected);
 });

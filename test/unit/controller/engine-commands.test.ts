@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { CommandRefused, createEngineCommands } from "../../../src/controller/engine-commands.ts";
-import { createRefusals } from "../../../src/controller/refusals.ts";
 import { type Answer, known, unknown } from "../../../src/engine/answer.ts";
-import type { EngineJobs } from "../../../src/engine/jobs.ts";
-import type { EngineRest, MemberAddress, MemberHealth } from "../../../src/engine/rest.ts";
+import type { EngineJobs } from "../../../src/engine/jobs/client.ts";
+import type { EngineRest, MemberAddress, MemberHealth } from "../../../src/engine/rest/client.ts";
+import { CommandRefused, createEngineCommands } from "../../../src/jetcluster/controller/apply/engine-commands.ts";
+import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
 import { naming } from "../../naming.ts";
 import { addressOf, now, observe } from "../core/observation-fixture.ts";
 
@@ -21,7 +21,7 @@ const refused: Answer<never> = unknown("Refused", "status 500, member x refuses"
 test("a change of state that the engine refuses is told with its words, and known to the next pass", async () => {
   await expect(passive(refused)).rejects.toThrow(/PASSIVE: Refused: status 500, member x refuses$/);
   await expect(passive(refused)).rejects.toThrow(CommandRefused);
-  const refusals = createRefusals(() => undefined);
+  const refusals = createRejectedWrites(() => undefined);
   const writes = refusals.begin("shop/orders", "effect", { now: 0, generation: 1 });
   const what = { object: "Engine/orders", effect: "ChangeClusterState" };
   expect(await writes.attempt(what, () => passive(refused))).toBeUndefined();

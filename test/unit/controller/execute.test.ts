@@ -1,10 +1,14 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import type { EngineCommands } from "../../../src/controller/engine-commands.ts";
-import { EvidenceChanged, type Execution, execute } from "../../../src/controller/execute.ts";
-import { beginStop, halt } from "../../../src/core/ledger-stop-transitions.ts";
-import { evidenceOf } from "../../../src/core/plan/evidence.ts";
-import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../src/kube/client.ts";
+import type { EngineCommands } from "../../../src/jetcluster/controller/apply/engine-commands.ts";
+import {
+  type ExecutionContext,
+  execute,
+  StaleObservationError,
+} from "../../../src/jetcluster/controller/apply/execute.ts";
+import { beginStop, enterHalting } from "../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { capturePreconditions } from "../../../src/jetcluster/core/plan/step/effect.ts";
+import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../src/kube/client/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
 import { formed, now, observe } from "../core/observation-fixture.ts";
 
@@ -12,7 +16,7 @@ const at = new Date(now).toISOString();
 const ledger = beginStop(formed(3), 3, "Suspend", at);
 const observation = observe({ size: 3, ledger });
 const stop = { size: 3, lossless: true, because: "Suspend" } as const;
-const end = { kind: "Scale", from: 3, to: 0, ledger: halt(ledger, stop, at), provided: "PASSIVE" } as const;
+const end = { kind: "Scale", from: 3, to: 0, ledger: enterHalting(ledger, stop, at), provided: "PASSIVE" } as const;
 
 /** @param said what members say of themselves in the moment before the write. */
 async function executed(said: readonly string[]): Promise<readonly JsonPatchOperation[][]> {
@@ -27,9 +31,9 @@ async function executed(said: readonly string[]): Promise<readonly JsonPatchOper
     engine: { contradicting: async () => [...said] } as unknown as EngineCommands,
     observeAgain: () => observation,
     signal: new AbortController().signal,
-  } as unknown as Execution;
-  await execute(end, evidenceOf(observation), execution).catch((error: unknown) => {
-    if (!(error instanceof EvidenceChanged)) throw error;
+  } as unknown as ExecutionContext;
+  await execute(end, capturePreconditions(observation), execution).catch((error: unknown) => {
+    if (!(error instanceof StaleObservationError)) throw error;
   });
   return sent;
 }
@@ -48,11 +52,13 @@ test("no member is taken while another has just gone", async () => {
     ({
       client: { delete: async (ref: unknown) => void deleted.push(ref) },
       observeAgain: () => seen,
-    }) as unknown as Execution;
+    }) as unknown as ExecutionContext;
   const effect = { kind: "DeletePod", name: "orders-2", uid: "pod-2" } as const;
   const later = observe({ size: 3, ledger, pod: { 1: { ready: false } } });
-  await expect(execute(effect, evidenceOf(observation), execution(later))).rejects.toThrow(EvidenceChanged);
-  await execute(effect, evidenceOf(observation), execution(observation));
+  await expect(execute(effect, capturePreconditions(observation), execution(later))).rejects.toThrow(
+    StaleObservationError,
+  );
+  await execute(effect, capturePreconditions(observation), execution(observation));
   expect(deleted).toHaveLength(1);
 });
 
@@ -71,17 +77,19 @@ test("a JetCluster whose StatefulSet is only not seen does not go before it has 
           void patched.push([resource.kind, operations.at(-1)]),
       },
       observeAgain: () => unseen,
-    }) as unknown as Execution;
+    }) as unknown as ExecutionContext;
   const ownerReferences = [{ kind: "JetCluster", uid, controller: true }];
   const running = {
     kind: "StatefulSet",
     metadata: { name: "orders", uid: "s", labels: { team: "a" }, ownerReferences },
   };
   const effect = { kind: "RemoveFinalizer", unseen: true } as const;
-  await expect(execute(effect, evidenceOf(unseen), execution(running))).rejects.toThrow(EvidenceChanged);
+  await expect(execute(effect, capturePreconditions(unseen), execution(running))).rejects.toThrow(
+    StaleObservationError,
+  );
   const labels = { team: "a", "app.kubernetes.io/managed-by": "jet-operator" };
   expect(patched).toEqual([["StatefulSet", { op: "add", path: "/metadata/labels", value: labels }]]);
-  await execute(effect, evidenceOf(unseen), execution(undefined));
+  await execute(effect, capturePreconditions(unseen), execution(undefined));
   expect(patched[1]).toEqual(["JetCluster", { op: "add", path: "/metadata/finalizers", value: [] }]);
 });
 
@@ -99,9 +107,9 @@ async function writtenWith(refusal: Error | undefined): Promise<string[]> {
     newStatefulSet: () => ({ metadata: { annotations: {} }, spec: { template: {} } }),
     writeTemplateChildren: async () => void written.push("files"),
     observeAgain: () => observation,
-  } as unknown as Execution;
+  } as unknown as ExecutionContext;
   const effect = { kind: "WriteTemplate", ledger } as const;
-  await execute(effect, evidenceOf(observation), execution).catch((error: unknown) => {
+  await execute(effect, capturePreconditions(observation), execution).catch((error: unknown) => {
     if (error !== refusal) throw error;
   });
   return written;
@@ -133,9 +141,9 @@ test.each([
       },
       newArchiveJob: () => ({ spec: { template: { spec: { serviceAccountName: "members", containers: [] } } } }),
       observeAgain: () => observation,
-    } as unknown as Execution;
+    } as unknown as ExecutionContext;
     const task = { does, nonce: "n", size: 3, members: [], clusterName: "orders", mapStores: {} };
-    await execute({ kind: "CreateArchiveJob", task }, evidenceOf(observation), execution);
+    await execute({ kind: "CreateArchiveJob", task }, capturePreconditions(observation), execution);
     expect(created.map((job) => job.spec?.template.spec?.serviceAccountName)).toEqual([expected]);
   },
 );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { EngineCommands } from "../../../src/controller/engine-commands.ts";
-import { guardCommands } from "../../../src/controller/guard-commands.ts";
+import { guardCommands } from "../../../src/jetcluster/controller/apply/command-guard.ts";
+import type { EngineCommands } from "../../../src/jetcluster/controller/apply/engine-commands.ts";
 import { NotLeaderError } from "../../../src/kube/errors.ts";
 import { observe } from "../core/observation-fixture.ts";
 

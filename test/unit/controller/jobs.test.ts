@@ -1,14 +1,18 @@
 import { describe, expect, test } from "vitest";
-import { createJobSource, type JobQuestion, sideKeys } from "../../../src/controller/jobs.ts";
-import { createSnapshotSource, type SnapshotSource } from "../../../src/controller/snapshots.ts";
-import type { KnownMember } from "../../../src/core/evidence/observation.ts";
 import { type Answer, unknown } from "../../../src/engine/answer.ts";
-import type { EngineJobs, Job, JobDetails, JobList, JobStatus } from "../../../src/engine/jobs.ts";
+import type { EngineJobs, Job, JobDetails, JobList, JobStatus } from "../../../src/engine/jobs/client.ts";
+import {
+  createJobSource,
+  type JobListRequest,
+  splitSideKeys,
+} from "../../../src/jetcluster/controller/observe/jobs.ts";
+import { createSnapshotSource, type SnapshotSource } from "../../../src/jetcluster/controller/observe/snapshots.ts";
+import type { KnownMember } from "../../../src/jetcluster/core/model/observation.ts";
 import { observe } from "../core/observation-fixture.ts";
 
 const { signal } = new AbortController();
 const members = (size: number) => observe({ size }).members.filter((m): m is KnownMember => m.known);
-const question = (more: Partial<JobQuestion> = {}): JobQuestion => ({
+const question = (more: Partial<JobListRequest> = {}): JobListRequest => ({
   members: members(3),
   clusterName: "orders",
   quiet: false,
@@ -136,7 +140,7 @@ describe("what is remembered of a job", () => {
   test("is forgotten with the cluster, and so is what its sides said", async () => {
     const { jobs } = engine();
     const source = sourceOf(jobs);
-    const side = sideKeys("a/b")[1] ?? "";
+    const side = splitSideKeys("a/b")[1] ?? "";
     for (const key of ["a/b", side, "a/b", side, "a/b", side]) await jobAt(source, key);
     expect((await jobAt(source, side))?.lastActive).toBeDefined();
     source.forget("a/b");

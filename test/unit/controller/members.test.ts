@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { createMemberSource } from "../../../src/controller/members.ts";
 import { known, unknown } from "../../../src/engine/answer.ts";
-import type { EngineRest, Patience } from "../../../src/engine/rest.ts";
+import type { EngineRest, Timeouts } from "../../../src/engine/rest/client.ts";
+import { createMemberSource } from "../../../src/jetcluster/controller/observe/members.ts";
 import { naming } from "../../naming.ts";
 import { addressOf, observe } from "../core/observation-fixture.ts";
 
@@ -110,9 +110,9 @@ test("at rest it is noticed within a minute: a small question each time is enoug
 test("who did not answer is waited for no longer than needed the next time: many others wait behind", async () => {
   let answers = false;
   let now = 0;
-  const given: (Patience | undefined)[] = [];
+  const given: (Timeouts | undefined)[] = [];
   const rest = {
-    async health(_: unknown, __: unknown, patience?: Patience) {
+    async health(_: unknown, __: unknown, patience?: Timeouts) {
       given.push(patience);
       return answers ? known(health) : unknown("NoAnswer", "no connection");
     },

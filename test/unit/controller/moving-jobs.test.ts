@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
-import { type MovingJobs, withMoving } from "../../../src/controller/moving-jobs.ts";
-import type { JobFacts, JobsFacts } from "../../../src/core/evidence/observation.ts";
+import {
+  type JobTransitions,
+  withTransitionTimes,
+} from "../../../src/jetcluster/controller/observe/job-transitions.ts";
+import type { JobFacts, JobsFacts } from "../../../src/jetcluster/core/model/observation.ts";
 
 /** By a clock that began with the process, as the operator's own does: no time of it may be compared with the observation's. */
 const facts = (status: JobFacts["status"]): JobsFacts => ({
@@ -9,9 +12,9 @@ const facts = (status: JobFacts["status"]): JobsFacts => ({
 });
 
 test("a job that takes its last snapshot is told by how long it takes, and how long it has not got on", () => {
-  const memory: MovingJobs = new Map();
+  const memory: JobTransitions = new Map();
   const seen = (status: JobFacts["status"], at: number, stored?: number) => {
-    const now = withMoving(facts(status), memory, new Map(stored === undefined ? [] : [["b", stored]]), at);
+    const now = withTransitionTimes(facts(status), memory, new Map(stored === undefined ? [] : [["b", stored]]), at);
     return now.known ? now.jobs[0]?.moving : undefined;
   };
   expect(seen("RUNNING", 1_000)).toBeUndefined();

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../src/api/jet-cluster.ts";
-import type { Caches } from "../../../src/controller/caches.ts";
-import { createChildren } from "../../../src/controller/children.ts";
-import { createNameConflicts } from "../../../src/controller/name-conflicts.ts";
-import { createOwnStatus } from "../../../src/controller/own-status.ts";
-import { createReconciler, type ReconcilerParts } from "../../../src/controller/reconciler.ts";
-import { createRefusals } from "../../../src/controller/refusals.ts";
-import type { Observation } from "../../../src/core/evidence/observation.ts";
-import type { KubeClient, ObjectRef } from "../../../src/kube/client.ts";
+import type { JetClusterStatus } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { createChildren } from "../../../src/jetcluster/controller/apply/children.ts";
+import type { Caches } from "../../../src/jetcluster/controller/caches.ts";
+import { createNameConflicts } from "../../../src/jetcluster/controller/name-conflicts.ts";
+import { createReconciler, type ReconcilerDependencies } from "../../../src/jetcluster/controller/reconciler.ts";
+import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
+import { createStatusCache } from "../../../src/jetcluster/controller/status-cache.ts";
+import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
+import type { KubeClient, ObjectRef } from "../../../src/kube/client/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
 import { desiredContext } from "../core/desired/desired-fixture.ts";
 import { observe } from "../core/observation-fixture.ts";
@@ -59,8 +59,8 @@ function world() {
       client,
       desired,
       nameConflicts,
-      ownStatus: createOwnStatus(),
-      refusals: createRefusals(() => undefined),
+      ownStatus: createStatusCache(),
+      refusals: createRejectedWrites(() => undefined),
       children: createChildren(client, caches),
     },
     observer: {
@@ -72,7 +72,7 @@ function world() {
     expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
     onObserved: () => undefined,
-  } as unknown as ReconcilerParts;
+  } as unknown as ReconcilerDependencies;
   const reconcile = createReconciler(parts);
   const passes = async (count: number) => {
     log.length = 0;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
-import { type Urgency, urgencyOf } from "../../../src/controller/news.ts";
-import { createOwnStatus } from "../../../src/controller/own-status.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { classifyEvent, type Urgency } from "../../../src/jetcluster/controller/predicates.ts";
+import { createStatusCache } from "../../../src/jetcluster/controller/status-cache.ts";
+import type { StoreChange } from "../../../src/kube/cache/store.ts";
 import type { KubeObject } from "../../../src/kube/objects.ts";
-import type { StoreChange } from "../../../src/kube/store.ts";
 
 const metadata = { name: "orders", namespace: "shop", uid: "u", generation: 1 };
 const object = (kind: string, status?: object, more: object = {}) =>
@@ -45,14 +45,14 @@ test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
   ["a pod that runs", object("Pod", pending), object("Pod", { phase: "Running" }), "Now"],
   ["a pod that is gone", object("Pod", pending), undefined, "Now"],
 ])("%s", (_, previous, next, urgency) => {
-  expect(urgencyOf(change(previous, next), createOwnStatus())).toBe(urgency);
+  expect(classifyEvent(change(previous, next), createStatusCache())).toBe(urgency);
 });
 
 test("our own status coming back is no news, once, and only by itself", () => {
   const status = { replicas: 3 };
-  const after = (next: KubeObject, ownStatus = createOwnStatus()) => {
+  const after = (next: KubeObject, ownStatus = createStatusCache()) => {
     ownStatus.expect("shop/orders", status);
-    return [1, 2].map(() => urgencyOf(change(object("JetCluster"), next), ownStatus));
+    return [1, 2].map(() => classifyEvent(change(object("JetCluster"), next), ownStatus));
   };
   expect(after(object("JetCluster", status))).toEqual(["Never", "Now"]);
   expect(after(object("JetCluster", { replicas: 5 }))).toEqual(["Now", "Now"]);
@@ -60,7 +60,7 @@ test("our own status coming back is no news, once, and only by itself", () => {
 });
 
 test("a status that no pass has read is remembered when somebody wipes it", () => {
-  const ownStatus = createOwnStatus();
+  const ownStatus = createStatusCache();
   const status = { replicas: 3 };
   ownStatus.restored(object("JetCluster", { replicas: 1 }) as JetCluster);
   ownStatus.expect("shop/orders", status);

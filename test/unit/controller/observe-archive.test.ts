@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Caches } from "../../../src/controller/caches.ts";
-import { archiveFacts } from "../../../src/controller/observe-archive.ts";
+import type { Caches } from "../../../src/jetcluster/controller/caches.ts";
+import { archiveFacts } from "../../../src/jetcluster/controller/observe/archive-facts.ts";
 import { naming } from "../../naming.ts";
 import { observe } from "../core/observation-fixture.ts";
 

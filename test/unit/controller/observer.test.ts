@@ -1,10 +1,15 @@
 import { expect, test } from "vitest";
-import type { JetCluster } from "../../../src/api/jet-cluster.ts";
-import { annotation, label } from "../../../src/api/names.ts";
-import type { Caches } from "../../../src/controller/caches.ts";
-import { createObserver, isUpToDate, type ObserverParts, sizeBefore } from "../../../src/controller/observer.ts";
-import { writeLedger } from "../../../src/core/ledger.ts";
-import { firstUnmet, settled } from "../../../src/core/plan/gates.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, label } from "../../../src/api/jetcluster/names.ts";
+import type { Caches } from "../../../src/jetcluster/controller/caches.ts";
+import {
+  createObserver,
+  expectedMemberCount,
+  isUpToDate,
+  type ObserverDependencies,
+} from "../../../src/jetcluster/controller/observe/observer.ts";
+import { writeLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import { firstBlocker, steadyStateGates } from "../../../src/jetcluster/core/plan/checks/gates.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { clusterUid, formed, now, observe } from "../core/observation-fixture.ts";
 
@@ -30,14 +35,14 @@ test.each<[string, JetCluster, boolean]>([
 
 test("who is left is asked for jobs where no other pod can run, and only there", () => {
   const gone = { ready: false, address: undefined };
-  expect(sizeBefore(observe({ size: 3, islands: [[0]], pod: { 1: gone, 2: gone } }))).toBe(1);
-  expect(sizeBefore(observe({ size: 3, islands: [[0]], pod: { 1: { ready: false } } }))).toBe(3);
+  expect(expectedMemberCount(observe({ size: 3, islands: [[0]], pod: { 1: gone, 2: gone } }))).toBe(1);
+  expect(expectedMemberCount(observe({ size: 3, islands: [[0]], pod: { 1: { ready: false } } }))).toBe(3);
 });
 
 test("where some kind may not be read nothing is taken for absent", async () => {
   const cacheOf = (name: string) => ({ reachedVersion: () => (name === "statefulSets" ? undefined : "1") });
   const caches = Object.fromEntries(Object.keys(resources).map((name) => [name, cacheOf(name)])) as unknown as Caches;
-  const observer = createObserver({ caches } as ObserverParts);
+  const observer = createObserver({ caches } as ObserverDependencies);
   const look = observer.observe(observe({ size: 3 }).cluster, new AbortController().signal);
   await expect(look).rejects.toThrow("statefulsets");
 });
@@ -52,7 +57,7 @@ test("the time of a deletion goes on evenly, whatever becomes of the clock", () 
     ...parts,
     now: () => clocks.now,
     elapsed: () => clocks.elapsed,
-  } as unknown as ObserverParts);
+  } as unknown as ObserverDependencies);
   const deleted = observe({ metadata: { deletionTimestamp: new Date(now).toISOString() } });
   const sinceMillis = () => {
     const seen = observer.again(deleted);
@@ -71,7 +76,7 @@ test("a deleted StatefulSet changes no version: where the spec names none the on
   const nothing = { of: () => [] };
   const clocks = { now: () => now, elapsed: () => 0 };
   const parts = { caches, nameConflicts: nothing, refusals: nothing, hashes: () => ({}), ...clocks };
-  const observer = createObserver(parts as unknown as ObserverParts);
+  const observer = createObserver(parts as unknown as ObserverDependencies);
   expect(observer.again(observe({ status: { version: "5.5.0" } })).engine.version).toBe("5.5.0");
   expect(observer.again(observe({})).engine.version).toBe("5.7.0");
 });
@@ -98,7 +103,7 @@ function seenWith(
   const nothing = { of: () => [] };
   const clocks = { now: () => now, elapsed: () => 0 };
   const parts = { caches, nameConflicts: nothing, refusals: nothing, hashes: () => ({}), ...clocks };
-  return createObserver(parts as unknown as ObserverParts).again(observe({ size: 3, pods: [0, 1] }));
+  return createObserver(parts as unknown as ObserverDependencies).again(observe({ size: 3, pods: [0, 1] }));
 }
 
 const podOf = (ordinal: number, owner: string | undefined, more: object = {}) => ({
@@ -113,7 +118,7 @@ const long = { deletionTimestamp: new Date(now - 3_600_000).toISOString() };
 test("a pod of the StatefulSet before this one, on a node that is gone, is named with what helps", () => {
   const seen = seenWith([podOf(0, "new"), podOf(1, "new"), podOf(2, "old", long)]);
   expect(seen.pods.map(({ name }) => name)).toEqual(["orders-0", "orders-1"]);
-  expect(firstUnmet(seen, settled)).toMatchObject({
+  expect(firstBlocker(seen, steadyStateGates)).toMatchObject({
     check: "NodeUnreachable",
     observed: expect.stringContaining("orders-2"),
   });
@@ -161,7 +166,7 @@ test("events are asked why a member ended while others were being asked: it may 
       },
     },
     ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
-  } as unknown as ObserverParts);
+  } as unknown as ObserverDependencies);
   const { pods } = await observer.observe(observe({ size: 1 }).cluster, new AbortController().signal);
   expect(pods[0]?.ended).toMatchObject({ exitCode: 137 });
   expect(asked).toEqual([[{ name: "orders-0", uid: "pod-0" }]]);
@@ -196,7 +201,7 @@ test("who the members are is asked again where the jobs are another cluster's: a
     jobs: { observe: async () => ({ known: true, clusterId: "after", jobs: [] }) },
     troubles: { observe: async () => ({ troubles: [], bindLater: [] }) },
     ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
-  } as unknown as ObserverParts);
+  } as unknown as ObserverDependencies);
   const seen = await observer.observe(observe({ size: 1 }).cluster, new AbortController().signal);
   expect(seen.members).toMatchObject([{ uuid: "look 1" }]);
 });
@@ -221,6 +226,6 @@ test("each look asks the pod that saves or restores how far it is", async () => 
       stateSize: { observe: () => ({}) },
     },
     progress: { observe: async (_: string, work?: { address?: string }) => work?.address === "10.0.0.9" && far },
-  } as unknown as ObserverParts);
+  } as unknown as ObserverDependencies);
   expect((await observer.observe(cluster, new AbortController().signal)).archiveProgress).toBe(far);
 });

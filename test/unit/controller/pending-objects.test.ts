@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { pendingObjects } from "../../../src/controller/pending-objects.ts";
-import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
+import { pendingObjects } from "../../../src/jetcluster/controller/observe/pending-objects.ts";
+import type { ArchiveFacts } from "../../../src/jetcluster/core/model/archive/archive.ts";
 import { claim, saving } from "../core/archive-cases.ts";
 import { type Case, now, observe } from "../core/observation-fixture.ts";
 

@@ -1,9 +1,13 @@
 import { expect, onTestFinished, test } from "vitest";
-import { createQuietLooks, type PassResult, restMillis } from "../../../src/controller/quiet-looks.ts";
+import {
+  type ClusterReconcileResult,
+  createHealthPoller,
+  idlePollMillis,
+} from "../../../src/jetcluster/controller/health-poller.ts";
 import { manualClock, settle } from "../kube/manual-clock.ts";
 
 const key = "shop/orders";
-const rests: PassResult = { requeueAfterMillis: restMillis, quietMillis: 3 * restMillis };
+const rests: ClusterReconcileResult = { requeueAfterMillis: idlePollMillis, quietMillis: 3 * idlePollMillis };
 
 function running() {
   const world = {
@@ -15,7 +19,7 @@ function running() {
     errors: [] as unknown[],
   };
   const clock = manualClock();
-  const quiet = createQuietLooks({
+  const quiet = createHealthPoller({
     async pass() {
       world.passes += 1;
       return world.result;
@@ -41,8 +45,8 @@ function running() {
 
 test("at rest members are asked every ten seconds, and the next pass comes when it is due", async () => {
   const { world, clock, pass } = running();
-  expect(await pass()).toEqual({ requeueAfterMillis: 3 * restMillis });
-  await clock.pass(3 * restMillis);
+  expect(await pass()).toEqual({ requeueAfterMillis: 3 * idlePollMillis });
+  await clock.pass(3 * idlePollMillis);
   expect(world).toMatchObject({ asked: [key, key, key], news: [], passes: 1 });
 });
 
@@ -50,10 +54,10 @@ test("a cluster that says something else is told of once, and asked again only a
   const { world, clock, pass } = running();
   await pass();
   world.answer = async () => false;
-  await clock.pass(3 * restMillis);
+  await clock.pass(3 * idlePollMillis);
   expect(world).toMatchObject({ asked: [key], news: [key] });
   await pass();
-  await clock.pass(restMillis);
+  await clock.pass(idlePollMillis);
   expect(world.asked).toHaveLength(2);
 });
 
@@ -61,15 +65,15 @@ test("a look that fails is news, and ends no other", async () => {
   const { world, clock, pass } = running();
   await Promise.all([pass("a/fails"), pass()]);
   world.answer = async (of) => of === key || Promise.reject("a defect");
-  await clock.pass(2 * restMillis);
+  await clock.pass(2 * idlePollMillis);
   expect(world).toMatchObject({ asked: ["a/fails", key, key], news: ["a/fails"], errors: ["a defect"] });
 });
 
 test("a pass for a change does not put off the one that was due, which asks for the jobs", async () => {
   const { clock, pass } = running();
   await pass();
-  await clock.pass(2.5 * restMillis);
-  expect(await pass()).toEqual({ requeueAfterMillis: 0.5 * restMillis });
+  await clock.pass(2.5 * idlePollMillis);
+  expect(await pass()).toEqual({ requeueAfterMillis: 0.5 * idlePollMillis });
 });
 
 test("a pass waits for the look at its cluster, and a silent cluster holds up no other", async () => {
@@ -81,7 +85,7 @@ test("a pass waits for the look at its cluster, and a silent cluster holds up no
     answer = resolve;
   });
   world.answer = async (of) => of !== key || silent;
-  await clock.pass(restMillis);
+  await clock.pass(idlePollMillis);
   world.passes = 0;
   const passed = pass();
   await settle();
@@ -96,6 +100,6 @@ test("while something is to be done there are passes alone", async () => {
   await pass();
   world.result = { requeueAfterMillis: 1_500 };
   expect(await pass()).toEqual({ requeueAfterMillis: 1_500 });
-  await clock.pass(restMillis);
+  await clock.pass(idlePollMillis);
   expect(world.asked).toEqual([]);
 });

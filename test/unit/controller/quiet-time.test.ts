@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { quietTime } from "../../../src/controller/quiet-time.ts";
-import type { Observation } from "../../../src/core/evidence/observation.ts";
-import { jobFacts } from "../../../src/core/forecast/jobs.ts";
-import { plan } from "../../../src/core/plan/plan.ts";
-import { assess } from "../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../src/core/status/status.ts";
+import { computeResyncInterval } from "../../../src/jetcluster/controller/resync-interval.ts";
+import { jobFacts } from "../../../src/jetcluster/core/forecast/jobs.ts";
+import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";
 import { now, observe } from "../core/observation-fixture.ts";
 
 const minute = 60_000;
@@ -24,8 +24,10 @@ test.each([
   ["the next snapshot of a job will change status", withJob(ago(60)), 0.5],
   ["status will say something else by time alone", withJob(now, ago(24 * 60 - 5)), 0.5],
 ])("minutes until the next pass: %s", (_, observation, minutes) => {
-  const status = statusOf(assess(observation, plan(observation)));
-  expect(quietTime({ ...observation, cluster: { ...observation.cluster, status } }, status)).toBe(minutes * minute);
+  const status = buildStatus(assess(observation, plan(observation)));
+  expect(computeResyncInterval({ ...observation, cluster: { ...observation.cluster, status } }, status)).toBe(
+    minutes * minute,
+  );
   // As long as the API server has another status.
-  expect(quietTime(observation, status)).toBe(minute / 2);
+  expect(computeResyncInterval(observation, status)).toBe(minute / 2);
 });

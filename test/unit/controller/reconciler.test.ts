@@ -1,18 +1,18 @@
 import { Writable } from "node:stream";
 import { describe, expect, test } from "vitest";
-import type { JetCluster, JetClusterStatus } from "../../../src/api/jet-cluster.ts";
-import { finalizer } from "../../../src/api/names.ts";
-import { createNameConflicts } from "../../../src/controller/name-conflicts.ts";
-import { createOwnStatus } from "../../../src/controller/own-status.ts";
-import { createReconciler, type ReconcilerParts } from "../../../src/controller/reconciler.ts";
-import { createRefusals, type Writes } from "../../../src/controller/refusals.ts";
-import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
-import type { Observation } from "../../../src/core/evidence/observation.ts";
-import { evidenceOf } from "../../../src/core/plan/evidence.ts";
-import type { Step } from "../../../src/core/plan/step.ts";
-import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client.ts";
+import type { JetCluster, JetClusterStatus } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { finalizer } from "../../../src/api/jetcluster/names.ts";
+import { createNameConflicts } from "../../../src/jetcluster/controller/name-conflicts.ts";
+import { createReconciler, type ReconcilerDependencies } from "../../../src/jetcluster/controller/reconciler.ts";
+import { createRejectedWrites, type WriteTracker } from "../../../src/jetcluster/controller/rejected-writes.ts";
+import { createStatusCache } from "../../../src/jetcluster/controller/status-cache.ts";
+import type { ArchiveFacts } from "../../../src/jetcluster/core/model/archive/archive.ts";
+import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
+import { capturePreconditions } from "../../../src/jetcluster/core/plan/step/effect.ts";
+import type { Step } from "../../../src/jetcluster/core/plan/step/step.ts";
+import { createExpectations } from "../../../src/kube/cache/expectations.ts";
+import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
-import { createExpectations } from "../../../src/kube/expectations.ts";
 import { createLogger } from "../../../src/observability/logger.ts";
 import { now, observe } from "../core/observation-fixture.ts";
 
@@ -47,19 +47,19 @@ test("a terminating namespace that refuses every child keeps no JetCluster from 
     },
     children: { ensure: refuse },
     nameConflicts: createNameConflicts(),
-    refusals: createRefusals(() => undefined),
+    refusals: createRejectedWrites(() => undefined),
     expectations: createExpectations(() => ({ get: () => undefined, reachedVersion: () => undefined })),
     events: { record: () => undefined },
-    ownStatus: createOwnStatus(),
+    ownStatus: createStatusCache(),
     desired: {},
     onObserved: () => undefined,
-  } as unknown as ReconcilerParts;
+  } as unknown as ReconcilerDependencies;
   await createReconciler(parts)("shop/orders", new AbortController().signal);
   expect(sent).toEqual([expect.arrayContaining([{ op: "add", path: "/metadata/finalizers", value: [] }])]);
 });
 
 test("a refused child keeps pods from being made, is said in status, and once it is taken all goes on", async () => {
-  const refusals = createRefusals(() => undefined);
+  const refusals = createRejectedWrites(() => undefined);
   let allowed = false;
   let now = 0;
   const written: string[] = [];
@@ -87,7 +87,7 @@ test("a refused child keeps pods from being made, is said in status, and once it
     },
     children: {
       newStatefulSet: () => ({}),
-      async ensure(_: unknown, __: unknown, writes: Writes) {
+      async ensure(_: unknown, __: unknown, writes: WriteTracker) {
         const refuse = () => Promise.reject(apiError("PATCH", 403, { reason: "Forbidden", message: "over quota" }));
         const object = { kind: "NetworkPolicy", metadata: { name: "orders" } };
         const done = await writes.attempt({ object: "NetworkPolicy/orders" }, () =>
@@ -103,10 +103,10 @@ test("a refused child keeps pods from being made, is said in status, and once it
     ...{ refusals, nameConflicts: createNameConflicts() },
     expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
-    ownStatus: createOwnStatus(),
+    ownStatus: createStatusCache(),
     desired: {},
     onObserved: () => undefined,
-  } as unknown as ReconcilerParts;
+  } as unknown as ReconcilerDependencies;
   const reconcile = createReconciler(parts);
   const pass = () => reconcile("shop/orders", new AbortController().signal);
   for (let i = 0; i < 3; i += 1) await pass();
@@ -129,12 +129,12 @@ test("what members said before an effect is old afterwards, also when it failed:
       outdated: (key: string) => void old.push(key),
     },
     nameConflicts: createNameConflicts(),
-    refusals: createRefusals(() => undefined),
+    refusals: createRejectedWrites(() => undefined),
     expectations: createExpectations(() => ({ get: () => undefined, reachedVersion: () => undefined })),
-    ownStatus: createOwnStatus(),
+    ownStatus: createStatusCache(),
     desired: {},
     onObserved: () => undefined,
-  } as unknown as ReconcilerParts;
+  } as unknown as ReconcilerDependencies;
   await expect(createReconciler(parts)("shop/orders", new AbortController().signal)).rejects.toThrow("no answer");
   expect(old).toEqual(["shop/orders"]);
 });
@@ -142,7 +142,7 @@ test("what members said before an effect is old afterwards, also when it failed:
 test("a status that the API server does not take keeps nobody from what is to be done", async () => {
   const written: string[] = [];
   const logged: string[] = [];
-  const refusals = createRefusals((_, { says }) => logged.push(says));
+  const refusals = createRejectedWrites((_, { says }) => logged.push(says));
   const parts = {
     client: {
       apply: () => Promise.reject(apiError("PATCH", 500, { message: ".status.news: field not declared in schema" })),
@@ -164,10 +164,10 @@ test("a status that the API server does not take keeps nobody from what is to be
     ...{ refusals, nameConflicts: createNameConflicts() },
     expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
-    ownStatus: createOwnStatus(),
+    ownStatus: createStatusCache(),
     desired: {},
     onObserved: () => undefined,
-  } as unknown as ReconcilerParts;
+  } as unknown as ReconcilerDependencies;
   const reconcile = createReconciler(parts);
   for (let i = 0; i < 2; i += 1) await reconcile("shop/orders", new AbortController().signal);
   expect({ written, logged }).toEqual({
@@ -178,18 +178,18 @@ test("a status that the API server does not take keeps nobody from what is to be
 });
 
 /** Where nothing is to be done but what the test gives. */
-function partsAround(observation: Observation, more: object): ReconcilerParts {
+function partsAround(observation: Observation, more: object): ReconcilerDependencies {
   return {
     observer: { cluster: () => observation.cluster, observe: async () => observation, outdated: () => {} },
     children: { ensure: async () => ({ written: [], deleted: [], taken: [], reverted: [] }) },
-    ...{ refusals: createRefusals(() => undefined), nameConflicts: createNameConflicts() },
+    ...{ refusals: createRejectedWrites(() => undefined), nameConflicts: createNameConflicts() },
     expectations: { satisfied: () => true, expect: () => undefined },
     events: { record: () => undefined },
-    ownStatus: createOwnStatus(),
+    ownStatus: createStatusCache(),
     desired: {},
     onObserved: () => undefined,
     ...more,
-  } as unknown as ReconcilerParts;
+  } as unknown as ReconcilerDependencies;
 }
 
 /** After a pass in which nothing is to be done. */
@@ -320,7 +320,7 @@ test("a new cluster is Ready only when its Service lets clients in", async () =>
 
 test("the pass that writes the last status is the last one: its own write coming back needs none", async () => {
   const observation = observe({ size: 3 });
-  const ownStatus = createOwnStatus();
+  const ownStatus = createStatusCache();
   let written = observation.cluster;
   const client = {
     async apply(_: unknown, { status }: JetCluster) {
@@ -387,7 +387,12 @@ describe("the log of a reconcile", () => {
       again: () => observation,
       outdated: () => {},
     };
-    const step = { kind: "effect", effect: { kind: "AddFinalizer" }, because: evidenceOf(observation), says: "added" };
+    const step = {
+      kind: "effect",
+      effect: { kind: "AddFinalizer" },
+      because: capturePreconditions(observation),
+      says: "added",
+    };
     const { lines, run } = logged({ plan: () => step, observer });
     await run();
     await run();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createRefusals } from "../../../src/controller/refusals.ts";
-import type { Refusal } from "../../../src/core/evidence/observation.ts";
+import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
+import type { RejectedRequest } from "../../../src/jetcluster/core/model/observation.ts";
 import { apiError } from "../../../src/kube/errors.ts";
 
 const key = "shop/orders";
@@ -9,8 +9,8 @@ const forbidden = () => Promise.reject(apiError("PATCH service", 403, { reason: 
 
 /** One pass that tries to write the Service. */
 function harness() {
-  const told: Refusal[] = [];
-  const refusals = createRefusals((_, refusal) => told.push(refusal));
+  const told: RejectedRequest[] = [];
+  const refusals = createRejectedWrites((_, refusal) => told.push(refusal));
   let tries = 0;
   return {
     refusals,
@@ -107,7 +107,7 @@ test("what a pass that broke off did not get to stays known, and so does what it
 
 test("the pause before the next try begins with the answer, which a webhook may keep back for long", async () => {
   let elapsed = 0;
-  const refusals = createRefusals(
+  const refusals = createRejectedWrites(
     () => undefined,
     () => elapsed,
   );

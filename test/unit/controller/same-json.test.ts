@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { sameJson } from "../../../src/controller/same-json.ts";
+import { sameJson } from "../../../src/lib/same-json.ts";
 
 test("two values are the same just where they are after a way through JSON", () => {
   const key = fc.constantFrom("a", "b", "0", "constructor");

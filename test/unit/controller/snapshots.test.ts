@@ -1,10 +1,13 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { beforeEach, describe, expect, test } from "vitest";
-import { createSnapshotSource, type SnapshotQuestion } from "../../../src/controller/snapshots.ts";
-import type { Completeness } from "../../../src/core/evidence/observation.ts";
 import { type Answer, unknown } from "../../../src/engine/answer.ts";
-import type { Watch } from "../../../src/engine/jobs.ts";
-import type { SnapshotCheck } from "../../../src/engine/snapshot-check.ts";
+import type { SnapshotWatchLimits } from "../../../src/engine/jobs/client.ts";
+import type { SnapshotCheck } from "../../../src/engine/jobs/snapshot-check.ts";
+import {
+  createSnapshotSource,
+  type SnapshotCheckRequest,
+} from "../../../src/jetcluster/controller/observe/snapshots.ts";
+import type { SnapshotCompleteness } from "../../../src/jetcluster/core/model/observation.ts";
 import { naming } from "../../naming.ts";
 
 const asked = { address: { host: "10.0.0.1", port: 5701 }, clusterName: "orders" };
@@ -13,7 +16,8 @@ const one = { asked, members: 1 };
 let time = 0;
 let changed: string[] = [];
 /** Comparisons that go on: what was asked, and how to end it. */
-let going: { id: string; watch: Watch; signal: AbortSignal; end(answer: Answer<SnapshotCheck>): void }[] = [];
+let going: { id: string; watch: SnapshotWatchLimits; signal: AbortSignal; end(answer: Answer<SnapshotCheck>): void }[] =
+  [];
 
 beforeEach(() => {
   time = 0;
@@ -33,7 +37,7 @@ const source = () =>
     (key) => changed.push(key),
   );
 
-function question(id: string, chunks: number, more: Partial<SnapshotQuestion> & { keys?: number } = {}) {
+function question(id: string, chunks: number, more: Partial<SnapshotCheckRequest> & { keys?: number } = {}) {
   const stats = { snapshotId: 1, startedAt: 0, endedAt: 1, bytes: 1, keys: more.keys ?? 100, chunks };
   const record = {
     quorumSize: 0,
@@ -64,12 +68,12 @@ async function end(answer: Answer<SnapshotCheck>): Promise<void> {
   await turn();
 }
 
-function kinds(facts: ReadonlyMap<string, Completeness>): string[] {
+function kinds(facts: ReadonlyMap<string, SnapshotCompleteness>): string[] {
   return [...facts.values()].map(({ kind }) => kind);
 }
 
 describe("watching snapshots", () => {
-  test.each<[string, SnapshotQuestion]>([
+  test.each<[string, SnapshotCheckRequest]>([
     ["small state", question("a", 400)],
     ["no state", question("a", 5_000, { keepsState: false })],
     ["no snapshot yet", { ...question("a", 1), record: { known: true, value: undefined } }],

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { createStateSizeSource } from "../../../src/controller/state-size.ts";
-import type { KnownMember } from "../../../src/core/evidence/observation.ts";
 import { type Answer, unknown } from "../../../src/engine/answer.ts";
-import type { Asked } from "../../../src/engine/jobs.ts";
-import type { ClusterFigures } from "../../../src/engine/map-figures.ts";
+import type { MemberTarget } from "../../../src/engine/jobs/client.ts";
+import type { ClusterStats } from "../../../src/engine/metrics/map-stats.ts";
+import { createStateSizeSource } from "../../../src/jetcluster/controller/observe/state-size.ts";
+import type { KnownMember } from "../../../src/jetcluster/core/model/observation.ts";
 import { archiveMode } from "../core/archive-cases.ts";
 import { observe } from "../core/observation-fixture.ts";
 
@@ -11,7 +11,7 @@ const key = "shop/orders";
 const whole = observe({ size: 3, spec: archiveMode });
 const members = whole.members as readonly KnownMember[];
 
-type Figures = Answer<ClusterFigures>;
+type Figures = Answer<ClusterStats>;
 const holding = (megabytes: number, cached = 0): Figures => ({
   known: true,
   value: {
@@ -33,10 +33,10 @@ const silent: Figures = unknown("NoAnswer", "x");
 function harness(answer: Figures) {
   let now = 5;
   let says: Figures | undefined = answer;
-  const asked: (readonly Asked[])[] = [];
+  const asked: (readonly MemberTarget[])[] = [];
   const aborted: unknown[] = [];
   const changed: string[] = [];
-  const read = (of: readonly Asked[], ended: AbortSignal) => {
+  const read = (of: readonly MemberTarget[], ended: AbortSignal) => {
     asked.push(of);
     ended.addEventListener("abort", () => aborted.push(of));
     return says ? Promise.resolve(says) : new Promise<Figures>(() => {});

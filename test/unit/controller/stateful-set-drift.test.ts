@@ -1,12 +1,15 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { annotation } from "../../../src/api/names.ts";
-import type { Caches } from "../../../src/controller/caches.ts";
-import { nothingJudged, revertManualChanges } from "../../../src/controller/children.ts";
-import { desiredStatefulSet, driftOf } from "../../../src/controller/stateful-set-drift.ts";
-import { statefulSet } from "../../../src/core/desired/stateful-set.ts";
-import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client.ts";
-import { patched } from "../../sim/model/json-patch.ts";
+import { annotation } from "../../../src/api/jetcluster/names.ts";
+import { newDriftCache, revertManualChanges } from "../../../src/jetcluster/controller/apply/children.ts";
+import {
+  desiredStatefulSet,
+  detectStatefulSetDrift,
+} from "../../../src/jetcluster/controller/apply/stateful-set-drift.ts";
+import type { Caches } from "../../../src/jetcluster/controller/caches.ts";
+import { statefulSet } from "../../../src/jetcluster/core/desired/stateful-set.ts";
+import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client/client.ts";
+import { applyJsonPatch } from "../../sim/model/json-patch.ts";
 import { desiredContext } from "../core/desired/desired-fixture.ts";
 
 const context = desiredContext();
@@ -21,7 +24,7 @@ function edited(change: (live: V1StatefulSet) => unknown, of = context): V1State
 
 const container = (live: V1StatefulSet) => live.spec!.template.spec!.containers[0]!;
 const mended = (live: V1StatefulSet) =>
-  patched(live, driftOf(live, desiredStatefulSet(context))?.operations as JsonPatchOperation[]);
+  applyJsonPatch(live, detectStatefulSetDrift(live, desiredStatefulSet(context))?.operations as JsonPatchOperation[]);
 
 const podSpec = (live: V1StatefulSet) => live.spec!.template.spec!;
 
@@ -47,7 +50,7 @@ describe("what somebody has changed of the StatefulSet is put back", () => {
     ["metadata.ownerReferences", (live) => delete live.metadata!.ownerReferences],
   ])("%s (%#)", (of, change) => {
     const live = edited(change);
-    expect(driftOf(live, desiredStatefulSet(context))?.of).toEqual([of]);
+    expect(detectStatefulSetDrift(live, desiredStatefulSet(context))?.of).toEqual([of]);
     expect(mended(live)).toEqual(edited(() => {}));
   });
 
@@ -72,14 +75,14 @@ describe("left as it is", () => {
       (live) => Object.assign(live.spec!.template.metadata!.annotations!, { "a/restarted": "x" }),
     ],
   ])("%s", (_, change) => {
-    expect(driftOf(edited(change), desiredStatefulSet(context))).toBeUndefined();
+    expect(detectStatefulSetDrift(edited(change), desiredStatefulSet(context))).toBeUndefined();
   });
 
   test("a template of another operator or spec, edited or not: what was there before is not known here", () => {
     const other = desiredContext({ spec: { jvm: { heapPercent: 50 } } });
     const live = edited((it) => Object.assign(container(it), { image: "somebody/hazelcast" }), other);
-    expect(driftOf(live, desiredStatefulSet(context))).toBeUndefined();
-    expect(driftOf(live, desiredStatefulSet(other))?.of).toEqual(["spec.template"]);
+    expect(detectStatefulSetDrift(live, desiredStatefulSet(context))).toBeUndefined();
+    expect(detectStatefulSetDrift(live, desiredStatefulSet(other))?.of).toEqual(["spec.template"]);
   });
 });
 
@@ -114,7 +117,7 @@ test("what a webhook rewrites on its way in is written once, and again only when
     },
   } as unknown as KubeClient;
   const caches = { statefulSets: { get: () => live } } as unknown as Caches;
-  const judged = nothingJudged();
+  const judged = newDriftCache();
   const pass = async () => {
     live = structuredClone(live);
     live.status = { replicas: writes };

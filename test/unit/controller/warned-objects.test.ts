@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { PendingObjects } from "../../../src/controller/pending-objects.ts";
-import { createWarnedObjects } from "../../../src/controller/warned-objects.ts";
-import { createWarningEventSource } from "../../../src/controller/warning-events.ts";
-import type { KubeClient } from "../../../src/kube/client.ts";
+import type { PendingObjects } from "../../../src/jetcluster/controller/observe/pending-objects.ts";
+import { createWarningEventSource } from "../../../src/jetcluster/controller/observe/warning-events.ts";
+import { createWarningIndex } from "../../../src/jetcluster/controller/observe/warning-index.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { fakeClient } from "../kube/fake-client.ts";
 
 const refused = {
@@ -21,7 +21,7 @@ function namespaceWith(metadata: object = {}) {
   const source = createWarningEventSource(
     client,
     () => now,
-    createWarnedObjects(client, () => now),
+    createWarningIndex(client, () => now),
   );
   const troubles = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
     now = seconds * 1_000;
@@ -63,6 +63,6 @@ test("a cluster without a member is told when its events are read next", async (
 });
 
 test("where the namespace's Warnings cannot be read, any object may have one", async () => {
-  const mayBeWarned = createWarnedObjects(fakeClient({ list: () => Promise.reject(new Error("busy")) }), () => 0);
+  const mayBeWarned = createWarningIndex(fakeClient({ list: () => Promise.reject(new Error("busy")) }), () => 0);
   expect(await mayBeWarned({ namespace: "shop", kind: "Pod", name: "a-0" }, new AbortController().signal)).toBe(true);
 });

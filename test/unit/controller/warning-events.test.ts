@@ -1,8 +1,8 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { type PendingObjects, pendingObjects } from "../../../src/controller/pending-objects.ts";
-import { createWarningEventSource } from "../../../src/controller/warning-events.ts";
-import type { KubeClient } from "../../../src/kube/client.ts";
+import { type PendingObjects, pendingObjects } from "../../../src/jetcluster/controller/observe/pending-objects.ts";
+import { createWarningEventSource } from "../../../src/jetcluster/controller/observe/warning-events.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
 import { observe } from "../core/observation-fixture.ts";
 import { fakeClient } from "../kube/fake-client.ts";

@@ -1,14 +1,14 @@
-import type { ArchiveFacts, ArchiveWork } from "../../../src/core/evidence/archive.ts";
-import type { ArchiveProgress } from "../../../src/core/evidence/archive-progress.ts";
-import type { Archive } from "../../../src/core/ledger.ts";
+import type { Archive } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginRestore,
-  fillMembers,
+  enterHalting,
+  enterLoading,
   finishStop,
-  halt,
-} from "../../../src/core/ledger-stop-transitions.ts";
-import { enterStep } from "../../../src/core/ledger-transitions.ts";
+} from "../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { enterStep } from "../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../src/jetcluster/core/model/archive/archive.ts";
+import type { ArchiveProgress } from "../../../src/jetcluster/core/model/archive/progress.ts";
 import { type Case, formed, uuidOf } from "./observation-fixture.ts";
 
 /** Clusters of mode Archive, while they are saved and restored. */
@@ -26,7 +26,7 @@ export const saved: Archive = {
   jobs: [{ id: "r", name: "payments", ran: true, quorum: 2 }],
 };
 
-function workOf(does: "save" | "restore", more: Partial<ArchiveWork>): ArchiveFacts {
+function workOf(does: "save" | "restore", more: Partial<ArchiveJobFacts>): ArchiveFacts {
   return {
     claim,
     work: {
@@ -37,7 +37,7 @@ function workOf(does: "save" | "restore", more: Partial<ArchiveWork>): ArchiveFa
   };
 }
 
-const preparing = beginArchive(formed(3), { size: 3, because: "Suspend", nonce }, at);
+const preparing = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce }, at);
 const passive = Object.fromEntries([0, 1, 2].map((ordinal) => [ordinal, { clusterState: "PASSIVE" as const }]));
 
 /** Everything stands still and is copied. */
@@ -47,15 +47,15 @@ export const saving: Case = {
 };
 
 const stopped = finishStop(
-  halt(enterStep(preparing, "Saving", at), { size: 3, lossless: true, because: "Suspend", archive: saved }, at),
+  enterHalting(enterStep(preparing, "Saving", at), { size: 3, lossless: true, because: "Suspend", archive: saved }, at),
   at,
 );
 
 const filled = { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" };
 
 /** The new members are there, and the archive is loaded into them. */
-export const loading = (work: Partial<ArchiveWork> = {}): Case => ({
-  ...{ size: 3, ledger: fillMembers(beginRestore(stopped, 3, { archive: saved }, at), filled, at), spec: archiveMode },
+export const loading = (work: Partial<ArchiveJobFacts> = {}): Case => ({
+  ...{ size: 3, ledger: enterLoading(beginRestore(stopped, 3, { archive: saved }, at), filled, at), spec: archiveMode },
   ...{ archive: workOf("restore", work), metadata: { finalizers: ["jet-operator.io/graceful-stop"] } },
 });
 

@@ -1,6 +1,10 @@
-import type { ArchiveFacts, ArchiveResult, ArchiveWork } from "../../../src/core/evidence/archive.ts";
-import type { Ledger } from "../../../src/core/ledger.ts";
-import { plan } from "../../../src/core/plan/plan.ts";
+import type { Ledger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import type {
+  ArchiveFacts,
+  ArchiveJobFacts,
+  ArchiveResult,
+} from "../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "./archive-cases.ts";
 import { type Case, formed, observe } from "./observation-fixture.ts";
 
@@ -15,7 +19,7 @@ export const result: ArchiveResult = {
 /** Backups that ended well. */
 export function backups(...results: readonly Partial<ArchiveResult>[]): ArchiveFacts {
   const made = results.map(
-    (more, index): ArchiveWork => ({
+    (more, index): ArchiveJobFacts => ({
       ...{ name: `orders-backup-${index}`, uid: `b${index}`, run: undefined, phase: "Succeeded", deleting: false },
       ...{ address: undefined, endedAt: undefined, trouble: undefined, result: { ...result, ...more } },
     }),

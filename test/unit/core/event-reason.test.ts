@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { eventOf } from "../../../src/core/event-reason.ts";
-import type { Ledger } from "../../../src/core/ledger.ts";
-import type { Effect, Step } from "../../../src/core/plan/step.ts";
+import type { Ledger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Effect, Step } from "../../../src/jetcluster/core/plan/step/step.ts";
+import { eventForEffect } from "../../../src/jetcluster/core/status/effect-events.ts";
 import { recorded } from "./first-release.ts";
 import { formed } from "./observation-fixture.ts";
 
 type Acts = Extract<Step, { readonly kind: "effect" }>;
 const because = { clusterUid: "1", generation: 1, statefulSetUid: "2", ledgerEpoch: 1, view: undefined, pods: [] };
 const told = (effect: Effect, before?: Ledger, more: Partial<Acts> = {}) =>
-  eventOf({ kind: "effect", effect, because, says: "", ...more }, before);
+  eventForEffect({ kind: "effect", effect, because, says: "", ...more }, before);
 
 const at = "2026-01-01T00:00:00.000Z";
 const ledger = formed(3);

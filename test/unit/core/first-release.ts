@@ -1,15 +1,15 @@
-import type { Ledger, OperationRecord, SuspendedJob } from "../../../src/core/ledger.ts";
-import { advanced } from "../../../src/core/ledger-change.ts";
-import { withoutRecord, withRecord } from "../../../src/core/ledger-record.ts";
-import { enterStep as enterStepOf } from "../../../src/core/ledger-transitions.ts";
+import type { Ledger, OperationRecord, SuspendedJob } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import { withLegacyOperation, withoutLegacyOperation } from "../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { withNextEpoch } from "../../../src/jetcluster/core/ledger/transition-helpers.ts";
+import { enterStep as enterStepOf } from "../../../src/jetcluster/core/ledger/transitions.ts";
 
 /** What f63df2d writes in the middle of a growth, a shrink and a roll, as it is read today. */
 
 /** With these fields of its record. */
 export function recorded(ledger: Ledger, record: Partial<OperationRecord>): Ledger {
-  const { changing: _, operation, ...written } = withRecord(ledger);
+  const { changing: _, operation, ...written } = withLegacyOperation(ledger);
   const { from = 0, to = 0, replicas = 0, kind = "Grow", step = "Joining", startedAt = "" } = operation ?? {};
-  return withoutRecord({
+  return withoutLegacyOperation({
     ...written,
     operation: { from, to, replicas, kind, step, startedAt, ...operation, ...record },
   });
@@ -21,7 +21,7 @@ function begun(
   record: Omit<OperationRecord, "startedAt">,
   startedAt: string,
 ) {
-  return recorded({ ...advanced(ledger) }, { ...record, startedAt });
+  return recorded({ ...withNextEpoch(ledger) }, { ...record, startedAt });
 }
 
 export function beginGrow(ledger: Ledger, { from, to }: { from: number; to: number }, at: string): Ledger {
@@ -30,11 +30,11 @@ export function beginGrow(ledger: Ledger, { from, to }: { from: number; to: numb
 }
 
 export function retemplateGrow(ledger: Ledger, version: string): Ledger {
-  return recorded({ ...advanced(ledger), version }, { retemplated: true });
+  return recorded({ ...withNextEpoch(ledger), version }, { retemplated: true });
 }
 
 export function withdrawGrow(ledger: Ledger, keep: number, startedAt: string): Ledger {
-  return recorded(advanced(ledger), { to: keep, replicas: keep, step: "Withdrawing", startedAt });
+  return recorded(withNextEpoch(ledger), { to: keep, replicas: keep, step: "Withdrawing", startedAt });
 }
 
 export function beginShrink(
@@ -53,11 +53,11 @@ export function beginShrink(
 
 export function takeNextAway(ledger: Ledger, startedAt: string): Ledger {
   const replicas = (ledger.changing?.replicas ?? 0) - 1;
-  return recorded(advanced(ledger), { replicas, step: "Leaving", startedAt });
+  return recorded(withNextEpoch(ledger), { replicas, step: "Leaving", startedAt });
 }
 
 export function letJobsGo(ledger: Ledger, startedAt: string): Ledger {
-  return recorded(advanced(ledger), { to: ledger.changing?.replicas ?? 0, step: "ResumingJobs", startedAt });
+  return recorded(withNextEpoch(ledger), { to: ledger.changing?.replicas ?? 0, step: "ResumingJobs", startedAt });
 }
 
 export function beginRoll(
@@ -82,5 +82,5 @@ export function beginRoll(
 }
 
 export function enterStep(ledger: Ledger, step: OperationRecord["step"], startedAt: string): Ledger {
-  return ledger.changing ? recorded(advanced(ledger), { step, startedAt }) : enterStepOf(ledger, step, startedAt);
+  return ledger.changing ? recorded(withNextEpoch(ledger), { step, startedAt }) : enterStepOf(ledger, step, startedAt);
 }

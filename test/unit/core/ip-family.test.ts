@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { IpFamily } from "../../../src/api/network.ts";
-import { headlessService } from "../../../src/core/desired/services.ts";
-import { hasLaterFields, restartHash, specHash } from "../../../src/core/desired/spec-hash.ts";
-import { runningFamily } from "../../../src/core/evidence/ip-families.ts";
-import { ipOf } from "../../../src/core/evidence/views.ts";
-import { plan } from "../../../src/core/plan/plan.ts";
+import type { IpFamily } from "../../../src/api/jetcluster/spec/network.ts";
+import { headlessService } from "../../../src/jetcluster/core/desired/services.ts";
+import { restartHash, specHash, usesFieldsAfterFirstReleases } from "../../../src/jetcluster/core/desired/spec-hash.ts";
+import { memberIp } from "../../../src/jetcluster/core/model/membership/views.ts";
+import { runningFamily } from "../../../src/jetcluster/core/model/pods/ip-families.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { desiredContext } from "./desired/desired-fixture.ts";
 import { observe } from "./observation-fixture.ts";
 
@@ -16,11 +16,14 @@ test.each([
   ["[fd00:0:0:0:0:0:0:5%eth0]:5701", "fd00::5"],
   ["[no:address]:5701", "no:address"],
 ])("the member at %s is in the pod at %s", (member, pod) => {
-  expect(ipOf(member)).toBe(pod);
+  expect(memberIp(member)).toBe(pod);
 });
 
 test("earlier operators are kept from a cluster that names a family", () => {
-  expect([contextOf(), contextOf("IPv6")].map(({ cluster }) => hasLaterFields(cluster.spec))).toEqual([false, true]);
+  expect([contextOf(), contextOf("IPv6")].map(({ cluster }) => usesFieldsAfterFirstReleases(cluster.spec))).toEqual([
+    false,
+    true,
+  ]);
 });
 
 test("naming IPv4 replaces members one by one, and IPv6 all together", () => {

@@ -1,11 +1,16 @@
 import { expect, test } from "vitest";
-import { type Changing, type Ledger, readLedger, writeLedger } from "../../../src/core/ledger.ts";
+import {
+  type Ledger,
+  type MembershipChange,
+  readLedger,
+  writeLedger,
+} from "../../../src/jetcluster/core/ledger/ledger.ts";
 import * as firstRelease from "../../fixtures/planners/f63df2d.mjs";
 import { formed } from "./observation-fixture.ts";
 
 const times = { since: "2026-01-01T11:00:00.000Z", at: "2026-01-01T11:30:00.000Z" };
 const suspended = [{ id: "p", refresh: true }];
-const changing = (facts: Omit<Changing, "since" | "at">, more: Partial<Ledger> = {}) =>
+const changing = (facts: Omit<MembershipChange, "since" | "at">, more: Partial<Ledger> = {}) =>
   formed(5, { ...more, changing: { ...times, ...facts } });
 
 test.each<[string, Ledger, string]>([

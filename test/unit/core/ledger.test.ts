@@ -1,27 +1,32 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Ledger, readLedger, writeLedger } from "../../../src/core/ledger.ts";
-import { beginStart, finishStop, halt, loseRestored } from "../../../src/core/ledger-stop-transitions.ts";
+import { parseClaimRecord, toClaimRecord } from "../../../src/jetcluster/core/ledger/claim-record.ts";
+import { type Ledger, readLedger, writeLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  changeMembers,
+  abandonRestoreAsLost,
+  beginStart,
+  enterHalting,
+  finishStop,
+} from "../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import {
   finishOperation,
   openLedger,
-  recordLoss,
-  reform,
+  recordMembershipChange,
+  recordTotalLoss,
   reopenLedger,
-} from "../../../src/core/ledger-transitions.ts";
-import { readStamp, stampOf } from "../../../src/core/stamp.ts";
+  resizeBootstrap,
+} from "../../../src/jetcluster/core/ledger/transitions.ts";
 import { formed } from "./observation-fixture.ts";
 
 const at = "2026-01-01T12:00:00.000Z";
 const first = openLedger({ uid: "u", version: "5.7.0", size: 3, at });
-const grown = changeMembers(formed(3), { replicas: 5 }, at);
-const withdrawn = (keep: number) => changeMembers(grown, { replicas: keep, to: keep }, at);
+const grown = recordMembershipChange(formed(3), { replicas: 5 }, at);
+const withdrawn = (keep: number) => recordMembershipChange(grown, { replicas: keep, to: keep }, at);
 
 describe("reading a ledger", () => {
   test("what was written is read back the same", () => {
     const many = Array.from({ length: 1_000 }, (_, index) => ({ id: `job-${index}`, refresh: false }));
-    const large = changeMembers(formed(300), { to: 299, suspended: many }, at);
+    const large = recordMembershipChange(formed(300), { to: 299, suspended: many }, at);
     const job = { id: "j", name: "jobs", by: "Minority" as const, size: 5, snapshots: ["3@17"], asked: ["uuid-0"] };
     const jobs = {
       waiting: [job, { id: "k", by: "MemberLoss" as const, size: 3, snapshots: [] }],
@@ -59,12 +64,12 @@ describe("transitions", () => {
     ["a stop that keeps their state", true, jobs],
     ["a stop that gives it up", false, undefined],
   ])("what is known of jobs after %s", (_, lossless, kept) => {
-    const halted = halt(formed(3, { jobs }), { size: 3, lossless, because: "Suspend" }, at);
+    const halted = enterHalting(formed(3, { jobs }), { size: 3, lossless, because: "Suspend" }, at);
     expect(finishStop(halted, at).jobs).toEqual(kept);
   });
 
   test("a total loss leaves nothing to be known of jobs but their names", () => {
-    const lost = recordLoss(formed(3, { jobs }), { members: ["n"], clusterId: "new", jobs: ["j"] }, at);
+    const lost = recordTotalLoss(formed(3, { jobs }), { members: ["n"], clusterId: "new", jobs: ["j"] }, at);
     expect(lost).toMatchObject({ stateLost: { jobs: ["j"] } });
     expect(lost.jobs).toBeUndefined();
   });
@@ -72,7 +77,7 @@ describe("transitions", () => {
   test("nor does one at the end of a restore, where a part was noted to be lost before all of it was", () => {
     const part = { at, says: "2 of 3 members were missing at once", certain: false };
     const restoring = beginStart(formed(3, { jobs, partLost: part }), 3, at);
-    const lost = loseRestored(restoring, { members: ["n"], clusterId: "new", jobs: ["j"] }, at);
+    const lost = abandonRestoreAsLost(restoring, { members: ["n"], clusterId: "new", jobs: ["j"] }, at);
     expect(lost).toMatchObject({ stateLost: { jobs: ["j"] } });
     expect(lost).not.toHaveProperty("jobs");
     expect(lost).not.toHaveProperty("partLost");
@@ -82,24 +87,24 @@ describe("transitions", () => {
     const chain = [formed(3), grown, withdrawn(4)];
     expect(chain.map((ledger) => ledger.epoch)).toEqual([4, 5, 6]);
     expect(finishOperation(chain[2] as Ledger, 4, at).epoch).toBe(7);
-    expect(reform(first, 5, at).epoch).toBe(2);
+    expect(resizeBootstrap(first, 5, at).epoch).toBe(2);
   });
 
   test.each([
     ["a growth raises Q in its own write", grown, 5],
-    ["a growth below Q leaves it", changeMembers(formed(3, { quorumBase: 7 }), { replicas: 5 }, at), 7],
+    ["a growth below Q leaves it", recordMembershipChange(formed(3, { quorumBase: 7 }), { replicas: 5 }, at), 7],
     ["a finished growth keeps Q", finishOperation(grown, 5, at), 5],
     ["taking back a pod keeps Q", withdrawn(4), 5],
-    ["so does a member that leaves", changeMembers(formed(5), { replicas: 4, to: 3 }, at), 5],
+    ["so does a member that leaves", recordMembershipChange(formed(5), { replicas: 4, to: 3 }, at), 5],
     [
       "forming fewer keeps Q while the others may live",
-      reform(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at),
+      resizeBootstrap(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at),
       5,
     ],
-    ["forming more raises Q", reform(first, 5, at), 5],
+    ["forming more raises Q", resizeBootstrap(first, 5, at), 5],
     [
       "the first forming that ends sets Q to the members seen",
-      finishOperation(reform(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at), 3, at),
+      finishOperation(resizeBootstrap(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at), 3, at),
       3,
     ],
     ["a withdrawal that ends sets Q to the members kept", finishOperation(withdrawn(4), 4, at), 4],
@@ -133,8 +138,8 @@ describe("transitions", () => {
 
 describe("stamps on claims", () => {
   test("carry what brings the cluster back", () => {
-    const stamp = stampOf(formed(5, { epoch: 9 }), "orders");
-    expect(readStamp(JSON.stringify(stamp))).toEqual({
+    const stamp = toClaimRecord(formed(5, { epoch: 9 }), "orders");
+    expect(parseClaimRecord(JSON.stringify(stamp))).toEqual({
       uid: "cluster-uid",
       epoch: 9,
       clusterName: "orders",
@@ -146,14 +151,14 @@ describe("stamps on claims", () => {
 
   test("say what a stopped cluster comes back from as soon as its members are let go", () => {
     const archive = { generation: 2, nonce: "n", digest: "d", at, version: "5.7.0", entries: 1, bytes: 1, jobs: [] };
-    const halting = halt(formed(3), { size: 3, lossless: true, because: "Suspend", archive }, at);
-    expect(stampOf(halting, "orders")).toMatchObject({ archive, stopped: true });
-    expect(stampOf(finishStop(halting, at), "orders")).toMatchObject({ archive, stopped: true });
-    const losing = halt(formed(3, { archive }), { size: 3, lossless: false, because: "Suspend" }, at);
-    expect(stampOf(losing, "orders").stopped).toBeUndefined();
+    const halting = enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend", archive }, at);
+    expect(toClaimRecord(halting, "orders")).toMatchObject({ archive, stopped: true });
+    expect(toClaimRecord(finishStop(halting, at), "orders")).toMatchObject({ archive, stopped: true });
+    const losing = enterHalting(formed(3, { archive }), { size: 3, lossless: false, because: "Suspend" }, at);
+    expect(toClaimRecord(losing, "orders").stopped).toBeUndefined();
   });
 
   test.each([undefined, "", "{", "[]", '{"uid":1}'])("%j is no stamp", (text) => {
-    expect(readStamp(text)).toBeUndefined();
+    expect(parseClaimRecord(text)).toBeUndefined();
   });
 });

@@ -3,24 +3,24 @@ import {
   type JetClusterStatus,
   jetClusterSpec,
   type ObjectMeta,
-} from "../../../src/api/jet-cluster.ts";
-import { apiVersion, kind } from "../../../src/api/names.ts";
-import type { ArchiveFacts } from "../../../src/core/evidence/archive.ts";
-import { engineOf } from "../../../src/core/evidence/capabilities.ts";
+} from "../../../src/api/jetcluster/jet-cluster.ts";
+import { apiVersion, kind } from "../../../src/api/jetcluster/names.ts";
+import { type Ledger, type LedgerReading, writeLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import type { ArchiveFacts } from "../../../src/jetcluster/core/model/archive/archive.ts";
 import type {
   BudgetFacts,
   ClaimFacts,
-  EarlierPod,
   JobFacts,
   JobsFacts,
   KnownMember,
   MemberFacts,
   Observation,
   PodFacts,
-  SharedChange,
+  PreviousPod,
+  SharedSettingChange,
   StatefulSetFacts,
-} from "../../../src/core/evidence/observation.ts";
-import { type Ledger, type LedgerReading, writeLedger } from "../../../src/core/ledger.ts";
+} from "../../../src/jetcluster/core/model/observation.ts";
+import { engineCapabilities } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 
 export const now = Date.parse("2026-01-01T12:00:00.000Z");
 export const clusterUid = "cluster-uid";
@@ -43,7 +43,7 @@ export interface Case {
   readonly pods?: readonly number[];
   readonly pod?: Readonly<Record<number, Partial<PodFacts>>>;
   /** Of an earlier StatefulSet, by ordinal: on their way out unless said otherwise. */
-  readonly earlierPods?: Readonly<Record<number, Partial<EarlierPod>>>;
+  readonly earlierPods?: Readonly<Record<number, Partial<PreviousPod>>>;
   /** Ordinals whose members see each other; one island of all pods unless said otherwise. The first is the master. */
   readonly islands?: readonly (readonly number[])[];
   /** Members that say something of their own: an answer, or why there is none. */
@@ -55,7 +55,7 @@ export interface Case {
   readonly bindLater?: Observation["bindLater"];
   readonly specHash?: string;
   readonly restartHash?: string;
-  readonly sharedChanges?: readonly SharedChange[];
+  readonly sharedChanges?: readonly SharedSettingChange[];
   readonly savedWith?: Observation["savedWith"];
   readonly templateHash?: string;
   readonly config?: NonNullable<Observation["config"]>;
@@ -93,7 +93,7 @@ export function observe(about: Case = {}): Observation {
       }),
       ...(about.status && { status: about.status }),
     },
-    engine: engineOf(about.version ?? "5.7.0", "OpenSource"),
+    engine: engineCapabilities(about.version ?? "5.7.0", "OpenSource"),
     statefulSet: about.size === undefined ? undefined : statefulSetOf(about.size, about),
     pods,
     earlierPods: Object.entries(about.earlierPods ?? {}).map(([ordinal, said]) => ({

@@ -1,10 +1,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../src/api/names.ts";
-import { forecast } from "../../../src/core/forecast/forecast.ts";
-import { type Ledger, readLedger, suspendedJobs, type WrittenLedger, writeLedger } from "../../../src/core/ledger.ts";
-import { withoutRecord } from "../../../src/core/ledger-record.ts";
+import { finalizer } from "../../../src/api/jetcluster/names.ts";
+import { forecast } from "../../../src/jetcluster/core/forecast/forecast.ts";
+import {
+  type Ledger,
+  readLedger,
+  suspendedJobs,
+  type WrittenLedger,
+  writeLedger,
+} from "../../../src/jetcluster/core/ledger/ledger.ts";
+import { withoutLegacyOperation } from "../../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { archiveMode, claim } from "./archive-cases.ts";
 import { observe, uuidOf } from "./observation-fixture.ts";
 
@@ -28,7 +34,9 @@ const stored = (commit: string): readonly Stored[] =>
 function withNames(ledger: WrittenLedger): Ledger {
   const { members = [], clusterId } = ledger;
   const named = members.reduce((text, id, at) => text.replaceAll(`"${id}"`, `"${uuidOf(at)}"`), JSON.stringify(ledger));
-  return withoutRecord(JSON.parse(clusterId === undefined ? named : named.replaceAll(clusterId, "cluster-id")));
+  return withoutLegacyOperation(
+    JSON.parse(clusterId === undefined ? named : named.replaceAll(clusterId, "cluster-id")),
+  );
 }
 
 /** All that it names are there, and its jobs suspended, but for those that an archive is still to bring back. */

@@ -3,12 +3,12 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
-import { annotation, childNames } from "../../../src/api/names.ts";
-import { parseCall } from "../../../src/cli/arguments.ts";
-import { commands } from "../../../src/cli/commands.ts";
+import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, childNames } from "../../../src/api/jetcluster/names.ts";
+import { parseArguments } from "../../../src/cli/arguments.ts";
+import { commands } from "../../../src/cli/command-list.ts";
 import { exitCodes } from "../../../src/cli/help.ts";
-import { meaningOf } from "../../../src/cli/offers.ts";
+import { actionDescriptions } from "../../../src/cli/views/acceptances.ts";
 import { codeBlocks, inlineCode, read, tableRows, top, userPages } from "./pages.ts";
 
 /**
@@ -92,9 +92,9 @@ describe("kubectl jet", () => {
 
   test.each(calls)("accepts the arguments of `%s`", (call) => {
     const [withoutRedirection = ""] = call.split(/ [|<>]/);
-    const { command, words } = parseCall(withoutRedirection.split(/\s+/).slice(2), commands);
+    const { command, words } = parseArguments(withoutRedirection.split(/\s+/).slice(2), commands);
     const action = command?.name === "accept" ? words[1] : undefined;
-    expect([undefined, "ACTION", ...Object.keys(meaningOf)]).toContain(action);
+    expect([undefined, "ACTION", ...Object.keys(actionDescriptions)]).toContain(action);
   });
 
   test("has a row for each command and exit code", () => {
@@ -109,7 +109,7 @@ describe("kubectl jet", () => {
 
 test("docs/annotations.md describes every value of the accept annotation", () => {
   const actions = tableRows("docs/annotations.md", "accept").map(([action = ""]) => action.replaceAll("`", ""));
-  expect(actions.sort()).toEqual(Object.keys(meaningOf).sort());
+  expect(actions.sort()).toEqual(Object.keys(actionDescriptions).sort());
 });
 
 test("every spec and status field that the manual names exists", () => {

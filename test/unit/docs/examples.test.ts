@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { jetClusterSpec } from "../../../src/api/jet-cluster.ts";
-import { fewestBackups } from "../../../src/api/map-backups.ts";
-import { kind } from "../../../src/api/names.ts";
+import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { minMapBackupCount } from "../../../src/api/jetcluster/maps/partition-backups.ts";
+import { kind } from "../../../src/api/jetcluster/names.ts";
 import { exampleManifests, read } from "./pages.ts";
 
 const clusters = exampleManifests().flatMap((file) =>
@@ -14,7 +14,7 @@ const clusters = exampleManifests().flatMap((file) =>
 
 describe("the examples", () => {
   test.each(clusters)("$file gives maps as many partition backups as job state", ({ spec }) => {
-    expect(fewestBackups(spec)).toBeGreaterThanOrEqual(spec.backupCount);
+    expect(minMapBackupCount(spec)).toBeGreaterThanOrEqual(spec.backupCount);
   });
 
   test.each(["orders", "production", "autoscaler", "protected-jobs"])(

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { eventReasons } from "../../../src/core/event-reason.ts";
-import { endings } from "../../../src/core/plan/endings.ts";
+import { blockReasons } from "../../../src/jetcluster/core/plan/step/block-reasons.ts";
+import { eventReasons } from "../../../src/jetcluster/core/status/effect-events.ts";
 import { read, tableRows, top } from "./pages.ts";
 
-const core = join(top, "src/core");
+const core = join(top, "src/jetcluster/core");
 const page = "docs/troubleshooting.md";
 
 function textsBelow(directory: string): string[] {
@@ -25,15 +25,15 @@ function archiveErrors(): string[] {
 /** Every reason that the planner or a condition can report, read from the source. */
 function statusReasons(): string[] {
   const literals = captures(textsBelow(core), /(?:\bcheck:|\breason:|Reason =) "([A-Za-z]+)"/g);
-  const ready = readFileSync(join(core, "status/ready.ts"), "utf8");
+  const ready = readFileSync(join(core, "status/conditions/ready.ts"), "utf8");
   const operations = captures([ready], /^ {2}[A-Z][a-z]+: "([A-Z][a-z]+)",$/gm);
   return [...new Set([...literals, ...operations])].sort();
 }
 
 /** The reasons of events that report an action rather than a changed condition. */
 function eventOnlyReasons(): string[] {
-  const steps = readFileSync(join(core, "plan/step.ts"), "utf8");
-  const emitted = captures(textsBelow(join(top, "src/controller")), /\breason: "([A-Z][A-Za-z]+)"/g);
+  const steps = readFileSync(join(core, "plan/step/step.ts"), "utf8");
+  const emitted = captures(textsBelow(join(top, "src/jetcluster/controller")), /\breason: "([A-Z][A-Za-z]+)"/g);
   const warnings = captures(captures([steps], /^export type Warning = (.*);$/gm), /"([A-Za-z]+)"/g);
   return [...eventReasons, ...emitted, ...warnings].sort();
 }
@@ -68,14 +68,14 @@ describe("docs/troubleshooting.md", () => {
   });
 
   test("separates the checks that clear on their own from those that need the user", () => {
-    const misplaced = Object.entries(endings).filter(
+    const misplaced = Object.entries(blockReasons).filter(
       ([check, ending]) => !namesIn(ending === "ByItself" ? waiting : blocked).includes(check),
     );
     expect(misplaced).toEqual([]);
   });
 
   test("has a row for every error of the archive Job", () => {
-    const declared = captures([read("src/archive/refusal.ts")], /^ {2}\| "([A-Za-z]+)";?$/gm);
+    const declared = captures([read("src/archive/cluster/refused-error.ts")], /^ {2}\| "([A-Za-z]+)";?$/gm);
     expect(archiveErrors()).toEqual(declared.sort());
     expect(archiveErrors().filter((reason) => !namesIn(archiveJob, blocked).includes(reason))).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import type { Ledger } from "../../../src/core/ledger.ts";
-import { hunt, type Kill, killsOf, lineOf, type Victim } from "../../e2e/archive-killing.ts";
+import type { Ledger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import { formatKill, type Kill, planKills, scheduleKills, type Victim } from "../../e2e/archive-killing.ts";
 
 /** `Stop/Saving`, or at work. */
 function ledgerAt(place?: string): Ledger {
@@ -17,7 +17,7 @@ function hunting(steps: Partial<Record<string, Victim[]>>, more: { millis?: numb
   const away = new Set<Victim>();
   const strike = vi.fn(async (victim: Victim) => (away.has(victim) ? undefined : `the ${victim}`));
   const { millis = 0, ...rest } = more;
-  const hunted = hunt(left, { strike, delay: () => millis, restMillis: 1, ...rest });
+  const hunted = scheduleKills(left, { strike, delay: () => millis, restMillis: 1, ...rest });
   const killed = () => hunted.told.map(({ victim, step }) => `${victim} at ${step}`);
   const see = (...places: (string | undefined)[]) => {
     for (const place of places) hunted.see(ledgerAt(place));
@@ -30,13 +30,13 @@ const soon = (check: () => void) => vi.waitFor(check, { timeout: 20_000, interva
 
 describe("kills of a sweep", () => {
   test("each victim has its steps, the first one of a step comes first", () => {
-    const { save, restore } = killsOf(["worker", "operator"]);
+    const { save, restore } = planKills(["worker", "operator"]);
     expect(save.map(({ victim, step }) => `${victim} ${step}`)).toEqual([
       ...["worker Preparing", "worker SuspendingJobs", "worker Quiescing", "worker Saving"],
       ...["operator Preparing", "operator SuspendingJobs", "operator Quiescing", "operator Saving", "operator Halting"],
     ]);
     expect(restore).toHaveLength(1 + 4);
-    expect(killsOf(["most"])).toMatchObject({ save: [{ step: "SuspendingJobs" }], restore: [{ step: "Releasing" }] });
+    expect(planKills(["most"])).toMatchObject({ save: [{ step: "SuspendingJobs" }], restore: [{ step: "Releasing" }] });
   });
 
   test("come in the very instant in which a step is seen, each once, and say where it went from there", async () => {
@@ -47,7 +47,7 @@ describe("kills of a sweep", () => {
     see("Stop/Reactivating", "Stop/Reactivating", undefined, "Stop/Quiescing");
     expect(strike).toHaveBeenCalledOnce();
     expect(left).toEqual([]);
-    expect(lineOf(hunted.told[0]!)).toMatch(
+    expect(formatKill(hunted.told[0]!)).toMatch(
       /^ {2}\S+ s: member \(the member\) at Quiescing; then Stop\/Reactivating at \S+ s, at work at \S+ s, Stop\/Quiescing at \S+ s$/,
     );
   });

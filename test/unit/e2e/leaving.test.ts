@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { HealthSample } from "../../e2e/health-sampler.ts";
-import { type Departure, goneTogether, wrongDepartures } from "../../e2e/leaving.ts";
+import { type Departure, findSimultaneousDepartures, findUnsafeDepartures } from "../../e2e/leaving.ts";
 
 /** Members `0…size-1`, each heard as safe at these times. */
 function heard(size: number, times: readonly number[], change: Partial<HealthSample> = {}): HealthSample[] {
@@ -36,22 +36,22 @@ describe("departures that are wrong", () => {
   ];
 
   test.each(cases)("%s", (_, all, samples, wrong) => {
-    const lines = wrongDepartures(all, samples, [3, 2]);
+    const lines = findUnsafeDepartures(all, samples, [3, 2]);
     if (wrong) expect(lines).toEqual([expect.stringMatching(wrong)]);
     else expect(lines).toEqual([]);
   });
 
   test("a member that has left is not one that says unsafe", () => {
     const late = [{ ...heard(3, [7_000]).at(-1)!, safe: false }];
-    expect(wrongDepartures([leaves(2, 1_000, 7_500), twice[1]!], [...calm, ...late], [3, 2])).toEqual([]);
+    expect(findUnsafeDepartures([leaves(2, 1_000, 7_500), twice[1]!], [...calm, ...late], [3, 2])).toEqual([]);
   });
 });
 
 test("members that went together are told by each other member's own count, but not by one that leaves itself", () => {
-  expect(goneTogether(calm, twice)).toEqual([]);
+  expect(findSimultaneousDepartures(calm, twice)).toEqual([]);
   const [before, after] = [heard(5, [1]), heard(3, [2], { size: 3 })];
-  expect(goneTogether([...before, ...after], [])).toHaveLength(3);
-  expect(goneTogether([...before, ...after], [leaves(2, 10, 20)])).toEqual([
+  expect(findSimultaneousDepartures([...before, ...after], [])).toHaveLength(3);
+  expect(findSimultaneousDepartures([...before, ...after], [leaves(2, 10, 20)])).toEqual([
     expect.stringMatching(/^orders-0 saw 5 members at .* and 3 at /),
     expect.stringMatching(/^orders-1 /),
   ]);

@@ -1,8 +1,8 @@
 import { createRequire } from "node:module";
 import { Fields, type GenericRecord, GenericRecords } from "hazelcast-client";
 import { expect, test } from "vitest";
-import { type CompactLayout, layoutOf, newSchemaIds } from "../../../src/engine/compact.ts";
-import type { CompactSchema } from "../../../src/engine/protocol/schema-messages.ts";
+import { type CompactLayout, compactLayout, newSchemaIds } from "../../../src/engine/maps/compact.ts";
+import type { CompactSchema } from "../../../src/engine/protocol/messages/schemas.ts";
 
 const require = createRequire(import.meta.url);
 const { PositionalObjectDataOutput } = require("hazelcast-client/lib/serialization/ObjectData.js");
@@ -66,7 +66,7 @@ function found(bytes: Buffer, records: readonly GenericRecord[]): bigint[] {
   for (let ids = newSchemaIds(bytes, known); ids.size > 0; ids = newSchemaIds(bytes, known)) {
     for (const id of ids) {
       const record = records.find((each) => idOf(each) === id);
-      known.set(id, record && layoutOf(ours(record)));
+      known.set(id, record && compactLayout(ours(record)));
     }
   }
   return [...known].flatMap(([id, layout]) => (layout ? [id] : []));

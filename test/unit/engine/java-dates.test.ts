@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withPlatformDates } from "../../../src/engine/java-dates.ts";
+import { withPlatformDates } from "../../../src/engine/maps/java-dates.ts";
 
 /** By the serialization services of 4.5.4 and 5.7.0. */
 const java = (content: string) =>

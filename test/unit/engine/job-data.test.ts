@@ -10,9 +10,9 @@ import {
   readSuspensionCause,
   recordToRestore,
   suspendedRecord,
-} from "../../../src/engine/job-data.ts";
-import { jobIdOf, parseJobId } from "../../../src/engine/job-id.ts";
-import { readJobMetrics } from "../../../src/engine/job-metrics.ts";
+} from "../../../src/engine/jobs/job-data.ts";
+import { formatJobId, parseJobId } from "../../../src/engine/jobs/job-id.ts";
+import { readJobMetrics } from "../../../src/engine/metrics/job-metrics.ts";
 import { MalformedError } from "../../../src/engine/protocol/errors.ts";
 
 interface RecordedJob {
@@ -194,8 +194,8 @@ test("a change of the protection flag leaves all else untouched", () => {
 test("job ids go from numbers to the engine's text and back", () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (id) => {
-      expect(parseJobId(jobIdOf(id))).toBe(id);
+      expect(parseJobId(formatJobId(id))).toBe(id);
     }),
   );
-  expect(jobIdOf(0x0a1b_2c3d_0000_0001n)).toBe("0a1b-2c3d-0000-0001");
+  expect(formatJobId(0x0a1b_2c3d_0000_0001n)).toBe("0a1b-2c3d-0000-0001");
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createJobsAtRest } from "../../../src/engine/jobs.ts";
+import { createPooledJobsClient } from "../../../src/engine/jobs/client.ts";
 import { clusterId, fakeMember, membersReply, memberUuid, type Reply } from "./fake-member.ts";
 
 const { signal } = new AbortController();
@@ -15,7 +15,7 @@ test("one connection serves all lists until it is hung up, and an event of an ea
     [listen]: (question) => ({ events: [1, 2].flatMap(() => eventsOf(membersReply(members)(question))) }),
     [list]: noJobs,
   });
-  const [jobs, asked] = [createJobsAtRest({ addresses }), { address: member.address, clusterName: "orders" }];
+  const [jobs, asked] = [createPooledJobsClient({ addresses }), { address: member.address, clusterName: "orders" }];
   expect(await jobs.list(asked, signal)).toMatchObject({ value: { members } });
   members = [memberUuid, clusterId];
   expect(await jobs.list(asked, signal)).toMatchObject({ value: { members } });
@@ -27,7 +27,7 @@ test("one connection serves all lists until it is hung up, and an event of an ea
 test("silence is no answer; after it, and for another cluster's name, there is a new connection", async () => {
   let reply: Reply = { raw: () => {} };
   await using member = await fakeMember({ [listen]: membersReply([memberUuid]), [list]: () => reply });
-  const jobs = createJobsAtRest({ addresses });
+  const jobs = createPooledJobsClient({ addresses });
   const ask = (clusterName: string) => jobs.list({ address: member.address, clusterName }, signal);
   expect(await ask("orders")).toMatchObject({ why: "NoAnswer" });
   reply = noJobs;
@@ -37,6 +37,6 @@ test("silence is no answer; after it, and for another cluster's name, there is a
 
 test("an address that is refused is not dialled", async () => {
   await using member = await fakeMember({});
-  const answer = await createJobsAtRest().list({ address: member.address, clusterName: "orders" }, signal);
+  const answer = await createPooledJobsClient().list({ address: member.address, clusterName: "orders" }, signal);
   expect([answer, member.asked]).toMatchObject([{ why: "Refused" }, []]);
 });

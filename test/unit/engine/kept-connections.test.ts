@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createKeptConnections } from "../../../src/engine/kept-connections.ts";
-import { connectionsToKeep } from "../../../src/engine/open-files.ts";
-import { createKeptRest, defaultLimits } from "../../../src/engine/rest.ts";
+import { connectionPoolSizes } from "../../../src/engine/connection-limits.ts";
+import { createPooledRestClient, defaultLimits } from "../../../src/engine/rest/client.ts";
+import { createHttpPool } from "../../../src/engine/rest/http-pool.ts";
 
 afterEach(() => {
   vi.useRealTimers();
@@ -25,7 +25,7 @@ const bodyOf = (clusterSize: number) =>
 class Member implements AsyncDisposable {
   readonly #open = new Set<Socket>();
   readonly #server: Server;
-  readonly rest = createKeptRest({ addresses: podOrLoopbackAddresses() });
+  readonly rest = createPooledRestClient({ addresses: podOrLoopbackAddresses() });
   size = 3;
   isSilent = false;
   header = () => "";
@@ -126,7 +126,7 @@ const path = "/hazelcast/health";
 /** Connections of which the only one is kept to this member. */
 async function keptTo(member: Member) {
   const address = { host: "127.0.0.1", port: await member.start() };
-  const kept = createKeptConnections(podOrLoopbackAddresses(), defaultLimits, 1);
+  const kept = createHttpPool(podOrLoopbackAddresses(), defaultLimits, 1);
   const heard = async (at = address) => (await kept.get(at, path))?.body.toString();
   expect(await heard()).toBe(bodyOf(member.size));
   return { address, kept, heard };
@@ -185,7 +185,7 @@ test("others do not take the place of a member that is asked, only of one that i
 
 test("an address that is refused is not dialled", async () => {
   await using member = new Member();
-  const answer = await createKeptRest().health({ host: "127.0.0.1", port: await member.start() }, signal);
+  const answer = await createPooledRestClient().health({ host: "127.0.0.1", port: await member.start() }, signal);
   expect([answer, member.connections]).toMatchObject([{ why: "Refused" }, 0]);
 });
 
@@ -194,7 +194,7 @@ test.each([
   ["Max open files            1048576              1048576              files", 20_000],
   ["", 818],
 ])("kept connections leave file descriptors for the rest: %s", (limits, all) => {
-  const { health, jobs } = connectionsToKeep(limits);
+  const { health, jobs } = connectionPoolSizes(limits);
   expect(health + jobs).toBe(all);
 });
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createMapFigures } from "../../../src/engine/map-figures.ts";
+import { createMapStatsSource } from "../../../src/engine/metrics/map-stats.ts";
 import { longField, uuidField } from "../../../src/engine/protocol/fields.ts";
 import { type FakeMember, fakeMember, memberUuid, type Reply, summary } from "./fake-member.ts";
 import { type Measured, metricsBlob } from "./metrics-blob.ts";
 
 const readMetrics = 0x200100;
-const source = createMapFigures({ addresses: podOrLoopbackAddresses() });
+const source = createMapStatsSource({ addresses: podOrLoopbackAddresses() });
 const { signal } = new AbortController();
 
 const ofMap = (subject: string, entries: number, bytes: number): Measured[] => [

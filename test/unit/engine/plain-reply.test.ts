@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { readPlainReply } from "../../../src/engine/plain-reply.ts";
-import { defaultLimits } from "../../../src/engine/rest.ts";
+import { defaultLimits } from "../../../src/engine/rest/client.ts";
+import { parseSimpleReply } from "../../../src/engine/rest/simple-reply.ts";
 
-const read = (heard: string) => readPlainReply(heard, defaultLimits);
+const read = (heard: string) => parseSimpleReply(heard, defaultLimits);
 const reply = (headers: string, status = 200) => `HTTP/1.1 ${status} OK\r\n${headers}\r\n\r\n{}`;
 
 test("a reply is read once its last byte is there", () => {

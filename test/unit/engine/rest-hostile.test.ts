@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createEngineRest } from "../../../src/engine/rest.ts";
+import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import { httpReply, type RawServer, serveRaw } from "./wire.ts";
 
 const rest = createEngineRest({ addresses: podOrLoopbackAddresses() });

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { Worker } from "node:worker_threads";
 import { describe, expect, test } from "vitest";
 import { podAddressPolicy, podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createEngineRest } from "../../../src/engine/rest.ts";
+import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import { serveRaw } from "./wire.ts";
 
 const addresses = podOrLoopbackAddresses();

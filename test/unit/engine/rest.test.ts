@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createEngineRest, defaultLimits } from "../../../src/engine/rest.ts";
+import { createEngineRest, defaultLimits } from "../../../src/engine/rest/client.ts";
 import { serveRecorded } from "./wire.ts";
 
 const rest = createEngineRest({ addresses: podOrLoopbackAddresses() });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { MemberMeasurements } from "../../../src/engine/job-metrics.ts";
-import { SnapshotWatch } from "../../../src/engine/snapshot-check.ts";
+import { SnapshotWatch } from "../../../src/engine/jobs/snapshot-check.ts";
+import type { MemberMeasurements } from "../../../src/engine/metrics/job-metrics.ts";
 
 /** Snapshot n runs from n·10,000 to n·10,000 + 2,000 ms. */
 const snapshot = (snapshotId: number, keys: number) => ({

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { structureConfigsIn } from "../../../src/engine/maps/structure-configs.ts";
+import { parseStructureConfigs } from "../../../src/engine/maps/structure-configs.ts";
 import { addedAtRunTime, isRestorable } from "../../../src/hazelcast/structure-config.ts";
 
 const map = (name: string, body: string) => `<map name="${name}">\n  ${body}\n</map>`;
@@ -10,7 +10,7 @@ const escaped = (text: string) => text.replace(/[&<>"']/g, (character) => `&#${c
 test("reads settings and indexes, and omits what is disabled", () => {
   const body = `${backups(2)}<eviction size="5"/><map-store enabled="false"><offload>true</offload></map-store>
     <indexes><index name="i" type="HASH"><attributes><attribute>a</attribute><attribute>b</attribute></attributes></index></indexes>`;
-  expect(structureConfigsIn(`<hazelcast>${map("orders", body)}</hazelcast>`)).toEqual([
+  expect(parseStructureConfigs(`<hazelcast>${map("orders", body)}</hazelcast>`)).toEqual([
     {
       ...{ section: "map", name: "orders", settings: { "backup-count": "2", "eviction@size": "5" } },
       indexes: [{ name: "i", type: "HASH", attributes: ["a", "b"] }],
@@ -20,7 +20,7 @@ test("reads settings and indexes, and omits what is disabled", () => {
 
 test("tells configurations that clients added from declared ones and from Hazelcast's own copies", () => {
   const maps = { default: 1, "a*": 2, declared: 3, copy: 1, "a-copy": 2, own: 2, "ab*": 1, "__jet.results": 6 };
-  const configs = structureConfigsIn(
+  const configs = parseStructureConfigs(
     Object.entries(maps)
       .map(([name, count]) => map(name, backups(count)))
       .join(""),
@@ -30,16 +30,16 @@ test("tells configurations that clients added from declared ones and from Hazelc
 
 test("a configuration with a listener cannot be restored", () => {
   const listener = "<entry-listeners><entry-listener>shop.Audit</entry-listener></entry-listeners>";
-  expect(structureConfigsIn(map("a", backups(1)) + map("b", listener)).map(isRestorable)).toEqual([true, false]);
+  expect(parseStructureConfigs(map("a", backups(1)) + map("b", listener)).map(isRestorable)).toEqual([true, false]);
 });
 
 test("names stay text, and a document that is cut anywhere gives only whole configurations", () => {
   fc.assert(
     fc.property(fc.array(fc.string(), { maxLength: 5 }), fc.nat(400), (names, length) => {
       const xml = names.map((name) => map(escaped(name), backups(1))).join("");
-      expect(structureConfigsIn(xml).map(({ name }) => name)).toEqual(names);
-      const partial = structureConfigsIn(xml.slice(0, length));
-      expect(partial).toEqual(structureConfigsIn(xml).slice(0, partial.length));
+      expect(parseStructureConfigs(xml).map(({ name }) => name)).toEqual(names);
+      const partial = parseStructureConfigs(xml.slice(0, length));
+      expect(partial).toEqual(parseStructureConfigs(xml).slice(0, partial.length));
     }),
     { seed: 1 },
   );

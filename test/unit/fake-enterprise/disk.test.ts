@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { assembled, Disk } from "../../fake-enterprise/disk.ts";
+import { assembleJobState, Disk } from "../../fake-enterprise/disk.ts";
 import { type Facts, type Job, newFacts } from "../../fake-enterprise/facts.ts";
 
 const uuids = ["a", "b", "c"].map((letter) => `${letter.repeat(8)}-0000-4000-8000-000000000000`);
@@ -36,21 +36,21 @@ const diskOf = (uuid: string) => new Disk(join(directory, uuid));
 test("a job's count is whole again only with the part of every member", () => {
   for (const uuid of uuids) diskOf(uuid).write(uuid, factsWith(jobWith(4, 1_000)));
   const parts = uuids.map((uuid) => diskOf(uuid).read()!.shares);
-  expect(assembled(jobWith(4, -1), parts).snapshot?.value).toBe(1_000);
-  expect(() => assembled(jobWith(4, -1), [...parts.slice(1), {}])).toThrow(/corrupted/);
+  expect(assembleJobState(jobWith(4, -1), parts).snapshot?.value).toBe(1_000);
+  expect(() => assembleJobState(jobWith(4, -1), [...parts.slice(1), {}])).toThrow(/corrupted/);
 });
 
 test("a snapshot that not all have saved yet gives way to the one before it", () => {
   for (const uuid of uuids) diskOf(uuid).write(uuid, factsWith(jobWith(4, 1_000)));
   for (const uuid of uuids.slice(1)) diskOf(uuid).write(uuid, factsWith(jobWith(5, 2_000)));
   const parts = uuids.map((uuid) => diskOf(uuid).read()!.shares);
-  expect(assembled(jobWith(5, -1), parts).snapshot).toMatchObject({ id: 4, value: 1_000 });
+  expect(assembleJobState(jobWith(5, -1), parts).snapshot).toMatchObject({ id: 4, value: 1_000 });
 });
 
 test("a first snapshot that not all have saved is none", () => {
   for (const uuid of uuids.slice(1)) diskOf(uuid).write(uuid, factsWith(jobWith(0, 10)));
   const parts = [{}, ...uuids.slice(1).map((uuid) => diskOf(uuid).read()!.shares)];
-  expect(assembled(jobWith(0, 10), parts)).not.toHaveProperty("snapshot");
+  expect(assembleJobState(jobWith(0, 10), parts)).not.toHaveProperty("snapshot");
 });
 
 test("an empty volume has nobody on it, and a wiped one nobody any more", () => {

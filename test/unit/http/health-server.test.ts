@@ -6,7 +6,7 @@ import { healthChecks } from "../../../src/http/health.ts";
 import { startHealthServer } from "../../../src/http/health-server.ts";
 import type { HttpListener } from "../../../src/http/listener.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
-import { WideRegistry } from "../../../src/observability/wide-gauge.ts";
+import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
 import { exchange, get, silent, statusOf } from "./sockets.ts";
 
 const loopback = { host: "127.0.0.1", port: 0 };
@@ -92,7 +92,7 @@ describe("liveness", () => {
 
 test("probes are answered while somebody holds every connection of the metrics server", async () => {
   const { ask } = await serve();
-  const metrics = await startMetricsServer(loopback, new WideRegistry(), () => undefined);
+  const metrics = await startMetricsServer(loopback, new StreamingRegistry(), () => undefined);
   running.push(metrics);
   const held = await Promise.all(Array.from({ length: 200 }, () => silent(metrics.port)));
   expect((await ask("/healthz")).status).toBe(200);

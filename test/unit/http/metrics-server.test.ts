@@ -2,21 +2,21 @@ import { Counter } from "prom-client";
 import { afterEach, describe, expect, test } from "vitest";
 import type { HttpListener } from "../../../src/http/listener.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
-import { WideRegistry } from "../../../src/observability/wide-gauge.ts";
+import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
 import { exchange, get, silent, statusOf } from "./sockets.ts";
 
 const loopback = { host: "127.0.0.1", port: 0 };
 const running: HttpListener[] = [];
 
-async function serve(registry = new WideRegistry()) {
+async function serve(registry = new StreamingRegistry()) {
   const faults: unknown[] = [];
   const server = await startMetricsServer(loopback, registry, (error) => faults.push(error));
   running.push(server);
   return { port: server.port, faults };
 }
 
-function counted(): WideRegistry {
-  const registry = new WideRegistry();
+function counted(): StreamingRegistry {
+  const registry = new StreamingRegistry();
   new Counter({ name: "seen_total", help: "Seen.", registers: [registry] }).inc(3);
   return registry;
 }
@@ -146,7 +146,7 @@ test("more connections than it takes are turned away, and those that end make ro
 
 test("an address that is taken is named", async () => {
   const { port } = await serve();
-  await expect(startMetricsServer({ host: "127.0.0.1", port }, new WideRegistry(), () => undefined)).rejects.toThrow(
-    `127.0.0.1:${port}: listen EADDRINUSE`,
-  );
+  await expect(
+    startMetricsServer({ host: "127.0.0.1", port }, new StreamingRegistry(), () => undefined),
+  ).rejects.toThrow(`127.0.0.1:${port}: listen EADDRINUSE`);
 });

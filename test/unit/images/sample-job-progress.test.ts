@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { progressOf } from "../../e2e/sample-job.ts";
+import { computeJobProgress } from "../../e2e/sample-job.ts";
 
 const began = 1_700_000_000_000;
 const restarted = began + 60_000;
 
 describe("what the sample job's map says", () => {
   test("nothing, before the first number", () => {
-    expect(progressOf([])).toBeUndefined();
+    expect(computeJobProgress([])).toBeUndefined();
   });
 
   test.each([
@@ -26,10 +26,10 @@ describe("what the sample job's map says", () => {
       said: { count: 4, bad: 0, keys: 2, origin: restarted },
     },
   ])("$case", ({ values, said }) => {
-    expect(progressOf(values)).toEqual(said);
+    expect(computeJobProgress(values)).toEqual(said);
   });
 
   test.each(["", "42", "1:1:fine:5", "1:1:ok", 7])("%s is not the sample job's", (value) => {
-    expect(() => progressOf([value])).toThrow("n:count:ok|BAD:origin is expected");
+    expect(() => computeJobProgress([value])).toThrow("n:count:ok|BAD:origin is expected");
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { createApplier } from "../../../src/kube/apply.ts";
-import type { KubeClient } from "../../../src/kube/client.ts";
+import { createApplier } from "../../../src/kube/client/apply.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
 import { fakeClient } from "./fake-client.ts";
 

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { createKubeClient, type KubeClientOptions } from "../../../src/kube/client.ts";
+import { createKubeClient, type KubeClientOptions } from "../../../src/kube/client/client.ts";
+import { guardWrites } from "../../../src/kube/client/write-guard.ts";
 import {
   ApiError,
   DeadlineError,
@@ -7,7 +8,6 @@ import {
   TooManyRequestsError,
   TransportError,
 } from "../../../src/kube/errors.ts";
-import { guardWrites } from "../../../src/kube/guard.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { freePort } from "../../integration/free-port.ts";
 import { type Answer, configFor, json, type StubServer, stubServer } from "./stub-server.ts";

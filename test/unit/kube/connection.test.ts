@@ -8,13 +8,13 @@ import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { type Cluster, KubeConfig } from "@kubernetes/client-node";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { createKubeClient } from "../../../src/kube/client.ts";
+import { createKubeClient } from "../../../src/kube/client/client.ts";
 import { resources } from "../../../src/kube/objects.ts";
-import { createAuthority } from "../../cluster/authority.ts";
+import { createCertificateAuthority } from "../../cluster/authority.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-connection-"));
 afterAll(() => rmSync(directory, { recursive: true }));
-const { path, issue } = await createAuthority(directory);
+const { path, issue } = await createCertificateAuthority(directory);
 await issue({ name: "server", subject: "/CN=server", alternatives: ["IP:127.0.0.1", "IP:::1", "DNS:api.test"] });
 for (const name of ["old", "new"]) await issue({ name, subject: `/CN=${name}` });
 

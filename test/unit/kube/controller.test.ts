@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { sleep } from "../../../src/kube/clock.ts";
-import { createController, type Reconcile } from "../../../src/kube/controller.ts";
 import { ApiError, apiError, NotLeaderError } from "../../../src/kube/errors.ts";
-import { createRateLimiter } from "../../../src/kube/rate-limiter.ts";
-import { backgroundPriority } from "../../../src/kube/workqueue.ts";
+import { createController, type Reconcile } from "../../../src/kube/queue/controller.ts";
+import { createRateLimiter } from "../../../src/kube/queue/rate-limiter.ts";
+import { backgroundPriority } from "../../../src/kube/queue/workqueue.ts";
 import { manualClock, settle } from "./manual-clock.ts";
 
 let stop = new AbortController();

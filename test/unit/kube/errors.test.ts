@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { apiError, isRefusal, type Status, TransportError } from "../../../src/kube/errors.ts";
+import { apiError, isWriteRejection, type Status, TransportError } from "../../../src/kube/errors.ts";
 
 // Answers of a real API server (1.34), shortened.
 test.each<[string, boolean, number, Status]>([
@@ -36,9 +36,9 @@ test.each<[string, boolean, number, Status]>([
   ["a busy server", false, 429, { reason: "TooManyRequests" }],
   ["a server that fails", false, 500, { reason: "InternalError", message: "etcdserver: request timed out" }],
 ])("%s: refused for good = %s", (_, expected, status, body) => {
-  expect(isRefusal(apiError("PATCH x", status, body))).toBe(expected);
+  expect(isWriteRejection(apiError("PATCH x", status, body))).toBe(expected);
 });
 
 test("no answer is no refusal", () => {
-  expect(isRefusal(new TransportError("PATCH x", new Error("reset")))).toBe(false);
+  expect(isWriteRejection(new TransportError("PATCH x", new Error("reset")))).toBe(false);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client.ts";
+import type { JsonPatchOperation, KubeClient } from "../../../src/kube/client/client.ts";
 import { apiError, TransportError } from "../../../src/kube/errors.ts";
-import { createEventRecorder, type EventRecord } from "../../../src/kube/events.ts";
+import { createEventRecorder, type EventRecord } from "../../../src/kube/events/recorder.ts";
 import { fakeClient } from "./fake-client.ts";
 import { manualClock } from "./manual-clock.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createExpectations, type ExpectationCache } from "../../../src/kube/expectations.ts";
+import { createExpectations, type ExpectationCache } from "../../../src/kube/cache/expectations.ts";
 import type { KubeObject } from "../../../src/kube/objects.ts";
 
 function setUp() {

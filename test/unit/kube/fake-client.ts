@@ -1,4 +1,4 @@
-import type { KubeClient, WatchEvent, WatchQuery } from "../../../src/kube/client.ts";
+import type { KubeClient, WatchEvent, WatchQuery } from "../../../src/kube/client/client.ts";
 import type { KubeList, KubeObject } from "../../../src/kube/objects.ts";
 
 const unused = () => Promise.reject(new Error("not expected in this test"));

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createLeaderElection } from "../../../src/kube/leader-election.ts";
+import { createLeaderElection } from "../../../src/kube/leader/leader-election.ts";
 import { leaseServer } from "./lease-server.ts";
 import { manualClock } from "./manual-clock.ts";
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { createLeaderElection, LeaseLostError } from "../../../src/kube/leader-election.ts";
+import { createLeaderElection, LeaseLostError } from "../../../src/kube/leader/leader-election.ts";
 import { type LeaseServer, leaseServer } from "./lease-server.ts";
 import { type ManualClock, manualClock } from "./manual-clock.ts";
 

@@ -1,6 +1,6 @@
-import type { KubeClient } from "../../../src/kube/client.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { apiError, TransportError } from "../../../src/kube/errors.ts";
-import type { Lease } from "../../../src/kube/lease.ts";
+import type { Lease } from "../../../src/kube/leader/lease.ts";
 import { fakeClient } from "./fake-client.ts";
 
 /** One Lease with optimistic locking, as the API server has it, and faults on demand. */

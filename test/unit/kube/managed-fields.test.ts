@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseWithoutManagedFields } from "../../../src/kube/managed-fields.ts";
+import { parseWithoutManagedFields } from "../../../src/kube/client/managed-fields.ts";
 
 const managedFields = [{ manager: "kubelet]", fieldsV1: { 'k:{"name":"a\\]"}': { ".": {} } } }];
 const bare = { metadata: { name: "a" }, spec: { ports: [1] } };

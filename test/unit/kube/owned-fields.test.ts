@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { ownedFieldsDiffer, type WholePaths } from "../../../src/kube/owned-fields.ts";
+import { type FullyOwnedPaths, ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
 
-const cases: readonly [string, object, object, boolean, WholePaths?][] = [
+const cases: readonly [string, object, object, boolean, FullyOwnedPaths?][] = [
   ["a value of another kind", { port: "1" }, { port: 1 }, true],
   ["fields that others added", { a: 1 }, { a: 1, b: 2 }, false],
   ["a missing field", { a: { b: 1 } }, { a: {} }, true],

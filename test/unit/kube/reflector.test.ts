@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
+import { createInformer } from "../../../src/kube/cache/informer.ts";
 import { apiError, TransportError } from "../../../src/kube/errors.ts";
-import { createInformer } from "../../../src/kube/informer.ts";
 import { type KubeList, type KubeObject, resources } from "../../../src/kube/objects.ts";
 import { scriptedWatches } from "./fake-client.ts";
 import { manualClock, settle } from "./manual-clock.ts";

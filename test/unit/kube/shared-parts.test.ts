@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { shareParts } from "../../../src/kube/shared-parts.ts";
+import { shareEqualParts } from "../../../src/kube/cache/structure-sharing.ts";
 
 test("equal parts are held once, and a spec stays its object's own", () => {
   const named = (name: string) => ({ metadata: { name, labels: { app: "jet" } }, spec: { ports: [{ port: 1 }] } });
   const [one, other] = [named("one"), named("other")];
-  shareParts(one, other);
+  shareEqualParts(one, other);
   expect(one.metadata.labels).toBe(other.metadata.labels);
   expect(one.spec.ports).toBe(other.spec.ports);
   expect(one.spec).not.toBe(other.spec);
@@ -16,7 +16,7 @@ test("every object says what it said before", () => {
   const text = fc.object({ key, values: [fc.constantFrom(0, "0", null)], maxKeys: 3 }).map((it) => JSON.stringify(it));
   const unchanged = fc.property(fc.array(text, { maxLength: 4 }), (texts) => {
     const objects: object[] = texts.map((each) => JSON.parse(each));
-    for (const object of objects) for (const like of objects) shareParts(object, like);
+    for (const object of objects) for (const like of objects) shareEqualParts(object, like);
     expect(objects.map((object) => JSON.stringify(object))).toEqual(texts);
   });
   fc.assert(unchanged, { numRuns: 1_000 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { createStore } from "../../../src/kube/cache/store.ts";
 import type { KubeObject } from "../../../src/kube/objects.ts";
-import { createStore } from "../../../src/kube/store.ts";
 
 function object(name: string, version: string, owner?: string, namespace = "ns"): KubeObject {
   return {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createHeap } from "../../../src/kube/heap.ts";
-import { createWorkqueue } from "../../../src/kube/workqueue.ts";
+import { createHeap } from "../../../src/kube/queue/heap.ts";
+import { createWorkqueue } from "../../../src/kube/queue/workqueue.ts";
 import { manualClock } from "./manual-clock.ts";
 
 const key = fc.constantFrom("a", "b", "c");

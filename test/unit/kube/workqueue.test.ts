@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { createRateLimiter } from "../../../src/kube/rate-limiter.ts";
-import { backgroundPriority, createWorkqueue, type WorkqueueObserver } from "../../../src/kube/workqueue.ts";
+import { createRateLimiter } from "../../../src/kube/queue/rate-limiter.ts";
+import { backgroundPriority, createWorkqueue, type WorkqueueObserver } from "../../../src/kube/queue/workqueue.ts";
 import { manualClock, settle } from "./manual-clock.ts";
 
 function setUp() {

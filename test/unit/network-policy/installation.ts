@@ -1,9 +1,9 @@
 import type { V1Deployment, V1PodSpec } from "@kubernetes/client-node";
 import { loadConfig } from "../../../src/config.ts";
-import { archiveJob } from "../../../src/core/desired/archive-job.ts";
-import { undisruptiveChildren } from "../../../src/core/desired/children.ts";
-import type { DesiredContext } from "../../../src/core/desired/context.ts";
-import { podTemplate } from "../../../src/core/desired/pod-template.ts";
+import { archiveJob } from "../../../src/jetcluster/core/desired/archive/archive-job.ts";
+import { nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/children.ts";
+import type { DesiredContext } from "../../../src/jetcluster/core/desired/context.ts";
+import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import type { NetworkPolicy, Pod } from "../../cluster/network-policy-rules.ts";
 import type { Labels } from "../../cluster/selectors.ts";
 import { type Manifest, ofKind } from "../chart/manifests.ts";
@@ -48,7 +48,7 @@ export function installation(
 }
 
 const policiesOf = (context: DesiredContext) =>
-  undisruptiveChildren(context, undefined).flatMap(({ resource, object }) =>
+  nonDisruptiveChildren(context, undefined).flatMap(({ resource, object }) =>
     resource === "networkPolicies" ? [object as unknown as NetworkPolicy] : [],
   );
 

@@ -1,9 +1,9 @@
 import { Counter, Registry } from "prom-client";
 import { describe, expect, test } from "vitest";
-import type { JetCluster, JetClusterStatus } from "../../../src/api/jet-cluster.ts";
-import { type ClusterFacts, clusterFacts } from "../../../src/observability/cluster-facts.ts";
-import { createClusterMetrics } from "../../../src/observability/cluster-metrics.ts";
-import { WideRegistry } from "../../../src/observability/wide-gauge.ts";
+import type { JetCluster, JetClusterStatus } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { type ClusterFacts, clusterFacts } from "../../../src/jetcluster/metrics/cluster-facts.ts";
+import { createClusterMetrics } from "../../../src/jetcluster/metrics/cluster-metrics.ts";
+import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
 
 const startedAt = "2026-11-25T03:00:00Z";
 
@@ -33,7 +33,7 @@ const facts = (changes: Partial<JetClusterStatus> = {}, name = "orders"): Cluste
   clusterFacts(cluster(name), { ...status, ...changes });
 
 function exported(now = Date.parse(startedAt) + 90_000) {
-  const registry = new WideRegistry();
+  const registry = new StreamingRegistry();
   const metrics = createClusterMetrics(registry, () => now);
   const samples = async () => (await registry.metrics()).split("\n").filter((line) => /^jetcluster_/.test(line));
   return { metrics, samples };
@@ -43,7 +43,7 @@ describe("jetcluster metrics", () => {
   test("are written as prom-client writes them, whatever jobs are called", async () => {
     const snapshot = (stored: number) => ({ state: "Incomplete", emitted: 9, stored }) as const;
     const jobs = [1, 2].map((id) => ({ id: `${id}`, name: 'a"\\\n$&ü', status: "RUNNING", snapshot: snapshot(id) }));
-    const [ours, theirs] = [new WideRegistry(), new Registry()].map((registry) => {
+    const [ours, theirs] = [new StreamingRegistry(), new Registry()].map((registry) => {
       new Counter({ name: "seen_total", help: "Seen.", registers: [registry] }).inc();
       const metrics = createClusterMetrics(registry, () => Date.parse(startedAt) + 1_500);
       for (const each of [facts(), facts({ jobs }, "other")]) metrics.record(each);

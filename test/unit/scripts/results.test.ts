@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { type EndedFile, fileResult } from "../../../scripts/test/file-reporter.ts";
+import { type FinishedFile, fileResult } from "../../../scripts/test/file-reporter.ts";
 import { countLine, readReport } from "../../../scripts/test/results.ts";
 
-function file(states: readonly string[], ...errors: string[]): EndedFile {
+function file(states: readonly string[], ...errors: string[]): FinishedFile {
   const tests = states.map((state, order) => ({
     fullName: `group > test ${order}`,
     result: () => ({ state }),
@@ -16,7 +16,7 @@ function file(states: readonly string[], ...errors: string[]): EndedFile {
     children: { allTests: () => tests },
     diagnostic: () => ({ duration: 9_000 }),
     errors: () => errors.map((message) => ({ message })),
-  } as unknown as EndedFile;
+  } as unknown as FinishedFile;
 }
 
 test("passed and failed tests are counted", () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { maskFor } from "../../../src/cli/report/mask.ts";
-import { lastWordsOf } from "../../../src/core/evidence/last-words.ts";
+import { createMask } from "../../../src/cli/report/mask.ts";
 import { excerpt } from "../../../src/engine/answer.ts";
+import { extractTerminationCause } from "../../../src/jetcluster/core/messages/termination-message.ts";
+import { isSecretName, withoutSecrets } from "../../../src/lib/secrets.ts";
 import { redactText } from "../../../src/observability/redaction.ts";
-import { isSecretName, withoutSecrets } from "../../../src/text/secrets.ts";
 
 const masked: readonly (readonly [text: string, expected: string])[] = [
   ["login failed: password=hunter2 for shop", "login failed: password=[redacted] for shop"],
@@ -43,8 +43,8 @@ const kept = [
 describe.each<[string, (text: string) => string | undefined]>([
   ["the operator's log", redactText],
   ["an error from the engine", excerpt],
-  ["a member's termination message", lastWordsOf],
-  ["a support report", maskFor([]).text],
+  ["a member's termination message", extractTerminationCause],
+  ["a support report", createMask([]).text],
   ["a text that is masked twice", (text) => withoutSecrets(withoutSecrets(text))],
 ])("%s", (_, mask) => {
   test.each(masked)("masks %s", (text, expected) => {

@@ -1,14 +1,14 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { newestComplete } from "../../../../src/archive/command/choice.ts";
-import { listGenerations } from "../../../../src/archive/generations.ts";
+import { newestComplete } from "../../../../src/archive/command/select-generation.ts";
 import { Bucket } from "../../../../src/archive/object-storage/bucket.ts";
 import { openClient } from "../../../../src/archive/object-storage/client.ts";
 import { runStorageCommand } from "../../../../src/archive/object-storage/command.ts";
 import { download } from "../../../../src/archive/object-storage/download.ts";
 import { listStored, type Storage } from "../../../../src/archive/object-storage/stored-generations.ts";
 import { upload } from "../../../../src/archive/object-storage/upload.ts";
+import { listGenerations } from "../../../../src/archive/volume/generations.ts";
 import { naming } from "../../../naming.ts";
 import { freshVolume, owner, save } from "../archives.ts";
 import { temporaryDirectory } from "../map-files.ts";

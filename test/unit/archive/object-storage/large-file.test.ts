@@ -2,9 +2,9 @@ import { createHash, randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { encodeFooter } from "../../../../src/archive/format.ts";
-import { getFile } from "../../../../src/archive/object-storage/get-file.ts";
-import { putFile } from "../../../../src/archive/object-storage/put-file.ts";
+import { encodeFooter } from "../../../../src/archive/format/map-file.ts";
+import { downloadFile } from "../../../../src/archive/object-storage/download-file.ts";
+import { uploadFile } from "../../../../src/archive/object-storage/upload-file.ts";
 import { temporaryDirectory } from "../map-files.ts";
 import { FakeS3, type Operation } from "./fake-s3.ts";
 import { signal, storageOf } from "./stores.ts";
@@ -32,7 +32,7 @@ function fileOf(storedBytes: number) {
 }
 
 const put = async ({ path, expected }: ReturnType<typeof fileOf>, stop = signal) =>
-  putFile((await storageOf(fake)).bucket, "large", path, expected, stop);
+  uploadFile((await storageOf(fake)).bucket, "large", path, expected, stop);
 
 // One byte more than two parts: the footer lies in both.
 test.each([8 * mebibyte, 16 * mebibyte + 1, 20 * mebibyte])(
@@ -42,7 +42,7 @@ test.each([8 * mebibyte, 16 * mebibyte + 1, 20 * mebibyte])(
     await put(file);
     expect(fake.count("part")).toBe(bytes === 8 * mebibyte ? 0 : 3);
     const back = join(directory, `back-${files}`);
-    await getFile((await storageOf(fake)).bucket, "large", back, bytes, signal);
+    await downloadFile((await storageOf(fake)).bucket, "large", back, bytes, signal);
     expect(readFileSync(back).equals(readFileSync(file.path))).toBe(true);
   },
 );
@@ -61,7 +61,7 @@ test("connections that end in each phase cost a request, not the file", async ()
   const ranges: (string | undefined)[] = [];
   fake.fault = ({ headers }) => (ranges.push(headers.range) < 4 ? "cut in the answer" : undefined);
   const back = join(directory, `back-${files}`);
-  await getFile((await storageOf(fake)).bucket, "large", back, file.expected.storedBytes, signal);
+  await downloadFile((await storageOf(fake)).bucket, "large", back, file.expected.storedBytes, signal);
   expect(readFileSync(back).equals(readFileSync(file.path))).toBe(true);
   // Only what had not come yet is asked for again.
   expect(ranges).toEqual([undefined, ...Array(3).fill(expect.stringMatching(/^bytes=[1-9]\d+-$/))]);
@@ -97,6 +97,6 @@ describe("nothing is left in the bucket", () => {
 test("an object that goes on breaking off is given up, by name", async () => {
   await put(fileOf(mebibyte));
   fake.fault = ({ headers }) => (headers.range === undefined ? "cut in the answer" : "cut before");
-  const back = getFile((await storageOf(fake)).bucket, "large", join(directory, "never"), mebibyte, signal);
+  const back = downloadFile((await storageOf(fake)).bucket, "large", join(directory, "never"), mebibyte, signal);
   await expect(back).rejects.toThrow(/^s3:\/\/backups\/large: .*--endpoint/);
 });

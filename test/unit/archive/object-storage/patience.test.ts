@@ -1,12 +1,12 @@
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
 import { expect, test } from "vitest";
-import { retriesOf, usualPatience } from "../../../../src/archive/object-storage/patience.ts";
+import { createRetryStrategy, defaultRetryPolicy } from "../../../../src/archive/object-storage/retry-policy.ts";
 
 type ErrorType = "TRANSIENT" | "THROTTLING" | "SERVER_ERROR" | "CLIENT_ERROR";
 
 /** @returns how long a request goes on that always fails so. */
 async function patienceWith(errorType: ErrorType, { answered = true, retryAfterHint = new Date(0) } = {}) {
-  const retries = retriesOf(usualPatience) as Extract<
+  const retries = createRetryStrategy(defaultRetryPolicy) as Extract<
     NonNullable<S3ClientConfig["retryStrategy"]>,
     { acquireInitialRetryToken: unknown }
   >;

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { createMapFileWriter } from "../../../../src/archive/block-writer.ts";
+import { createMapFileWriter } from "../../../../src/archive/format/block-writer.ts";
+import type { Manifest } from "../../../../src/archive/format/manifest.ts";
 import {
   completeGeneration,
   createGeneration,
   type Generation,
   markVerified,
-} from "../../../../src/archive/generations.ts";
-import type { Manifest } from "../../../../src/archive/manifest.ts";
+} from "../../../../src/archive/volume/generations.ts";
 import { manifestOf } from "../manifest-fixture.ts";
 
 /** Saves an archive with one map of random bytes, which do not compress. */

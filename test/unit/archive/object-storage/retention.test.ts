@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { ArchiveError } from "../../../../src/archive/errors.ts";
-import type { Content } from "../../../../src/archive/generations.ts";
-import { type Retention, superseded } from "../../../../src/archive/object-storage/retention.ts";
+import { ArchiveError } from "../../../../src/archive/format/errors.ts";
+import { type Retention, supersededGenerations } from "../../../../src/archive/object-storage/retention.ts";
 import type { StoredGeneration } from "../../../../src/archive/object-storage/stored-generations.ts";
+import type { GenerationContent } from "../../../../src/archive/volume/generations.ts";
 import { manifestOf } from "../manifest-fixture.ts";
 
 const now = Date.parse("2026-12-23T12:00:00Z");
@@ -10,7 +10,7 @@ const contents = {
   good: { kind: "complete", verified: true, digest: "", manifest: manifestOf() },
   interrupted: { kind: "interrupted" },
   damaged: { kind: "unreadable", error: new ArchiveError("manifest.json", "damaged") },
-} satisfies Record<string, Content>;
+} satisfies Record<string, GenerationContent>;
 
 type Kind = keyof typeof contents;
 
@@ -26,7 +26,7 @@ function generationsOf(generations: readonly (readonly [Kind, number])[]): Store
 /** @returns places of those that go */
 function going(generations: readonly (readonly [Kind, number])[], retention: Retention): number[] {
   const all = generationsOf(generations);
-  return superseded(all, retention, now).map((each) => all.indexOf(each));
+  return supersededGenerations(all, retention, now).map((each) => all.indexOf(each));
 }
 
 const good = (...days: readonly number[]) => days.map((each) => ["good", each] as const);
@@ -56,13 +56,13 @@ test.each<[string, readonly (readonly [Kind, number])[], Retention, number[]]>([
 
 test("what was just brought stays, although the clock that dated the others was ahead", () => {
   const all = generationsOf(good(-1, 0, 1));
-  const going = superseded(all, { keep: 1 }, now, all[1]!.nonce);
+  const going = supersededGenerations(all, { keep: 1 }, now, all[1]!.nonce);
   expect(going).toEqual([all[2]]);
 });
 
 test("the one that the operator has noted stays beside a newer one", () => {
   const all = generationsOf(good(0, 1, 2));
-  expect(superseded(all, { keep: 1, noted: all[1]!.nonce }, now, all[0]!.nonce)).toEqual([all[2]]);
+  expect(supersededGenerations(all, { keep: 1, noted: all[1]!.nonce }, now, all[0]!.nonce)).toEqual([all[2]]);
 });
 
 test("a JetCluster that was made again pushes out its own, and none of the one that had its name", () => {
@@ -70,5 +70,5 @@ test("a JetCluster that was made again pushes out its own, and none of the one t
   const all = generationsOf(good(0, 1, 30, 31)).map((each, index) =>
     index < 2 ? { ...each, content: { ...contents.good, manifest } } : each,
   );
-  expect(superseded(all, { keep: 1, days: 7 }, now, all[0]!.nonce)).toEqual([all[1]]);
+  expect(supersededGenerations(all, { keep: 1, days: 7 }, now, all[0]!.nonce)).toEqual([all[1]]);
 });

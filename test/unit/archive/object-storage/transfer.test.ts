@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { type FoundGeneration, listGenerations } from "../../../../src/archive/generations.ts";
 import { download } from "../../../../src/archive/object-storage/download.ts";
 import { listStored } from "../../../../src/archive/object-storage/stored-generations.ts";
 import { removeSuperseded, upload } from "../../../../src/archive/object-storage/upload.ts";
+import { type FoundGeneration, listGenerations } from "../../../../src/archive/volume/generations.ts";
 import { naming } from "../../../naming.ts";
 import { freshVolume, owner, save } from "../archives.ts";
 import { temporaryDirectory } from "../map-files.ts";

@@ -4,11 +4,11 @@ import { type AddressInfo, connect, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { createServer as createTlsServer } from "node:tls";
-import { createAuthority } from "../../../cluster/authority.ts";
+import { createCertificateAuthority } from "../../../cluster/authority.ts";
 
 /** A certificate for 127.0.0.1 and the file of the private CA that signed it. */
 export async function createStoreIdentity(directory: string) {
-  const authority = await createAuthority(join(directory, "authority"));
+  const authority = await createCertificateAuthority(join(directory, "authority"));
   await authority.issue({ name: "store", subject: "/CN=store", alternatives: ["IP:127.0.0.1"] });
   const identity = { cert: readFileSync(authority.path("store.crt")), key: readFileSync(authority.path("store.key")) };
   return { identity, caFile: authority.path("ca.crt") };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { jetClusterSpec } from "../../../../src/api/jet-cluster.ts";
-import { parseTask } from "../../../../src/archive/work/arguments.ts";
-import { type ArchiveTask, archiveJob } from "../../../../src/core/desired/archive-job.ts";
+import { jetClusterSpec } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { parseTask } from "../../../../src/archive/job/arguments.ts";
+import { type ArchiveTask, archiveJob } from "../../../../src/jetcluster/core/desired/archive/archive-job.ts";
 import { desiredContext } from "../../core/desired/desired-fixture.ts";
 
 const nonce = "0123456789abcdef";

@@ -1,7 +1,7 @@
-import type { ArchiveName } from "../../../../src/archive/keep-generation.ts";
-import type { RestoreTask, SaveTask } from "../../../../src/archive/work/arguments.ts";
-import { restore } from "../../../../src/archive/work/restore-work.ts";
-import { type SaveOptions, save } from "../../../../src/archive/work/save-work.ts";
+import type { RestoreTask, SaveTask } from "../../../../src/archive/job/arguments.ts";
+import { runRestoreTask } from "../../../../src/archive/job/restore-task.ts";
+import { runSaveTask, type TaskContext } from "../../../../src/archive/job/save-task.ts";
+import type { ArchiveName } from "../../../../src/archive/volume/generation-lifecycle.ts";
 import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
 import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
 import { fakeMember, memberUuid, viewReply, welcome } from "../../engine/fake-member.ts";
@@ -42,7 +42,7 @@ export function attemptSave(directory: string, more: Partial<SaveTask> = {}): Pr
     nonce,
     ...more,
   } as const;
-  return attempt((common, options) => save({ ...common, ...task }, options), directory);
+  return attempt((common, options) => runSaveTask({ ...common, ...task }, options), directory);
 }
 
 export function attemptRestore(directory: string, noted: ArchiveName, more: Partial<RestoreTask> = {}) {
@@ -57,13 +57,13 @@ export function attemptRestore(directory: string, noted: ArchiveName, more: Part
     unrestorable: "Fail",
     ...more,
   } as const;
-  return attempt((common, options) => restore({ ...common, ...task }, options), directory);
+  return attempt((common, options) => runRestoreTask({ ...common, ...task }, options), directory);
 }
 
 type Common = Pick<SaveTask, "directory" | "owner" | "members" | "clusterName" | "healthPort">;
 
 async function attempt(
-  work: (common: Common, options: SaveOptions) => Promise<unknown>,
+  work: (common: Common, options: TaskContext) => Promise<unknown>,
   directory: string,
 ): Promise<Attempt> {
   await using member = await loneMember();

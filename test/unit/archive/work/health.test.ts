@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { serveHealth } from "../../../../src/archive/work/health.ts";
+import { serveHealth } from "../../../../src/archive/job/health-server.ts";
 
 test("is not ready before it says so, and tells how far it is", async () => {
   await using health = await serveHealth(0);

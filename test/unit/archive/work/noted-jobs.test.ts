@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { createGeneration } from "../../../../src/archive/generations.ts";
-import { copyFrom } from "../../../../src/archive/save.ts";
-import { noteJobs, untilStill } from "../../../../src/archive/work/noted-jobs.ts";
+import { recordJobs, waitUntilQuiesced } from "../../../../src/archive/job/recorded-jobs.ts";
+import { copyFrom } from "../../../../src/archive/save/save.ts";
+import { createGeneration } from "../../../../src/archive/volume/generations.ts";
 import { unknown } from "../../../../src/engine/answer.ts";
-import type { JobStatus } from "../../../../src/engine/jobs.ts";
+import type { JobStatus } from "../../../../src/engine/jobs/client.ts";
 import {
   addRecord,
   copyRequest,
@@ -51,7 +51,7 @@ describe.concurrent("the status of a job that is noted", () => {
     const cluster = workingCluster();
     const open = cluster.open();
     cluster.jobs.set(ran, first);
-    const waiting = untilStill(open, await noteJobs(open), []);
+    const waiting = waitUntilQuiesced(open, await recordJobs(open), []);
     cluster.jobs.set(ran, then);
     await looked(cluster);
     stop(cluster);
@@ -67,7 +67,7 @@ describe("a job that is submitted after the others were noted, and before client
   ])("%s", async (_, status, seen) => {
     const cluster = workingCluster();
     const open = cluster.open();
-    const waiting = untilStill(open, await noteJobs(open), []);
+    const waiting = waitUntilQuiesced(open, await recordJobs(open), []);
     await looked(cluster);
     submit(cluster, status);
     if (seen === "seen") await looked(cluster);
@@ -91,7 +91,7 @@ test("a list of jobs that is not had while the cluster still works fails nothing
     lists += 1;
     return lists === 2 ? Promise.resolve(unknown("NoAnswer", "x")) : open.jobs.list(...asked);
   };
-  const noted = untilStill({ ...open, jobs: { ...open.jobs, list } }, await noteJobs(open), []);
+  const noted = waitUntilQuiesced({ ...open, jobs: { ...open.jobs, list } }, await recordJobs(open), []);
   while (lists < 2) await new Promise((resolve) => setTimeout(resolve, 10));
   stop(cluster);
   expect((await noted).map(({ id }) => id)).toEqual([ran, rested]);

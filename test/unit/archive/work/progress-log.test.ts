@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { serveHealth } from "../../../../src/archive/work/health.ts";
-import { progressLog } from "../../../../src/archive/work/progress-log.ts";
+import { serveHealth } from "../../../../src/archive/job/health-server.ts";
+import { progressLog } from "../../../../src/archive/job/progress-log.ts";
 
 test("logs the start of each step, and then at most one line in three seconds", async () => {
   const lines: string[] = [];

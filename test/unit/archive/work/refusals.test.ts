@@ -1,7 +1,7 @@
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { claimVolume } from "../../../../src/archive/volume.ts";
+import { claimVolume } from "../../../../src/archive/volume/volume.ts";
 import { freshVolume, type Saved, save } from "../archives.ts";
 import { temporaryDirectory } from "../map-files.ts";
 import { attemptRestore, attemptSave } from "./attempt.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { createGeneration, listGenerations } from "../../../../src/archive/generations.ts";
-import { keepGeneration } from "../../../../src/archive/keep-generation.ts";
-import { openBackups } from "../../../../src/archive/volume.ts";
-import { leaveRoomForStop, makeRoom, removeAged } from "../../../../src/archive/work/room.ts";
+import { prepareVolume, removeExpiredBackups, requireSpaceForStop } from "../../../../src/archive/job/free-space.ts";
+import { writeVerifiedGeneration } from "../../../../src/archive/volume/generation-lifecycle.ts";
+import { createGeneration, listGenerations } from "../../../../src/archive/volume/generations.ts";
+import { openBackups } from "../../../../src/archive/volume/volume.ts";
 import { freshVolume, owner, save, writeMaps } from "../archives.ts";
 import { temporaryDirectory } from "../map-files.ts";
 import { archiving } from "./attempt.ts";
@@ -16,15 +16,15 @@ describe("backups and archives of stops on one volume", () => {
     for (let stops = 0; stops < 2; stops++) await save(volume);
     const backups = await openBackups(volume, owner);
     for (let made = 0; made < 4; made++) {
-      await makeRoom({ ...archiving, directory: backups, keep: 3 });
-      await keepGeneration({ directory: backups, owner }, 3, { copy: writeMaps });
+      await prepareVolume({ ...archiving, directory: backups, keep: 3 });
+      await writeVerifiedGeneration({ directory: backups, owner }, 3, { copy: writeMaps });
     }
     expect([await numbers(volume), await numbers(backups)]).toEqual([
       [2, 1],
       [4, 3, 2],
     ]);
-    await makeRoom({ ...archiving, directory: volume, keep: 1 });
-    await keepGeneration({ directory: volume, owner }, 1, { copy: writeMaps });
+    await prepareVolume({ ...archiving, directory: volume, keep: 1 });
+    await writeVerifiedGeneration({ directory: volume, owner }, 1, { copy: writeMaps });
     expect([await numbers(volume), await numbers(backups)]).toEqual([[3], [4, 3, 2]]);
   });
 
@@ -34,14 +34,14 @@ describe("backups and archives of stops on one volume", () => {
     await save(backups);
     await createGeneration(backups);
     await save(backups, { verified: false });
-    await makeRoom({ ...archiving, directory: volume });
+    await prepareVolume({ ...archiving, directory: volume });
     expect(await numbers(backups)).toEqual([1]);
   });
 
   test("a backup that leaves too little for the next stop is refused", async () => {
     const volume = await freshVolume(parent);
-    await leaveRoomForStop(volume, 1_000);
-    await expect(leaveRoomForStop(volume, 2 ** 50)).rejects.toThrow(`${volume}: `);
+    await requireSpaceForStop(volume, 1_000);
+    await expect(requireSpaceForStop(volume, 2 ** 50)).rejects.toThrow(`${volume}: `);
   });
 });
 
@@ -50,14 +50,14 @@ test("backups go by age, but for the new one and the noted one", async () => {
   const nonces: string[] = [];
   for (const day of ["01", "02", "03", "08", "09"]) {
     const createdAt = `2026-01-${day}T00:00:00.000Z`;
-    const made = await keepGeneration({ directory, owner }, 9, {
+    const made = await writeVerifiedGeneration({ directory, owner }, 9, {
       copy: async (to) => ({ ...(await writeMaps(to)), createdAt }),
     });
     nonces.push(made.nonce);
   }
   const task = { directory, keepDays: 3, nonce: nonces[4]!, noted: nonces[1]! };
-  await removeAged(task, Date.parse("2026-01-10"));
+  await removeExpiredBackups(task, Date.parse("2026-01-10"));
   expect(await numbers(directory)).toEqual([5, 4, 2]);
-  await removeAged(task, Date.parse("2027-01-01"));
+  await removeExpiredBackups(task, Date.parse("2027-01-01"));
   expect(await numbers(directory)).toEqual([5, 2]);
 });

@@ -1,7 +1,7 @@
 import type { V1Job } from "@kubernetes/client-node";
-import type { InventoryItem } from "../../../../src/api/inventory.ts";
-import type { JetCluster } from "../../../../src/api/jet-cluster.ts";
-import { backupCronJob } from "../../../../src/core/desired/backup-cron-job.ts";
+import type { InventoryItem } from "../../../../src/api/jetcluster/archive-inventory.ts";
+import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { backupCronJob } from "../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import { desiredContext } from "../../core/desired/desired-fixture.ts";
 import type { ApiServer } from "../api-server.ts";
 import { cluster } from "../clusters.ts";

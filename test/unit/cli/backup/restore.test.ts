@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { JetCluster } from "../../../../src/api/jet-cluster.ts";
-import { annotation } from "../../../../src/api/names.ts";
-import { restoreRequestOf } from "../../../../src/core/evidence/restore-request.ts";
-import { type Ledger, writeLedger } from "../../../../src/core/ledger.ts";
+import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { type Ledger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { currentRestoreRequest } from "../../../../src/jetcluster/core/model/archive/restore-request.ts";
 import { naming } from "../../../naming.ts";
 import { saved } from "../../core/archive-cases.ts";
 import { formed } from "../../core/observation-fixture.ts";
@@ -39,7 +39,7 @@ function setLedger(ledger: Ledger): void {
 }
 
 function fulfil({ metadata }: JetCluster): void {
-  const archive = { ...saved, digest: restoreRequestOf(metadata)?.digest ?? "" };
+  const archive = { ...saved, digest: currentRestoreRequest(metadata)?.digest ?? "" };
   setLedger(formed(3, { stopped, archive, accepted: metadata.annotations?.[annotation.restore] }));
 }
 
@@ -59,7 +59,7 @@ test.each([
   const orders = install(api);
   const verify = () => {
     expect(orders.spec.suspend).toBe(true);
-    expect(restoreRequestOf(orders.metadata)).toMatchObject({ source });
+    expect(currentRestoreRequest(orders.metadata)).toMatchObject({ source });
     fulfil(orders);
   };
   const ran = await restore([verify, () => setCondition(orders, "Ready")], ...words);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { parseTask } from "../../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../../src/archive/object-storage/arguments.ts";
-import { parseTask } from "../../../../src/archive/work/arguments.ts";
-import { backupCronJob } from "../../../../src/core/desired/backup-cron-job.ts";
-import { kubernetesSchedule } from "../../../../src/core/evidence/cron.ts";
+import { backupCronJob } from "../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+import { kubernetesSchedule } from "../../../../src/lib/cron.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 const source = { clusterName: "orders", mapStores: {}, clusterId: "id-1", noted: "0123456789abcdef" };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { absentChildren, type Child, undisruptiveChildren } from "../../../../src/core/desired/children.ts";
-import { templateHash } from "../../../../src/core/desired/pod-template.ts";
+import { absentChildren, type Child, nonDisruptiveChildren } from "../../../../src/jetcluster/core/desired/children.ts";
+import { templateHash } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { childrenObjects, desiredContext, everyFlavour, hotRestart } from "./desired-fixture.ts";
 
 const names = (children: readonly Child[]) =>
@@ -8,7 +8,7 @@ const names = (children: readonly Child[]) =>
 
 describe("the children of a cluster", () => {
   test("are all there, the network policy before anything that could be reached", () => {
-    expect(names(undisruptiveChildren(desiredContext(), undefined))).toEqual([
+    expect(names(nonDisruptiveChildren(desiredContext(), undefined))).toEqual([
       "serviceAccounts/orders",
       "networkPolicies/orders",
       "configMaps/orders-config",
@@ -24,7 +24,7 @@ describe("the children of a cluster", () => {
 
   test("are without a network policy when the spec wants none, which is then to be deleted", () => {
     const context = desiredContext({ spec: { network: { policy: "None" } } });
-    expect(names(undisruptiveChildren(context, undefined))).not.toContain("networkPolicies/orders");
+    expect(names(nonDisruptiveChildren(context, undefined))).not.toContain("networkPolicies/orders");
     expect(absentChildren(context)).toEqual([
       { resource: "networkPolicies", name: "orders" },
       { resource: "networkPolicies", name: "orders-archive" },
@@ -35,20 +35,24 @@ describe("the children of a cluster", () => {
   test("have a policy for the pods that save and restore, where there may be any", () => {
     const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } };
     const context = desiredContext({ spec: { losslessRestart } });
-    expect(names(undisruptiveChildren(context, undefined))).toContain("networkPolicies/orders-archive");
+    expect(names(nonDisruptiveChildren(context, undefined))).toContain("networkPolicies/orders-archive");
     expect(absentChildren(context)).not.toContainEqual({ resource: "networkPolicies", name: "orders-archive" });
   });
 
   test("leave the configuration alone while the pods are of another template", () => {
     const context = desiredContext();
-    expect(names(undisruptiveChildren(context, { templateHash: "another" }))).not.toContain("configMaps/orders-config");
-    expect(names(undisruptiveChildren(context, { templateHash: undefined }))).not.toContain("configMaps/orders-config");
+    expect(names(nonDisruptiveChildren(context, { templateHash: "another" }))).not.toContain(
+      "configMaps/orders-config",
+    );
+    expect(names(nonDisruptiveChildren(context, { templateHash: undefined }))).not.toContain(
+      "configMaps/orders-config",
+    );
   });
 
   test("put the configuration right once the StatefulSet has the template that goes with it", () => {
     const context = desiredContext();
     const live = { templateHash: templateHash(context) };
-    expect(names(undisruptiveChildren(context, live))).toContain("configMaps/orders-config");
+    expect(names(nonDisruptiveChildren(context, live))).toContain("configMaps/orders-config");
   });
 
   test.each(everyFlavour)("of %s are found by the operator's watch and belong to the JetCluster", (_, context) => {
@@ -83,7 +87,7 @@ describe("the children of a cluster", () => {
   });
 
   test.each([0, 1, 2])("let evictions take %i pods, and always one that is not ready", (disruptionsAllowed) => {
-    const children = undisruptiveChildren(desiredContext({ disruptionsAllowed }), undefined);
+    const children = nonDisruptiveChildren(desiredContext({ disruptionsAllowed }), undefined);
     const budget = children.find(({ resource }) => resource === "podDisruptionBudgets")?.object;
     expect(budget).toMatchObject({
       spec: {
@@ -95,7 +99,7 @@ describe("the children of a cluster", () => {
   });
 
   test("give members an account without a token", () => {
-    const [account] = undisruptiveChildren(desiredContext(), undefined);
+    const [account] = nonDisruptiveChildren(desiredContext(), undefined);
     expect(account?.object).toMatchObject({ kind: "ServiceAccount", automountServiceAccountToken: false });
   });
 });

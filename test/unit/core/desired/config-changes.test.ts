@@ -1,13 +1,17 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { readConfiguration, savedWith, sharedChanges } from "../../../../src/core/desired/config-changes.ts";
-import { engineFiles } from "../../../../src/core/desired/engine-config.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import {
+  parseEngineFiles,
+  serializationSettings,
+  sharedChanges,
+} from "../../../../src/jetcluster/core/desired/engine-config/config-changes.ts";
+import { engineFiles } from "../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 type Configuration = Readonly<Record<string, unknown>>;
 
 const configurationOf = (hazelcast: Configuration, more: JetClusterSpecInput = {}) =>
-  readConfiguration(engineFiles(desiredContext({ spec: { ...more, config: { hazelcast } } })));
+  parseEngineFiles(engineFiles(desiredContext({ spec: { ...more, config: { hazelcast } } })));
 const changed = (before: Configuration, after: Configuration) =>
   sharedChanges(configurationOf(before), configurationOf(after));
 
@@ -59,7 +63,7 @@ describe("what all members must share is told from what members may differ in:",
       { "hazelcast.yaml": "" },
       { "hazelcast.yaml": "a" },
     ]) {
-      expect(sharedChanges(readConfiguration(files), configurationOf(compressed)).map(({ key }) => key)).toEqual([
+      expect(sharedChanges(parseEngineFiles(files), configurationOf(compressed)).map(({ key }) => key)).toEqual([
         compression,
       ]);
     }
@@ -73,11 +77,11 @@ describe("with what members save is told by the keys that others need to read it
     ["compression", compressed, { "serialization.enable-compression": "true" }],
     ["a serializer", serializer("a.B"), { "serialization.global-serializer.class-name": "a.B" }],
   ])("%s", (_, configuration, expected) => {
-    expect(savedWith(configurationOf(configuration))).toEqual(expected);
+    expect(serializationSettings(configurationOf(configuration))).toEqual(expected);
   });
 
   test("a file that cannot be read tells nothing", () => {
-    const unreadable = [{}, { "hazelcast.yaml": "hazelcast: {" }].map(readConfiguration);
-    expect(unreadable.map(savedWith)).toEqual([undefined, undefined]);
+    const unreadable = [{}, { "hazelcast.yaml": "hazelcast: {" }].map(parseEngineFiles);
+    expect(unreadable.map(serializationSettings)).toEqual([undefined, undefined]);
   });
 });

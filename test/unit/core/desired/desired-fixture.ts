@@ -1,9 +1,9 @@
-import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/jet-cluster.ts";
-import { apiVersion, kind } from "../../../../src/api/names.ts";
-import { undisruptiveChildren } from "../../../../src/core/desired/children.ts";
-import type { DesiredContext } from "../../../../src/core/desired/context.ts";
-import { statefulSet } from "../../../../src/core/desired/stateful-set.ts";
-import { engineOf } from "../../../../src/core/evidence/capabilities.ts";
+import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { apiVersion, kind } from "../../../../src/api/jetcluster/names.ts";
+import { nonDisruptiveChildren } from "../../../../src/jetcluster/core/desired/children.ts";
+import type { DesiredContext } from "../../../../src/jetcluster/core/desired/context.ts";
+import { statefulSet } from "../../../../src/jetcluster/core/desired/stateful-set.ts";
+import { engineCapabilities } from "../../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 
 interface Case extends Partial<Omit<DesiredContext, "cluster" | "engine">> {
   readonly spec?: JetClusterSpecInput;
@@ -19,7 +19,7 @@ export function desiredContext({ spec = {}, version = "5.7.0", ...rest }: Case =
       metadata: { name: "orders", namespace: "shop", uid: "uid-of-orders", resourceVersion: "7", generation: 1 },
       spec: jetClusterSpec.parse({ losslessRestart: { mode: "Disabled" }, ...spec }),
     },
-    engine: engineOf(version, spec.licenseKeySecretRef ? "Enterprise" : "OpenSource"),
+    engine: engineCapabilities(version, spec.licenseKeySecretRef ? "Enterprise" : "OpenSource"),
     operator: { namespace: "jet-system", podLabels: { "app.kubernetes.io/name": "jet-operator" } },
     metricsClients: [
       { namespaceSelector: {}, podSelector: { matchLabels: { "app.kubernetes.io/name": "prometheus" } } },
@@ -77,7 +77,7 @@ function everything(): JetClusterSpecInput {
 /** Every child of a cluster that has not been created yet. */
 export function childrenObjects(context: DesiredContext) {
   return [
-    ...undisruptiveChildren(context, undefined).map(({ object }) => object),
+    ...nonDisruptiveChildren(context, undefined).map(({ object }) => object),
     statefulSet(context, { replicas: 3, ledger: '{"v":1}' }),
   ];
 }

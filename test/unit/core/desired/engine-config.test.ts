@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { engineFiles } from "../../../../src/core/desired/engine-config.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { engineFiles } from "../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
 import { desiredContext, hotRestart } from "./desired-fixture.ts";
 
 function hazelcast(spec: JetClusterSpecInput = {}, version = "5.7.0") {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { desiredHashes } from "../../../../src/core/desired/desired-hashes.ts";
-import { engineFiles } from "../../../../src/core/desired/engine-config.ts";
-import { podTemplate } from "../../../../src/core/desired/pod-template.ts";
-import { hasLaterFields } from "../../../../src/core/desired/spec-hash.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { desiredHashes } from "../../../../src/jetcluster/core/desired/desired-hashes.ts";
+import { engineFiles } from "../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
+import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import { usesFieldsAfterFirstReleases } from "../../../../src/jetcluster/core/desired/spec-hash.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 test("the template replaces defaults, and other fields of the spec win over it", () => {
@@ -57,7 +57,7 @@ test.each<[JetClusterSpecInput, string]>([
   [{ zoneAware: false }, "never"],
 ])("%j, added or removed, restarts members %s", (spec, how) => {
   expect([restartOf({}, spec), restartOf(spec, {})]).toEqual([how, how]);
-  expect(hasLaterFields(desiredContext({ spec }).cluster.spec)).toBe(how !== "never");
+  expect(usesFieldsAfterFirstReleases(desiredContext({ spec }).cluster.spec)).toBe(how !== "never");
 });
 
 test("of externalAccess only what gives members other addresses restarts them", () => {

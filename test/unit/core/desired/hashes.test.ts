@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { canonicalJson, hashOf } from "../../../../src/core/desired/hash.ts";
-import { podTemplate, templateHash } from "../../../../src/core/desired/pod-template.ts";
-import { restartHash, specHash } from "../../../../src/core/desired/spec-hash.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { canonicalJson, contentHash } from "../../../../src/jetcluster/core/desired/hash.ts";
+import { podTemplate, templateHash } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import { restartHash, specHash } from "../../../../src/jetcluster/core/desired/spec-hash.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 describe("a hash", () => {
@@ -18,8 +18,8 @@ describe("a hash", () => {
         : value;
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
-        expect(hashOf(reversed(value))).toBe(hashOf(value));
-        expect(hashOf(JSON.parse(JSON.stringify(value)))).toBe(hashOf(value));
+        expect(contentHash(reversed(value))).toBe(contentHash(value));
+        expect(contentHash(JSON.parse(JSON.stringify(value)))).toBe(contentHash(value));
       }),
     );
   });
@@ -27,14 +27,14 @@ describe("a hash", () => {
   test("differs for different data", () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (one, other) => {
-        expect(hashOf(one) === hashOf(other)).toBe(canonicalJson(one) === canonicalJson(other));
+        expect(contentHash(one) === contentHash(other)).toBe(canonicalJson(one) === canonicalJson(other));
       }),
     );
   });
 
   test("takes a field that is undefined for one that is absent, and keeps the order of lists", () => {
-    expect(hashOf({ a: undefined, b: 1 })).toBe(hashOf({ b: 1 }));
-    expect(hashOf([1, 2])).not.toBe(hashOf([2, 1]));
+    expect(contentHash({ a: undefined, b: 1 })).toBe(contentHash({ b: 1 }));
+    expect(contentHash([1, 2])).not.toBe(contentHash([2, 1]));
   });
 });
 

@@ -1,7 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { port } from "../../../../src/api/names.ts";
-import type { DesiredContext } from "../../../../src/core/desired/context.ts";
-import { archivePolicy, type NetworkPolicy, networkPolicy } from "../../../../src/core/desired/network-policy.ts";
+import { port } from "../../../../src/api/jetcluster/names.ts";
+import type { DesiredContext } from "../../../../src/jetcluster/core/desired/context.ts";
+import {
+  archivePolicy,
+  type NetworkPolicy,
+  networkPolicy,
+} from "../../../../src/jetcluster/core/desired/network-policy.ts";
 import { type LabelSelector, type Labels, selects } from "../../../cluster/selectors.ts";
 import { desiredContext } from "./desired-fixture.ts";
 

@@ -1,16 +1,19 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { engineFiles } from "../../../../src/core/desired/engine-config.ts";
-import { ownedHazelcast, ownedHazelcastJet } from "../../../../src/core/desired/owned-config.ts";
-import { podTemplate } from "../../../../src/core/desired/pod-template.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { engineFiles } from "../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
+import {
+  ownedHazelcastJetPaths,
+  ownedHazelcastPaths,
+} from "../../../../src/jetcluster/core/desired/engine-config/owned-config.ts";
+import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { desiredContext, hotRestart } from "./desired-fixture.ts";
 
 type Tree = Record<string, unknown>;
 
 /** Keys that matter in many spellings, and others, so that trees often hit what is owned. */
-const ownedWords = [...new Set([...ownedHazelcast, ...ownedHazelcastJet].flat())];
+const ownedWords = [...new Set([...ownedHazelcastPaths, ...ownedHazelcastJetPaths].flat())];
 const spelled = fc
   .tuple(fc.constantFrom(...ownedWords), fc.constantFrom("as is", "camel", "upper", "without dashes"))
   .map(([word, spelling]) => {
@@ -49,8 +52,8 @@ const propertyName = fc.oneof(
 );
 
 const userConfig = fc.record({
-  hazelcast: fc.oneof(tree, aimed(ownedHazelcast)),
-  hazelcastJet: fc.oneof(tree, aimed(ownedHazelcastJet)),
+  hazelcast: fc.oneof(tree, aimed(ownedHazelcastPaths)),
+  hazelcastJet: fc.oneof(tree, aimed(ownedHazelcastJetPaths)),
   properties: fc.dictionary(propertyName, fc.string()),
 });
 
@@ -91,10 +94,10 @@ describe("the user's configuration", () => {
     fc.assert(
       fc.property(userConfig, (config) => {
         const found = rendered(version, { ...spec, config });
-        for (const path of ownedHazelcast.filter(([first]) => first !== "properties")) {
+        for (const path of ownedHazelcastPaths.filter(([first]) => first !== "properties")) {
           expect(said(found.hazelcast, path)).toEqual(said(plain.hazelcast, path));
         }
-        for (const path of ownedHazelcastJet.filter(([first]) => first !== "properties")) {
+        for (const path of ownedHazelcastJetPaths.filter(([first]) => first !== "properties")) {
           expect(said(found.jet, path)).toEqual(said(plain.jet, path));
         }
       }),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { podTemplate } from "../../../../src/core/desired/pod-template.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { desiredContext } from "./desired-fixture.ts";
 import { helperKinds, helperPod, withAllHelpers } from "./helper-pods.ts";
 

@@ -1,6 +1,6 @@
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { podTemplate } from "../../../../src/core/desired/pod-template.ts";
+import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { childrenObjects, everyFlavour } from "./desired-fixture.ts";
 
 type Rule = (pod: V1PodSpec, container: V1Container) => unknown;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { archiveJob } from "../../../../src/core/desired/archive-job.ts";
-import { engineFiles } from "../../../../src/core/desired/engine-config.ts";
-import { podTemplate, templateHash } from "../../../../src/core/desired/pod-template.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { archiveJob } from "../../../../src/jetcluster/core/desired/archive/archive-job.ts";
+import { engineFiles } from "../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
+import { podTemplate, templateHash } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { desiredContext, everyFlavour, hotRestart } from "./desired-fixture.ts";
 
 const podOf = (spec: JetClusterSpecInput = {}, version = "5.7.0") => podTemplate(desiredContext({ spec, version }));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { numberOf } from "../../../../src/core/desired/quantity.ts";
+import { parseQuantity } from "../../../../src/lib/quantity.ts";
 
 test.each([
   ["10Gi", 10 * 2 ** 30],
@@ -13,9 +13,9 @@ test.each([
   [".5k", 500],
   ["+1", 1],
 ])("%s is %d", (text, number) => {
-  expect(numberOf(text)).toBeCloseTo(number);
+  expect(parseQuantity(text)).toBeCloseTo(number);
 });
 
 test.each(["", "Gi", "1X", "1.2.3"])("%j is no quantity", (text) => {
-  expect(numberOf(text)).toBeUndefined();
+  expect(parseQuantity(text)).toBeUndefined();
 });

@@ -1,6 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { podTemplate } from "../../../../src/core/desired/pod-template.ts";
-import { clientService, headlessService, withFamiliesOf } from "../../../../src/core/desired/services.ts";
+import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import {
+  clientService,
+  headlessService,
+  withLiveIpFamilies,
+} from "../../../../src/jetcluster/core/desired/services.ts";
 import { selects } from "../../../cluster/selectors.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
@@ -72,12 +76,12 @@ describe("both Services", () => {
     [undefined, { ipFamilies: ["IPv4"] }],
   ])("that are there with %s are asked for nothing that cannot change", (ipFamilies, wanted) => {
     for (const service of both()) {
-      expect(withFamiliesOf({ ...(ipFamilies && { ipFamilies }) }, service).spec).toMatchObject(wanted);
+      expect(withLiveIpFamilies({ ...(ipFamilies && { ipFamilies }) }, service).spec).toMatchObject(wanted);
     }
   });
 
   test("that are there with IPv6 alone get IPv4, beside it where they have an address", () => {
-    const [client, headless] = both().map((service) => withFamiliesOf({ ipFamilies: ["IPv6"] }, service).spec);
+    const [client, headless] = both().map((service) => withLiveIpFamilies({ ipFamilies: ["IPv6"] }, service).spec);
     expect(client).toMatchObject({ ipFamilyPolicy: "PreferDualStack" });
     expect(client).not.toHaveProperty("ipFamilies");
     expect(headless?.ipFamilies).toEqual(["IPv4"]);

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterAll, describe, expect, test } from "vitest";
-import type { DesiredContext } from "../../../../src/core/desired/context.ts";
-import { setMaxHeap } from "../../../../src/core/desired/heap.ts";
-import { podTemplate } from "../../../../src/core/desired/pod-template.ts";
-import { startCommand } from "../../../../src/core/desired/start-command.ts";
+import type { DesiredContext } from "../../../../src/jetcluster/core/desired/context.ts";
+import { setMaxHeap } from "../../../../src/jetcluster/core/desired/pod/heap.ts";
+import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
+import { startCommand } from "../../../../src/jetcluster/core/desired/pod/start-command.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 type Environment = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { archiveClaim } from "../../../../src/core/desired/archive-claim.ts";
-import { statefulSet } from "../../../../src/core/desired/stateful-set.ts";
+import { archivePvc } from "../../../../src/jetcluster/core/desired/archive/archive-pvc.ts";
+import { statefulSet } from "../../../../src/jetcluster/core/desired/stateful-set.ts";
 import { desiredContext, everyFlavour, hotRestart } from "./desired-fixture.ts";
 
 const start = { replicas: 5, ledger: '{"v":1}' };
@@ -27,7 +27,7 @@ describe("the StatefulSet", () => {
   });
 
   test("makes claims that Argo CD does not take for its own: they have no owner, and it would delete them", () => {
-    const archive = archiveClaim(desiredContext({ spec: { losslessRestart: { mode: "Archive" } } }));
+    const archive = archivePvc(desiredContext({ spec: { losslessRestart: { mode: "Archive" } } }));
     const data = statefulSet(desiredContext({ spec: hotRestart }), start).spec?.volumeClaimTemplates?.[0];
     for (const claim of [archive, data]) {
       expect(claim?.metadata?.labels).toMatchObject({ "jet-operator.io/cluster": "orders" });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { engineFiles } from "../../../../src/core/desired/engine-config.ts";
+import { engineFiles } from "../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 // The text is part of the pod template's hash, so an update of the YAML library must not change a byte of it.

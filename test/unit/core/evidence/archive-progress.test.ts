@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { sizeText, timeText } from "../../../../src/core/evidence/amounts.ts";
-import { progressText, readProgress } from "../../../../src/core/evidence/archive-progress.ts";
+import { formatProgress, readProgress } from "../../../../src/jetcluster/core/model/archive/progress.ts";
+import { formatDuration, formatSize } from "../../../../src/lib/format.ts";
 import { naming } from "../../../naming.ts";
 
 const progress = {
@@ -32,13 +32,13 @@ describe("what the Job tells of its work", () => {
 
   test("is one sentence for people", () => {
     const figures = ["copying", "12000", "48000", "12.4 MB", "3.1 MB/s"];
-    expect(progressText({ known: true, progress })).toEqual(naming(...figures, "12 s"));
+    expect(formatProgress({ known: true, progress })).toEqual(naming(...figures, "12 s"));
     const { millisLeft: _, ...begun } = progress;
-    expect(progressText({ known: true, progress: begun })).toEqual(naming(...figures));
-    expect(progressText({ known: true, progress: begun })).not.toMatch(/\b12 s\b|undefined|NaN/);
-    expect(progressText({ known: false, reason: "NoAnswer: x" })).toContain("NoAnswer: x");
-    expect(progressText({ known: true, progress: undefined })).toBeUndefined();
-    expect(progressText(undefined)).toBeUndefined();
+    expect(formatProgress({ known: true, progress: begun })).toEqual(naming(...figures));
+    expect(formatProgress({ known: true, progress: begun })).not.toMatch(/\b12 s\b|undefined|NaN/);
+    expect(formatProgress({ known: false, reason: "NoAnswer: x" })).toContain("NoAnswer: x");
+    expect(formatProgress({ known: true, progress: undefined })).toBeUndefined();
+    expect(formatProgress(undefined)).toBeUndefined();
   });
 });
 
@@ -52,7 +52,7 @@ describe("amounts", () => {
     [208_000_000, "208 MB"],
     [20e9, "20 GB"],
     [3e18, "3000 PB"],
-  ])("%d bytes are %s", (bytes, text) => expect(sizeText(bytes)).toBe(text));
+  ])("%d bytes are %s", (bytes, text) => expect(formatSize(bytes)).toBe(text));
 
   test.each([
     [0, "1 s"],
@@ -61,5 +61,5 @@ describe("amounts", () => {
     [100, "2 min"],
     [5_999, "100 min"],
     [12_600, "3.5 h"],
-  ])("%d seconds are %s", (seconds, text) => expect(timeText(seconds)).toBe(text));
+  ])("%d seconds are %s", (seconds, text) => expect(formatDuration(seconds)).toBe(text));
 });

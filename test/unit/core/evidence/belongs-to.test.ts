@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { belongsTo } from "../../../../src/core/evidence/belongs-to.ts";
+import { belongsTo } from "../../../../src/jetcluster/core/model/pods/ownership.ts";
 
 const cluster = { name: "orders", namespace: "shop", uid: "this" };
 const deleted = { ...cluster, deletionTimestamp: "2026-01-01T12:00:00Z" };

@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
-import { clientAccess } from "../../../../src/core/evidence/client-access.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginStop,
+  enterHalting,
   finishStop,
-  halt,
-  keepClientsOut,
-  letClientsIn,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { openLedger } from "../../../../src/core/ledger-transitions.ts";
+  recordClientsAllowed,
+  recordClientsBlocked,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { openLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clientAccess } from "../../../../src/jetcluster/core/model/membership/client-access.ts";
 import { beginGrow, enterStep } from "../first-release.ts";
 import { formed } from "../observation-fixture.ts";
 
 const at = "2026-01-01T12:00:00.000Z";
-const preparing = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "0123456789abcdef" }, at);
-const halting = halt(formed(3), { size: 3, lossless: true, because: "Suspend" }, at);
+const preparing = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "0123456789abcdef" }, at);
+const halting = enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend" }, at);
 
 test.each<[string, Ledger | undefined, "open" | "closed"]>([
   ["before there is anything", undefined, "closed"],
@@ -24,10 +24,14 @@ test.each<[string, Ledger | undefined, "open" | "closed"]>([
   ["while it grows", beginGrow(formed(3), { from: 3, to: 5 }, at), "open"],
   ["while a volume is waited for that a stop needs", preparing, "open"],
   ["while a job is waited for that may never come to rest", enterStep(preparing, "SuspendingJobs", at), "open"],
-  ["once all of them rest", keepClientsOut(preparing, at), "closed"],
+  ["once all of them rest", recordClientsBlocked(preparing, at), "closed"],
   ["while it stands still", enterStep(preparing, "Saving", at), "closed"],
   ["until every member is ACTIVE again", enterStep(preparing, "Reactivating", at), "closed"],
-  ["unless that waits for a job that does not get on", letClientsIn(enterStep(preparing, "Reactivating", at)), "open"],
+  [
+    "unless that waits for a job that does not get on",
+    recordClientsAllowed(enterStep(preparing, "Reactivating", at)),
+    "open",
+  ],
   ["while a stop that was given up is undone", enterStep(preparing, "ResumingJobs", at), "open"],
   ["in a stop that has nothing to prepare", beginStop(formed(3), 3, "Suspend", at), "closed"],
   ["while all go", halting, "closed"],

@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import { annotation } from "../../../../src/api/names.ts";
-import { disruptionsOf } from "../../../../src/core/evidence/disruptions.ts";
-import type { Completeness, JobFacts } from "../../../../src/core/evidence/observation.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { allowedDisruptions } from "../../../../src/jetcluster/core/model/membership/disruptions.ts";
+import type { JobFacts, SnapshotCompleteness } from "../../../../src/jetcluster/core/model/observation.ts";
 import { type Case, clusterUid, now, observe } from "../observation-fixture.ts";
 
 const open = { budget: { maxUnavailable: 1 } };
 const closed = { budget: { maxUnavailable: 0 } };
 const accepted = { metadata: { annotations: { [annotation.accept]: `${clusterUid}/1/lose-data` } } };
-const incomplete: Completeness = { kind: "Incomplete", chunks: 1_900, emitted: 20_003, stored: 17_016 };
-const complete: Completeness = { ...incomplete, kind: "Complete", stored: 20_003 };
-const unchecked = (minutes: number): Completeness => {
+const incomplete: SnapshotCompleteness = { kind: "Incomplete", chunks: 1_900, emitted: 20_003, stored: 17_016 };
+const complete: SnapshotCompleteness = { ...incomplete, kind: "Complete", stored: 20_003 };
+const unchecked = (minutes: number): SnapshotCompleteness => {
   return { kind: "Unchecked", chunks: 1_900, why: "not compared yet", since: now - minutes * 60_000 };
 };
-const job = (completeness: Completeness, status: JobFacts["status"] = "RUNNING") => ({
+const job = (completeness: SnapshotCompleteness, status: JobFacts["status"] = "RUNNING") => ({
   jobs: [{ completeness, status }],
 });
 
@@ -34,9 +34,9 @@ test.each<[string, Case, 0 | 1]>([
   ["none more while the jobs are unknown", { size: 3, ...closed, jobs: "asked once" }, 0],
   ["as before while the jobs are unknown", { size: 3, ...open, jobs: "asked once" }, 1],
 ])("evictions may take %s", (_, about, allowed) => {
-  expect(disruptionsOf(observe(about), true, about.size)).toBe(allowed);
+  expect(allowedDisruptions(observe(about), true, about.size)).toBe(allowed);
 });
 
 test("evictions may take none while anything is under way", () => {
-  expect(disruptionsOf(observe({ size: 3 }), false, 3)).toBe(0);
+  expect(allowedDisruptions(observe({ size: 3 }), false, 3)).toBe(0);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lastWordsOf } from "../../../../src/core/evidence/last-words.ts";
+import { extractTerminationCause } from "../../../../src/jetcluster/core/messages/termination-message.ts";
 
 const loading =
   "2026-01-01 12:00:00,000 [ INFO] [main] [c.h.i.c.AbstractConfigLocator]: Using configuration file at /x";
@@ -57,13 +57,13 @@ test.each<[string, string, string]>([
     "disk full",
   ],
 ])("of %s the cause is left", (_, text, words) => {
-  expect(lastWordsOf(text)).toBe(words);
+  expect(extractTerminationCause(text)).toBe(words);
 });
 
 test.each([undefined, "", `${loading}\n${loading}`, stack, jetStartScript])(
   "where no cause is told there is none",
   (text) => {
-    expect(lastWordsOf(text)).toBeUndefined();
+    expect(extractTerminationCause(text)).toBeUndefined();
   },
 );
 
@@ -74,9 +74,9 @@ test.each([
   ["something random", `token given: ${"a1B2".repeat(12)}`, "a1B2a1B2"],
   ["the lines around a mistake", ` in reader, line 3, column 5:\n    pin: 4711\n    ^`, "4711"],
 ])("%s is not shown", (_, text, secret) => {
-  expect(lastWordsOf(text) ?? "").not.toContain(secret);
+  expect(extractTerminationCause(text) ?? "").not.toContain(secret);
 });
 
 test("is short, whatever the engine prints", () => {
-  expect(lastWordsOf(`java.lang.Error: ${"no ".repeat(600)}`)?.length).toBeLessThanOrEqual(300);
+  expect(extractTerminationCause(`java.lang.Error: ${"no ".repeat(600)}`)?.length).toBeLessThanOrEqual(300);
 });

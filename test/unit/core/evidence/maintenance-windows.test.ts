@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { nextWindow } from "../../../../src/core/evidence/maintenance-windows.ts";
-import { localTime } from "../../../../src/core/evidence/time-zone.ts";
+import { nextWindow } from "../../../../src/jetcluster/core/model/spec/maintenance-windows.ts";
+import { formatLocalTime } from "../../../../src/lib/time-zone.ts";
 import { observe } from "../observation-fixture.ts";
 
 type Windows = NonNullable<ReturnType<typeof observe>["cluster"]["spec"]["maintenanceWindows"]>;
@@ -88,5 +88,5 @@ describe("the next maintenance window", () => {
 });
 
 test("status shows the time that clocks show there", () => {
-  expect(localTime(Date.parse("2026-03-29T01:30:00Z"), berlin)).toBe("2026-03-29 03:30");
+  expect(formatLocalTime(Date.parse("2026-03-29T01:30:00Z"), berlin)).toBe("2026-03-29 03:30");
 });

@@ -1,5 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { backupsOfGroups, copiesIn, groupsOf } from "../../../../src/core/evidence/member-groups.ts";
+import {
+  backupsAllowedByGroups,
+  partitionGroupIndexes,
+  replicasInGroups,
+} from "../../../../src/jetcluster/core/model/membership/partition-groups.ts";
 
 const spec = (groups: unknown, more: object = {}) => ({
   config: {
@@ -25,15 +29,15 @@ describe("copies that groups of members allow", () => {
     ["IPv4 in the form of IPv6", [["::ffff:10.244.0.1-3"], ["10.244.0.*"]], five, 1],
     ["IPv6", [["fd00::0-1:*"], ["fd00:0:0:0:0:0:2:*"]], ["fd00::1:a", "fd00::1:b", "fd00::2:a"], 1],
   ])("%s", (_, groups, hosts, copies) => {
-    expect(backupsOfGroups(spec(groups), hosts && groupsOf(spec(groups), hosts))).toBe(copies);
+    expect(backupsAllowedByGroups(spec(groups), hosts && partitionGroupIndexes(spec(groups), hosts))).toBe(copies);
   });
 
   test.each([
     ["groups that are not in use", { enabled: false }],
     ["groups of another kind", { "group-type": "PER_MEMBER" }],
   ])("%s cost none", (_, more) => {
-    expect(groupsOf(spec([["10.*.*.*"]], more), five)).toBeUndefined();
-    expect(backupsOfGroups(spec([["10.*.*.*"]], more), undefined)).toBeUndefined();
+    expect(partitionGroupIndexes(spec([["10.*.*.*"]], more), five)).toBeUndefined();
+    expect(backupsAllowedByGroups(spec([["10.*.*.*"]], more), undefined)).toBeUndefined();
   });
 
   test.each([
@@ -42,6 +46,6 @@ describe("copies that groups of members allow", () => {
     ["members of a group that is alone", [0, 0], [0, 0, 0, -1], 2],
     ["one that is in no group", [0, -1], [0, 1, -1], 1],
   ])("%s can take so many copies along", (_, gone, all, copies) => {
-    expect(copiesIn(gone, all)).toBe(copies);
+    expect(replicasInGroups(gone, all)).toBe(copies);
   });
 });

@@ -1,12 +1,16 @@
 import { describe, expect, test } from "vitest";
-import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/jet-cluster.ts";
-import { structures } from "../../../../src/api/structures.ts";
-import { type HeldState, isOtherLoss, structuresNotKept } from "../../../../src/core/evidence/not-kept.ts";
+import { structures } from "../../../../src/api/jetcluster/data-structures.ts";
+import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import {
+  type ClusterContents,
+  hasUnsavedStateChanged,
+  unsavedStructures,
+} from "../../../../src/jetcluster/core/model/archive/unsaved-state.ts";
 
-const nothing: HeldState = { maps: [], objects: [], lightJobs: [], configs: [], stores: {} };
-const lossOf = (held: Partial<HeldState>, map: Record<string, object> = {}) => {
+const nothing: ClusterContents = { maps: [], objects: [], lightJobs: [], configs: [], stores: {} };
+const lossOf = (held: Partial<ClusterContents>, map: Record<string, object> = {}) => {
   const config: JetClusterSpecInput["config"] = { hazelcast: { map } };
-  return structuresNotKept({ ...nothing, ...held }, jetClusterSpec.parse({ config })).map(
+  return unsavedStructures({ ...nothing, ...held }, jetClusterSpec.parse({ config })).map(
     ({ kind, name, amount }) => `${kind}/${name} ${amount ?? "?"}`,
   );
 };
@@ -65,7 +69,7 @@ describe("what a stop does not keep", () => {
       [cache(100, "y"), true],
       [[], true],
     ];
-    for (const [now, isNews] of cases) expect([now, isOtherLoss(cache(100), now)]).toEqual([now, isNews]);
-    expect(isOtherLoss(cache(1), cache(11))).toBe(false);
+    for (const [now, isNews] of cases) expect([now, hasUnsavedStateChanged(cache(100), now)]).toEqual([now, isNews]);
+    expect(hasUnsavedStateChanged(cache(1), cache(11))).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
 import type { V1PodCondition } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { podFacts } from "../../../../src/core/evidence/objects.ts";
+import { podFacts } from "../../../../src/jetcluster/core/model/pods/kubernetes-objects.ts";
 import { observe } from "../observation-fixture.ts";
 
 const crashing = { waiting: { reason: "CrashLoopBackOff" } };

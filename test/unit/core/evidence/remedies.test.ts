@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { remedyFor } from "../../../../src/core/evidence/remedies.ts";
+import { remedyFor } from "../../../../src/jetcluster/core/messages/remedies.ts";
 
 /** As the API server says it with the plug-in OwnerReferencesPermissionEnforcement. */
 const mayNotTie =

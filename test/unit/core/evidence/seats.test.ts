@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { PodFacts } from "../../../../src/core/evidence/observation.ts";
-import { noPodRuns, replaceablePods, seatsOf } from "../../../../src/core/evidence/seats.ts";
+import type { PodFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { noPodRuns, podSlots, replaceablePods } from "../../../../src/jetcluster/core/model/pods/pod-slots.ts";
 import { type Case, now, observe } from "../observation-fixture.ts";
 
 const notReady: Partial<PodFacts> = { ready: false, createdAt: now - 20_000 };
@@ -50,7 +50,7 @@ describe("a seat", () => {
     ],
     ["Running", "Member", "beyond the size", { size: 2, pods: [0, 1, 2] }],
   ])("is %s, %s: %s", (phase, membership, _, about) => {
-    expect(seatsOf(observe(about))[2]).toMatchObject({ ordinal: 2, phase, membership });
+    expect(podSlots(observe(about))[2]).toMatchObject({ ordinal: 2, phase, membership });
   });
 });
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { recordedStatements, withInitialSnapshot } from "../../../../src/core/evidence/sql-statement.ts";
+import { recordedStatements, withInitialSnapshot } from "../../../../src/jetcluster/core/model/jobs/sql-statement.ts";
 
 const query = "AS SINK INTO t SELECT 'OPTIONS (' FROM s";
 const option = "'initialSnapshotName'='it''s'";

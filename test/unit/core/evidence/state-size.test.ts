@@ -1,9 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { roomForNext } from "../../../../src/api/archive-room.ts";
-import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/jet-cluster.ts";
-import type { MapFigures } from "../../../../src/core/evidence/map-figures.ts";
-import { isNews, neededRoom, stateSizeOf } from "../../../../src/core/evidence/state-size.ts";
+import { requiredFreeBytes } from "../../../../src/api/jetcluster/archive-free-space.ts";
+import { type JetClusterSpecInput, jetClusterSpec } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import type { MapStats } from "../../../../src/jetcluster/core/model/archive/map-stats.ts";
+import {
+  estimateStateSize,
+  hasStateSizeChanged,
+  requiredArchiveCapacity,
+} from "../../../../src/jetcluster/core/model/archive/state-size.ts";
 import { naming } from "../../../naming.ts";
 import { saved } from "../archive-cases.ts";
 
@@ -15,20 +19,20 @@ const specWith = (more: { exclude?: string[]; config?: JetClusterSpecInput["conf
       archive: { storage: { size: "1Gi" }, ...(more.exclude && { maps: { exclude: more.exclude } }) },
     },
   });
-const map = (name: string, entries: number, ownedBytes: number): MapFigures => ({ name, entries, ownedBytes });
+const map = (name: string, entries: number, ownedBytes: number): MapStats => ({ name, entries, ownedBytes });
 const plain = specWith({});
 const store = { hazelcast: { map: { "stock*": { "map-store": { enabled: true } } } } };
 
 describe("what a stop would save", () => {
   test("is the state of jobs and the maps, without what the engine needs to keep them, to two digits", () => {
     const maps = [map("orders", 1_000, 1_200_000), map("__jet.snapshot.1.0", 100, 2_010_000)];
-    expect(stateSizeOf(maps, plain)).toEqual({ bytes: 3_100_000, users: true, lacking: [] });
+    expect(estimateStateSize(maps, plain)).toEqual({ bytes: 3_100_000, users: true, lacking: [] });
   });
 
   test("is nothing for a cluster that holds nothing", () => {
-    expect(stateSizeOf([], plain)).toEqual({ bytes: 0, users: false, lacking: [] });
-    expect(stateSizeOf([map("orders", 0, 0)], plain)).toEqual({ bytes: 0, users: false, lacking: [] });
-    expect(stateSizeOf([map("tiny", 10, 1_000)], plain).bytes).toBe(0);
+    expect(estimateStateSize([], plain)).toEqual({ bytes: 0, users: false, lacking: [] });
+    expect(estimateStateSize([map("orders", 0, 0)], plain)).toEqual({ bytes: 0, users: false, lacking: [] });
+    expect(estimateStateSize([map("tiny", 10, 1_000)], plain).bytes).toBe(0);
   });
 
   test.each([
@@ -38,7 +42,7 @@ describe("what a stop would save", () => {
     ["a-b-c", ["a*b*c"]],
     ["orders", ["other", "*"]],
   ])("leaves out %s for %j", (name, exclude) => {
-    expect(stateSizeOf([map(name, 1, 10_000)], specWith({ exclude })).bytes).toBe(0);
+    expect(estimateStateSize([map(name, 1, 10_000)], specWith({ exclude })).bytes).toBe(0);
   });
 
   test.each([
@@ -50,12 +54,12 @@ describe("what a stop would save", () => {
     ["__jet.snapshot.1.0", ["*"]],
     ["__sql.catalog", ["*"]],
   ])("does not leave out %s for %j", (name, exclude) => {
-    expect(stateSizeOf([map(name, 1, 10_000)], specWith({ exclude })).bytes).toBeGreaterThan(9_000);
+    expect(estimateStateSize([map(name, 1, 10_000)], specWith({ exclude })).bytes).toBeGreaterThan(9_000);
   });
 
   test("names maps with a MapStore that hold something, unless somebody left them out", () => {
     const maps = [map("stock-b", 1, 10_000), map("stock-a", 1, 10_000), map("stock-empty", 0, 0)];
-    expect(stateSizeOf(maps, specWith({ config: store }))).toEqual({
+    expect(estimateStateSize(maps, specWith({ config: store }))).toEqual({
       bytes: 0,
       users: false,
       lacking: [
@@ -63,7 +67,7 @@ describe("what a stop would save", () => {
         { name: "stock-b", reason: naming("MapStore") },
       ],
     });
-    expect(stateSizeOf(maps, specWith({ config: store, exclude: ["stock*"] })).lacking).toEqual([]);
+    expect(estimateStateSize(maps, specWith({ config: store, exclude: ["stock*"] })).lacking).toEqual([]);
   });
 
   test("is news when it has changed by more than a quarter, or other maps are lacking", () => {
@@ -72,38 +76,40 @@ describe("what a stop would save", () => {
       users: false,
       lacking: names.map((name) => ({ name, reason: "" })),
     });
-    expect(isNews(size(100e6), size(120e6))).toBe(false);
-    expect(isNews(size(100e6), size(130e6))).toBe(true);
-    expect(isNews(size(100e6), size(70e6))).toBe(true);
-    expect(isNews(size(0), size(900_000))).toBe(false);
-    expect(isNews(size(0), size(2e6))).toBe(true);
-    expect(isNews(size(0, "a"), size(0, "a"))).toBe(false);
-    expect(isNews(size(0, "a"), size(0, "a", "b"))).toBe(true);
-    expect(isNews(size(0), { ...size(0), users: true })).toBe(true);
+    expect(hasStateSizeChanged(size(100e6), size(120e6))).toBe(false);
+    expect(hasStateSizeChanged(size(100e6), size(130e6))).toBe(true);
+    expect(hasStateSizeChanged(size(100e6), size(70e6))).toBe(true);
+    expect(hasStateSizeChanged(size(0), size(900_000))).toBe(false);
+    expect(hasStateSizeChanged(size(0), size(2e6))).toBe(true);
+    expect(hasStateSizeChanged(size(0, "a"), size(0, "a"))).toBe(false);
+    expect(hasStateSizeChanged(size(0, "a"), size(0, "a", "b"))).toBe(true);
+    expect(hasStateSizeChanged(size(0), { ...size(0), users: true })).toBe(true);
   });
 
   test("tells whether there are maps of users in it, for these have backups of their own", () => {
     const own = map("__jet.snapshot.1.0", 100, 2_010_000);
-    expect(stateSizeOf([own], plain).users).toBe(false);
-    expect(stateSizeOf([own, map("orders", 1, 200)], plain).users).toBe(true);
-    expect(stateSizeOf([own, map("orders", 1, 200)], specWith({ exclude: ["orders"] })).users).toBe(false);
+    expect(estimateStateSize([own], plain).users).toBe(false);
+    expect(estimateStateSize([own, map("orders", 1, 200)], plain).users).toBe(true);
+    expect(estimateStateSize([own, map("orders", 1, 200)], specWith({ exclude: ["orders"] })).users).toBe(false);
   });
 });
 
 describe("the room that archives need", () => {
-  const reserve = roomForNext(0);
+  const reserve = requiredFreeBytes(0);
   const withFileSystem = (bytes: number) => Math.round(bytes * 1.1);
 
   test("is for those that are kept and the next one, half as large again, as large as what there is until one was saved", () => {
-    expect(neededRoom(1e9, 2, undefined)).toBe(withFileSystem(3.5e9 + reserve));
-    expect(neededRoom(1e9, 1, saved)).toBe(withFileSystem(2.5e9 + reserve));
+    expect(requiredArchiveCapacity(1e9, 2, undefined)).toBe(withFileSystem(3.5e9 + reserve));
+    expect(requiredArchiveCapacity(1e9, 1, saved)).toBe(withFileSystem(2.5e9 + reserve));
   });
 
   test("is by how well the last one could be compressed", () => {
     const all = withFileSystem(3.5e9 + reserve);
-    expect(neededRoom(1e9, 2, { ...saved, bytes: 1_000, storedBytes: 500 })).toBe(withFileSystem(1.75e9 + reserve));
-    expect(neededRoom(1e9, 2, { ...saved, bytes: 1_000, storedBytes: 1_010 })).toBe(all);
-    expect(neededRoom(1e9, 2, { ...saved, bytes: 0, storedBytes: 500 })).toBe(all);
+    expect(requiredArchiveCapacity(1e9, 2, { ...saved, bytes: 1_000, storedBytes: 500 })).toBe(
+      withFileSystem(1.75e9 + reserve),
+    );
+    expect(requiredArchiveCapacity(1e9, 2, { ...saved, bytes: 1_000, storedBytes: 1_010 })).toBe(all);
+    expect(requiredArchiveCapacity(1e9, 2, { ...saved, bytes: 0, storedBytes: 500 })).toBe(all);
   });
 
   test("is never less than where the Job that saves refuses to begin, whatever was saved before and is held now", () => {
@@ -115,8 +121,8 @@ describe("the room that archives need", () => {
         const last = { ...saved, bytes: 2 * storedBytes, storedBytes, olderStoredBytes };
         // The Job removes what is too many by `keep` before it looks.
         const used = stored.slice(0, keep).reduce((sum, each) => sum + each, 0);
-        const refuses = capacity / 1.1 - used < roomForNext(storedBytes);
-        if (refuses) expect(neededRoom(held, keep, last)).toBeGreaterThanOrEqual(capacity);
+        const refuses = capacity / 1.1 - used < requiredFreeBytes(storedBytes);
+        if (refuses) expect(requiredArchiveCapacity(held, keep, last)).toBeGreaterThanOrEqual(capacity);
       }),
     );
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { JobFacts, SnapshotFacts } from "../../../../src/core/evidence/observation.ts";
-import { snapshotStamp, wasLossSuspended } from "../../../../src/core/evidence/suspension.ts";
+import { lastSnapshotKey, wasSuspendedByMemberLoss } from "../../../../src/jetcluster/core/model/jobs/suspension.ts";
+import type { JobFacts, SnapshotFacts } from "../../../../src/jetcluster/core/model/observation.ts";
 
 /** The times of real engines: a snapshot every 5 s. */
 const third: SnapshotFacts = { id: 3, startedAt: 100_000, endedAt: 100_050 };
@@ -41,7 +41,7 @@ describe("a job that its user did not suspend", () => {
       { lastActive: { snapshot: third }, snapshot: inTurn, recordedAt: 110_200 },
     ],
   ])("%s", (_, about) => {
-    expect(wasLossSuspended(job(about))).toBe(true);
+    expect(wasSuspendedByMemberLoss(job(about))).toBe(true);
   });
 });
 
@@ -63,12 +63,12 @@ describe("a job that its user may have suspended", () => {
     ["failed by its own code, or its snapshot is damaged", { suspension: "boom", recordedAt: 108_050 }],
     ["is not suspended", { status: "RUNNING", suspension: undefined, recordedAt: 108_050 }],
   ])("%s", (_, about) => {
-    expect(wasLossSuspended(job(about))).toBe(false);
+    expect(wasSuspendedByMemberLoss(job(about))).toBe(false);
   });
 });
 
 test("snapshots of one number from two sides of a split are told apart", () => {
   const other = { ...third, startedAt: 100_001 };
-  expect(snapshotStamp(job({}))).not.toBe(snapshotStamp(job({ snapshot: other })));
-  expect(snapshotStamp(job({ snapshot: undefined }))).toBeUndefined();
+  expect(lastSnapshotKey(job({}))).not.toBe(lastSnapshotKey(job({ snapshot: other })));
+  expect(lastSnapshotKey(job({ snapshot: undefined }))).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { ContainerEnd } from "../../../../src/core/evidence/observation.ts";
-import { unreadyPods } from "../../../../src/core/evidence/unready-pods.ts";
+import type { ContainerTermination } from "../../../../src/jetcluster/core/model/observation.ts";
+import { unreadyPods } from "../../../../src/jetcluster/core/model/pods/unready-pods.ts";
 import { type Case, observe } from "../observation-fixture.ts";
 
 const log = "kubectl logs -n shop orders-2 --previous";
@@ -12,7 +12,7 @@ const failedProbe = {
   says: "Container engine failed liveness probe, will be restarted",
 };
 
-function ending(ended: Partial<ContainerEnd>, more: Case = {}): Case {
+function ending(ended: Partial<ContainerTermination>, more: Case = {}): Case {
   const end = { reason: "Error", exitCode: 1, lastWords: undefined, recovered: false, ...ended };
   return { size: 3, pod: { 2: { ready: false, ended: end } }, ...more };
 }

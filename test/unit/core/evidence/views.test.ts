@@ -1,5 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { inSomeView, ipOf, membershipViews, smallerSides, undividedView } from "../../../../src/core/evidence/views.ts";
+import {
+  inSomeView,
+  memberIp,
+  membershipViews,
+  minoritySides,
+  undividedView,
+} from "../../../../src/jetcluster/core/model/membership/views.ts";
 import { type Case, formed, now, observe, seen, uuidOf } from "../observation-fixture.ts";
 
 describe("views", () => {
@@ -68,7 +74,7 @@ describe("views", () => {
 
 describe("a smaller side of a split", () => {
   const sidesOf = (about: Case, size = 5) =>
-    smallerSides(membershipViews(observe({ size: 5, ...about })), size).map((view) => view.heldBy.join(" "));
+    minoritySides(membershipViews(observe({ size: 5, ...about })), size).map((view) => view.heldBy.join(" "));
   const split = [
     [0, 1],
     [2, 3, 4],
@@ -96,5 +102,5 @@ test.each([
   ["[fd00::5]:5701", "fd00::5"],
   ["odd", "odd"],
 ])("host of %s is %s", (address, host) => {
-  expect(ipOf(address)).toBe(host);
+  expect(memberIp(address)).toBe(host);
 });

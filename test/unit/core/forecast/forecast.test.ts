@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../../src/api/jet-cluster.ts";
-import { finalizer } from "../../../../src/api/names.ts";
-import { forecast } from "../../../../src/core/forecast/forecast.ts";
-import type { ForecastStep } from "../../../../src/core/forecast/told.ts";
+import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { ForecastStep } from "../../../../src/jetcluster/core/forecast/describe-step.ts";
+import { forecast } from "../../../../src/jetcluster/core/forecast/forecast.ts";
 import { naming } from "../../../naming.ts";
 import { beginGrow } from "../first-release.ts";
 import { type Case, formed, now, observe } from "../observation-fixture.ts";

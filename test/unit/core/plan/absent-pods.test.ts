@@ -1,10 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { beginArchive, keepClientsOut, suspendForArchive } from "../../../../src/core/ledger-stop-transitions.ts";
-import { enterStep } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  beginArchiveStop,
+  recordClientsBlocked,
+  suspendForArchive,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { enterStep } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, formed, now, observe, uuidOf } from "../observation-fixture.ts";
 import { told } from "./told.ts";
@@ -13,7 +17,7 @@ import { told } from "./told.ts";
 const nonce = "0123456789abcdef";
 const at = new Date(now - 60_000).toISOString();
 const ready = formed(3, { clusterId: "cluster-id", members: [0, 2].map(uuidOf) });
-const preparing = beginArchive(ready, { size: 3, because: "Suspend", nonce }, at);
+const preparing = beginArchiveStop(ready, { size: 3, because: "Suspend", nonce }, at);
 const suspending = suspendForArchive(preparing, [{ id: "r", refresh: false }], at);
 const quiescing = enterStep(suspending, "Quiescing", at);
 const saving: Ledger = enterStep(quiescing, "Saving", at);
@@ -31,7 +35,7 @@ const onLostNode: Case = {
 };
 const absent = { "that has no room": withoutRoom, "on a node that does not report": onLostNode };
 
-const working = (more: Partial<ArchiveWork>): NonNullable<Case["archive"]> => ({
+const working = (more: Partial<ArchiveJobFacts>): NonNullable<Case["archive"]> => ({
   claim,
   work: {
     ...{ name: "orders-archive", uid: "j1", run: `save/${nonce}`, phase: "Ready", deleting: false },
@@ -61,7 +65,7 @@ describe.each(Object.entries(absent))("a save without a pod %s", (_, about) => {
     ["suspends the jobs", { ledger: preparing, archive: working({}) }, "WriteLedger Stop/SuspendingJobs Q3"],
     [
       "goes on when they are",
-      { ledger: keepClientsOut(suspending, at), archive: working({}), jobs: suspended },
+      { ledger: recordClientsBlocked(suspending, at), archive: working({}), jobs: suspended },
       "WriteLedger Stop/Quiescing Q3",
     ],
     ["asks for PASSIVE", { ledger: quiescing, archive: working({}), jobs: suspended }, "PASSIVE"],

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { beginStart, finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation, rememberIdentity } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginStart, enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation, recordClusterIdentity } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, observe, uuidOf } from "../observation-fixture.ts";
 import { told } from "./told.ts";
@@ -15,8 +15,12 @@ const about: Case = {
   ...{ size: 3, spec: archiveMode, archive: { claim, work: undefined } },
   metadata: { finalizers: [finalizer], annotations: { [annotation.accept]: word } },
 };
-const halted = halt(formed(3), { size: 3, lossless: true, because: "Suspend", jobs: stoppedWith("payments") }, at);
-const started = rememberIdentity(finishOperation(beginStart(finishStop(halted, at), 3, at), 3, at), {
+const halted = enterHalting(
+  formed(3),
+  { size: 3, lossless: true, because: "Suspend", jobs: stoppedWith("payments") },
+  at,
+);
+const started = recordClusterIdentity(finishOperation(beginStart(finishStop(halted, at), 3, at), 3, at), {
   members: [0, 1, 2].map(uuidOf),
   clusterId: "cluster-id",
 });

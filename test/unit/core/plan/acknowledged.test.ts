@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { annotation } from "../../../../src/api/names.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { clusterUid, formed, now, observe } from "../observation-fixture.ts";
 import { told } from "./told.ts";
 

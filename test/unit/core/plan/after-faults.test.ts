@@ -1,21 +1,21 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { KnownMember } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginStart,
   beginStop,
+  beginStopAbort,
+  enterHalting,
   finishStop,
-  giveUpStop,
-  halt,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import type { Step } from "../../../../src/core/plan/step.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { KnownMember } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim } from "../archive-cases.ts";
 import { beginRoll, beginShrink, enterStep, recorded } from "../first-release.ts";
@@ -29,7 +29,7 @@ const claims = (size: number): NonNullable<Case["claims"]> => Array.from({ lengt
 const metadata = { finalizers: [finalizer] };
 const stop = { size: 3, lossless: false, because: "Suspend" } as const;
 const stamped = (size: number): NonNullable<Case["claims"]> =>
-  Array.from({ length: size }, () => ({ stamp: stampOf(formed(size), "orders") }));
+  Array.from({ length: size }, () => ({ stamp: toClaimRecord(formed(size), "orders") }));
 
 describe("a roll", () => {
   const rolling = beginRoll(formed(3), { size: 3, version: "5.7.0", jobs: [] }, at);
@@ -78,10 +78,12 @@ describe("a StatefulSet that was deleted", () => {
   });
 
   test("leaves its identity in status, also while nobody has a ledger", () => {
-    const statusAt = (about: Case) => statusOf(assess(observe(about), plan(observe(about))));
+    const statusAt = (about: Case) => buildStatus(assess(observe(about), plan(observe(about))));
     expect(statusAt({ size: 3 }).clusterId).toBe("cluster-id");
     expect(statusAt({ status }).clusterId).toBe("before");
-    expect(statusAt({ size: 3, ledger: finishStop(halt(formed(3), stop, at), at), status }).clusterId).toBeUndefined();
+    expect(
+      statusAt({ size: 3, ledger: finishStop(enterHalting(formed(3), stop, at), at), status }).clusterId,
+    ).toBeUndefined();
   });
 });
 
@@ -156,7 +158,11 @@ describe("a stop that is given up", () => {
 });
 
 describe("a PASSIVE that comes after its stop was written off", () => {
-  const givenUp = giveUpStop(beginStop(formed(3), 3, "Suspend", at), { step: "Reactivating", failure: undefined }, at);
+  const givenUp = beginStopAbort(
+    beginStop(formed(3), 3, "Suspend", at),
+    { step: "Reactivating", failure: undefined },
+    at,
+  );
   const member = { 0: { clusterState: "PASSIVE" as const } };
   const about = { size: 3, spec: lossless, metadata, claims: claims(3), member };
 
@@ -174,7 +180,7 @@ describe("a PASSIVE that comes after its stop was written off", () => {
   });
 
   test("is undone while the next stop prepares, too, also where that is not wanted any more", () => {
-    const ledger = beginArchive(finishOperation(givenUp, 3, at), { size: 3, because: "Suspend", nonce: "n" }, at);
+    const ledger = beginArchiveStop(finishOperation(givenUp, 3, at), { size: 3, because: "Suspend", nonce: "n" }, at);
     for (const suspend of [true, false]) {
       const seen = { ...about, ledger, spec: { ...archiveMode, suspend }, archive: { claim, work: undefined } };
       expect(told(plan(observe(seen)))).toBe("ACTIVE");
@@ -192,7 +198,7 @@ describe("a PASSIVE that comes after its stop was written off", () => {
 
 describe("a side of a split that is PASSIVE beside an ACTIVE one", () => {
   const ledger = enterStep(
-    beginStart(finishStop(halt(formed(3), { ...stop, lossless: true }, at), at), 3, at),
+    beginStart(finishStop(enterHalting(formed(3), { ...stop, lossless: true }, at), at), 3, at),
     "Activating",
     at,
   );
@@ -232,7 +238,7 @@ describe("a side of a split that is PASSIVE beside an ACTIVE one", () => {
 });
 
 describe("a lossless start", () => {
-  const stopped = finishStop(halt(formed(3), { size: 3, lossless: true, because: "Suspend" }, at), at);
+  const stopped = finishStop(enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend" }, at), at);
   const begun = (minutes: number) => beginStart(stopped, 3, new Date(now - minutes * 60_000).toISOString());
   const passive = Object.fromEntries(
     [0, 1, 2].map((o): [number, Partial<KnownMember>] => [o, { clusterState: "PASSIVE" }]),

@@ -1,20 +1,20 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts } from "../../../../src/core/evidence/archive.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { type ClaimRecord, toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginReleasing,
   beginRestore,
   beginStart,
-  fillMembers,
+  enterHalting,
+  enterLoading,
   finishStop,
-  halt,
   suspendForArchive,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { restoreStopped } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { type Stamp, stampOf } from "../../../../src/core/stamp.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { reopenFromVolumes } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, observe } from "../observation-fixture.ts";
 import { told } from "./told.ts";
@@ -27,29 +27,30 @@ const made = { spec: { ...archiveMode, replicas: 3 }, ...kept };
 const running = formed(3, { archive: saved });
 const ofFive = formed(5, { archive: saved });
 const withOneLeft = { pods: [4], pod: { 4: { terminating: true } } };
-const halting = halt(formed(3), { size: 3, lossless: true, because: "Remove", archive: saved }, at);
+const halting = enterHalting(formed(3), { size: 3, lossless: true, because: "Remove", archive: saved }, at);
 const stopped = finishStop(halting, at);
 const joining = beginRestore(stopped, 3, { archive: saved }, at);
 const who = { members: ["a"], clusterId: "new" };
-const lossy = halt(running, { size: 3, lossless: false, because: "Remove" }, at);
+const lossy = enterHalting(running, { size: 3, lossless: false, because: "Remove" }, at);
 
-const stampedBy = (ledger: Ledger, clusterName = "orders"): ArchiveFacts => stampedWith(stampOf(ledger, clusterName));
-const stampedWith = (stamp: Stamp): ArchiveFacts => ({ claim: { ...claim, stamp }, work: undefined });
+const stampedBy = (ledger: Ledger, clusterName = "orders"): ArchiveFacts =>
+  stampedWith(toClaimRecord(ledger, clusterName));
+const stampedWith = (stamp: ClaimRecord): ArchiveFacts => ({ claim: { ...claim, stamp }, work: undefined });
 
 test.each<[string, Ledger, true | undefined]>([
   ["while it runs", running, undefined],
   ["from the write on by which all members go", halting, true],
   ["while nobody runs", stopped, true],
-  ["while its members hold nothing that the archive has not", fillMembers(joining, who, at), true],
-  ["no longer when jobs go on", beginReleasing(fillMembers(joining, who, at), who, at), undefined],
+  ["while its members hold nothing that the archive has not", enterLoading(joining, who, at), true],
+  ["no longer when jobs go on", beginReleasing(enterLoading(joining, who, at), who, at), undefined],
   ["not where its state was given up", lossy, undefined],
   ["nor when it starts without it", beginStart(finishStop(lossy, at), 3, at), undefined],
 ])("a cluster comes back from its archive: %s", (_, ledger, comesBack) => {
-  expect(stampOf(ledger, "orders").stopped).toBe(comesBack);
+  expect(toClaimRecord(ledger, "orders").stopped).toBe(comesBack);
 });
 
-const foreign = { ...stampOf(stopped, "other"), uid: "old" };
-const predecessor = { ...stampOf(stopped, "orders"), uid: "old" };
+const foreign = { ...toClaimRecord(stopped, "other"), uid: "old" };
+const predecessor = { ...toClaimRecord(stopped, "orders"), uid: "old" };
 const { archive: _, stopped: __, ...empty } = foreign;
 const stopIt = { size: 3, spec: { ...archiveMode, suspend: true }, ...kept };
 
@@ -140,7 +141,7 @@ describe("a cluster whose ledger is gone still has its archive", () => {
     ],
     [
       "the ledger taken away while its members were filled: they hold only a part of the archive",
-      { ...made, status, size: 3, ledger: { kind: "absent" }, archive: stampedBy(fillMembers(joining, who, at)) },
+      { ...made, status, size: 3, ledger: { kind: "absent" }, archive: stampedBy(enterLoading(joining, who, at)) },
       "WriteLedger stopped Q3, archive 4, of any cluster",
     ],
     [
@@ -161,7 +162,7 @@ describe("a cluster whose ledger is gone still has its archive", () => {
   });
 
   test("members that were filled when the ledger went are let go, and the archive is restored into new ones", () => {
-    const archive = stampedBy(fillMembers(joining, who, at));
+    const archive = stampedBy(enterLoading(joining, who, at));
     const step = plan(observe({ ...made, status, size: 3, ledger: { kind: "absent" }, archive }));
     const ledger = step.kind === "effect" && step.effect.kind === "WriteLedger" ? step.effect.ledger : undefined;
     expect(told(plan(observe({ ...made, size: 3, ledger: ledger!, archive })))).toBe("Scale 3→0 stopped Q3");
@@ -170,8 +171,8 @@ describe("a cluster whose ledger is gone still has its archive", () => {
     });
   });
 
-  const filled = fillMembers(joining, who, at);
-  const preparing = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "n" }, at);
+  const filled = enterLoading(joining, who, at);
+  const preparing = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "n" }, at);
   const suspending = suspendForArchive(preparing, [{ id: "r", refresh: false }], at);
   const leaving = { 0: { terminating: true }, 1: { terminating: true }, 2: { terminating: true } };
   const ledgerGone: Case = { size: 3, ledger: { kind: "absent" } };
@@ -214,7 +215,7 @@ describe("a cluster whose ledger is gone still has its archive", () => {
   });
 
   test("members that fell apart while PASSIVE are not stopped for it: there is nothing but their memory", () => {
-    const ledger = restoreStopped(
+    const ledger = reopenFromVolumes(
       { size: 3, quorumBase: 3, epoch: 4, version: "5.7.0", archive: saved },
       { uid: clusterUid, at, alive: true },
     );
@@ -225,7 +226,7 @@ describe("a cluster whose ledger is gone still has its archive", () => {
 });
 
 test("the Job that saves is told which archive the ledger names, so that it stays until the stop has gone through", () => {
-  const ledger = beginArchive(running, { size: 3, because: "Suspend", nonce: "n" }, at);
+  const ledger = beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at);
   const step = plan(observe({ ...stopIt, ledger, archive: { claim, work: undefined } }));
   expect(step).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save", noted: saved.nonce } } });
 });

@@ -1,19 +1,19 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts, ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import { type Archive, type Ledger, writeLedger } from "../../../../src/core/ledger.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { type Archive, type Ledger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginRestore,
-  fillMembers,
+  beginStopAbort,
+  enterHalting,
+  enterLoading,
   finishStop,
-  giveUpStop,
-  halt,
   suspendForArchive,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { ledgerHasRoom } from "../../../../src/core/plan/ledger-room.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { ledgerFitsAnnotation } from "../../../../src/jetcluster/core/plan/archive/ledger-size.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../naming.ts";
 import { beginGrow, beginRoll, enterStep } from "../first-release.ts";
 import { addressOf, type Case, clusterUid, formed, now, observe, uuidOf } from "../observation-fixture.ts";
@@ -50,7 +50,7 @@ const stamp = {
   archive: saved,
 };
 const volume: ArchiveFacts = { claim, work: undefined };
-const working = (work: Partial<ArchiveWork>, does: "save" | "restore" = "save"): ArchiveFacts => ({
+const working = (work: Partial<ArchiveJobFacts>, does: "save" | "restore" = "save"): ArchiveFacts => ({
   claim,
   work: {
     ...{ name: "orders-archive", uid: "j1", run: `${does}/${nonce}`, phase: "Ready", deleting: false },
@@ -74,16 +74,19 @@ const lowering = { generation: 7, annotations: { [annotation.accept]: `${cluster
 const kept = { metadata: { finalizers: [finalizer] } };
 
 const ready = formed(3, { clusterId: "cluster-id" });
-const preparing = beginArchive(ready, { size: 3, because: "Suspend", nonce }, at);
+const preparing = beginArchiveStop(ready, { size: 3, because: "Suspend", nonce }, at);
 const suspending = suspendForArchive(preparing, [{ id: "r", refresh: false }], at);
 const quiescing = enterStep(suspending, "Quiescing", at);
 const saving = enterStep(quiescing, "Saving", at);
-const reactivating = giveUpStop(saving, { step: "Reactivating", failure: "no room" }, at);
+const reactivating = beginStopAbort(saving, { step: "Reactivating", failure: "no room" }, at);
 const resuming = enterStep(reactivating, "ResumingJobs", at);
-const stopped = finishStop(halt(saving, { size: 3, lossless: true, because: "Suspend", archive: saved }, at), at);
+const stopped = finishStop(
+  enterHalting(saving, { size: 3, lossless: true, because: "Suspend", archive: saved }, at),
+  at,
+);
 const joining = beginRestore(stopped, 3, { archive: saved }, at);
 const filled = { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" };
-const loading = fillMembers(joining, filled, at);
+const loading = enterLoading(joining, filled, at);
 const others = { members: ["gone", uuidOf(1), uuidOf(2)] };
 const loaded = enterStep(loading, "Loaded", at);
 const releasing = enterStep(loaded, "Releasing", at);
@@ -497,7 +500,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "ends its stop before it is let go",
       {
-        ...{ size: 0, ledger: halt(saving, { size: 3, lossless: true, because: "Remove", archive: saved }, at) },
+        ...{
+          size: 0,
+          ledger: enterHalting(saving, { size: 3, lossless: true, because: "Remove", archive: saved }, at),
+        },
         ...{ ...startIt, archive: volume },
         metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() },
       },
@@ -556,7 +562,7 @@ test("that jobs need fewer members is accepted once, and goes with the start int
   const ledger = step.kind === "effect" && step.effect.kind === "Scale" ? step.effect.ledger : undefined;
   expect(ledger).toMatchObject({ accepted: `${clusterUid}/7/lower-job-quorum`, operation: { mostQuorum: 1 } });
   const load = plan(
-    observe({ ...few, size: 1, ledger: fillMembers(ledger!, { members: [uuidOf(0)], clusterId: undefined }, at) }),
+    observe({ ...few, size: 1, ledger: enterLoading(ledger!, { members: [uuidOf(0)], clusterId: undefined }, at) }),
   );
   expect(load).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "restore", mostQuorum: 1 } } });
 });
@@ -603,7 +609,7 @@ test.each([
   ["one that nobody has accepted holds the stop up", "Suspend", undefined, "blocked SnapshotIncomplete"],
   ["a deletion does not ask for it", "Remove", undefined, "SuspendJob r"],
 ] as const)("snapshots that lack entries: %s", (_, because, accepted, expected) => {
-  const begun = beginArchive(ready, { size: 3, because, nonce, accepted }, at);
+  const begun = beginArchiveStop(ready, { size: 3, because, nonce, accepted }, at);
   const ledger = suspendForArchive(begun, [{ id: "r", refresh: false }], at);
   const completeness = { kind: "Incomplete", chunks: 3_500, emitted: 10_000, stored: 9_500 } as const;
   const step = plan(observe(stopping(ledger, { archive: working({}), jobs: [{ id: "r", completeness }] })));
@@ -688,7 +694,7 @@ test("a job that its user suspended just before the stop stays so after the star
   const members = ["a", "b", "c"];
   const view = members.map((uuid, ordinal) => ({ uuid, address: `[${addressOf(ordinal)}]:5701` }));
   const restoring = beginRestore(finishStop(halting.effect.ledger, at), 3, { archive: saved }, at);
-  const started = finishOperation(fillMembers(restoring, { members, clusterId: "cluster-id" }, at), 3, at);
+  const started = finishOperation(enterLoading(restoring, { members, clusterId: "cluster-id" }, at), 3, at);
   // The new master writes its record again, with the time of the start.
   const jobs = [{ ...mine, recordedAt: now - 5_000 }];
   const member = Object.fromEntries(members.map((uuid, ordinal) => [ordinal, { uuid, view }]));
@@ -699,7 +705,8 @@ test("the list of jobs has room by its bytes, not by its characters", () => {
   const jobs = Array.from({ length: 300 }, (_, index) => ({ id: `${index}`, name: "作".repeat(80) }));
   const roomFor = (name: string) => {
     const waiting = jobs.map(({ id }) => ({ id, name, by: "MemberLoss" as const, size: 3, snapshots: [] }));
-    return ledgerHasRoom(observe({ size: 3, ledger: formed(3, { jobs: { waiting, vanished: [] } }), jobs }))?.check;
+    return ledgerFitsAnnotation(observe({ size: 3, ledger: formed(3, { jobs: { waiting, vanished: [] } }), jobs }))
+      ?.check;
   };
   expect(roomFor("a".repeat(80))).toBeUndefined();
   expect(roomFor("作".repeat(80))).toBe("TooManyJobs");

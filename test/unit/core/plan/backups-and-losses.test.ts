@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { notePartLoss, recordLoss } from "../../../../src/core/ledger-transitions.ts";
-import { partLossOf } from "../../../../src/core/plan/part-lost.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { recordTotalLoss, withPartialLoss } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { partialLossSinceArchive } from "../../../../src/jetcluster/core/plan/loss/partial-loss.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { backedUpCase, backups, ledgerAfter, running } from "../backup-cases.ts";
 import { formed, observe, uuidOf } from "../observation-fixture.ts";
 
@@ -11,7 +11,7 @@ const members = [0, 1, 2].map(uuidOf);
 const at = "2026-01-01T11:30:00.000Z";
 /** The cluster of this id was lost, and the one that is there now took its place. */
 const lostFrom = (clusterId: string, ledger = running) =>
-  recordLoss({ ...ledger, clusterId }, { members, clusterId: "cluster-id", jobs: ["payments"] }, at);
+  recordTotalLoss({ ...ledger, clusterId }, { members, clusterId: "cluster-id", jobs: ["payments"] }, at);
 
 describe("after a loss of all members", () => {
   test("a backup of a cluster that came after the lost one does not take the place of the good archive", () => {
@@ -56,14 +56,14 @@ const partLost = { says: "two members went at once", certain: false };
 
 test("a part that was lost before the first backup is no reason to go back to that", () => {
   const ledger = ledgerAfter(
-    backedUpCase({ ledger: notePartLoss(formed(3), { ...partLost, at: "2026-01-01T10:00:00.000Z" }) }),
+    backedUpCase({ ledger: withPartialLoss(formed(3), { ...partLost, at: "2026-01-01T10:00:00.000Z" }) }),
   );
   expect(ledger?.archive).toMatchObject({ generation: 9 });
-  expect(ledger && partLossOf(observe(backedUpCase({ ledger })), ledger)).toBeUndefined();
+  expect(ledger && partialLossSinceArchive(observe(backedUpCase({ ledger })), ledger)).toBeUndefined();
 });
 
 test("status says that no backup is made while somebody has to decide about a part that may be lost", () => {
-  const seen = observe(backedUpCase({ ledger: notePartLoss(running, { ...partLost, at }) }));
-  const { conditions } = statusOf(assess(seen, plan(seen)));
+  const seen = observe(backedUpCase({ ledger: withPartialLoss(running, { ...partLost, at }) }));
+  const { conditions } = buildStatus(assess(seen, plan(seen)));
   expect(conditions?.find(({ type }) => type === "BackedUp")).toMatchObject({ status: "False" });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts, ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import { archiveWorkFacts } from "../../../../src/core/evidence/archive-objects.ts";
-import { nonceOf } from "../../../../src/core/plan/archive-work.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { archiveJobFacts } from "../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
+import { attemptNonce } from "../../../../src/jetcluster/core/plan/archive/archive-job.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
 
@@ -15,10 +15,15 @@ const result = {
   ...{ entries: 20, bytes: 200, jobs: 2, quorum: 3, since: "2026-01-01T06:00:00.000Z" },
   location: "s3://backups/shop/old/generation-7-fedcba9876543210",
 };
-const fetching = (more: Partial<ArchiveWork>): ArchiveFacts => ({
+const fetching = (more: Partial<ArchiveJobFacts>): ArchiveFacts => ({
   claim,
   work: {
-    ...{ name: "orders-archive", uid: "j1", run: `fetch/${nonceOf({ uid: clusterUid, epoch: 0 })}`, phase: "Starting" },
+    ...{
+      name: "orders-archive",
+      uid: "j1",
+      run: `fetch/${attemptNonce({ uid: clusterUid, epoch: 0 })}`,
+      phase: "Starting",
+    },
     ...{ deleting: false, address: undefined, endedAt: undefined, trouble: undefined, result: undefined },
     ...more,
   },
@@ -61,7 +66,7 @@ test("a cluster that is there begins with nothing else, whatever its spec still 
 });
 
 test("where the volume still has what was saved of a cluster of this name, its user decides", () => {
-  const stamp = stampOf({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
+  const stamp = toClaimRecord({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
   const step = stepOf({ claim: { ...claim, stamp }, work: undefined });
   expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes", needed: "one of both" }] });
 });
@@ -73,7 +78,7 @@ describe("with ifNoBackup: StartEmpty", () => {
   function downloadEnded(exitCode: number, message: string): ArchiveFacts {
     const container = { name: "archive", image: "", imageID: "", ready: false, restartCount: 0 };
     const state = { terminated: { exitCode, message, finishedAt: new Date(now) } };
-    const facts = archiveWorkFacts({}, [{ status: { containerStatuses: [{ ...container, state }] } }]);
+    const facts = archiveJobFacts({}, [{ status: { containerStatuses: [{ ...container, state }] } }]);
     const { name: _name, uid: _uid, run: _run, ...outcome } = facts;
     return fetching(outcome);
   }
@@ -109,7 +114,7 @@ describe("with ifNoBackup: StartEmpty", () => {
   });
 
   test("does not start empty over an archive on the PVC", () => {
-    const stamp = stampOf({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
+    const stamp = toClaimRecord({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
     const step = stepOf({ ...downloadEnded(0, noBackup), claim: { ...claim, stamp } }, optional);
     expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes" }] });
   });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts, ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import type { JobFacts } from "../../../../src/core/evidence/observation.ts";
-import { type Ledger, writeLedger } from "../../../../src/core/ledger.ts";
-import { beginArchive, suspendForArchive } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { type Ledger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginArchiveStop, suspendForArchive } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import type { JobFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
@@ -27,14 +27,14 @@ const stuck = {
 const jobs = [rests, stuck];
 const busy = [{ id: "b", name: "blocked", asOf: new Date(endedAt).toISOString() }];
 
-const begun = beginArchive(formed(3, { clusterId: "cluster-id" }), { size: 3, because: "Suspend", nonce }, at);
+const begun = beginArchiveStop(formed(3, { clusterId: "cluster-id" }), { size: 3, because: "Suspend", nonce }, at);
 const suspending = suspendForArchive(
   begun,
   ["r", "b"].map((id) => ({ id, refresh: false })),
   at,
 );
 
-function working(ledger: Ledger, more: Partial<ArchiveWork> = {}): ArchiveFacts {
+function working(ledger: Ledger, more: Partial<ArchiveJobFacts> = {}): ArchiveFacts {
   const run = `save/${ledger.operation?.archive}`;
   const none = { address: undefined, endedAt: undefined, trouble: undefined, result: undefined };
   return { claim, work: { name: "orders-archive", uid: "j1", run, phase: "Ready", deleting: false, ...none, ...more } };
@@ -244,7 +244,7 @@ test("while such a member ends, status says how long that takes", () => {
 
 test("a deletion whose time is over while such a member still ends says that all is saved", () => {
   const { ledger } = next(stopping(saving, done));
-  const archive = { claim: { ...claim, stamp: stampOf(ledger, "orders") }, work: undefined };
+  const archive = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };
   const step = plan(observe(stopping(ledger, { ...deleted(601), ...{ size: 0, pods: [1], archive } })));
   expect(step).toMatchObject({ effect: { kind: "RemoveFinalizer" }, says: naming(/\b4\b/) });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { PodFacts } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger, OperationRecord } from "../../../../src/core/ledger.ts";
-import { beginArchive } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger, OperationRecord } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginArchiveStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import type { PodFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim } from "../archive-cases.ts";
 import { recorded } from "../first-release.ts";
 import { type Case, formed, now, observe, uuidOf } from "../observation-fixture.ts";
@@ -166,7 +166,7 @@ test("a refusal that the release before wrote down is understood", () => {
   const lastOperation = { kind: "Stop" as const, result: "Abandoned" as const, finishedAt: at };
   const message = "SnapshotIncomplete: snapshot 7 of job payments has 5 entries by its record, and 4 in the copy";
   const before = formed(3, { lastOperation: { ...lastOperation, message } });
-  const ledger = beginArchive(before, { size: 3, because: "Remove", nonce: "n" }, at);
+  const ledger = beginArchiveStop(before, { size: 3, because: "Remove", nonce: "n" }, at);
   const step = plan(observe({ size: 3, ledger, ...archived, ...deleted }));
   expect(step).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { snapshots: "Any" } } });
 });

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { readStamp, stampOf } from "../../../../src/core/stamp.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { parseClaimRecord, toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim } from "../archive-cases.ts";
 import { type Case, formed, now, observe } from "../observation-fixture.ts";
@@ -20,7 +20,7 @@ const going: Case = {
 };
 const about = (ledger: Ledger, stamped: boolean): Case => ({
   ...{ ...going, ledger },
-  archive: { claim: { ...claim, stamp: stamped ? stampOf(ledger, "orders") : undefined }, work: undefined },
+  archive: { claim: { ...claim, stamp: stamped ? toClaimRecord(ledger, "orders") : undefined }, work: undefined },
 });
 
 function written(seen: Case): Ledger {
@@ -30,7 +30,7 @@ function written(seen: Case): Ledger {
 }
 
 const ledger = written(about(formed(3), false));
-const stamp = readStamp(JSON.stringify(stampOf(ledger, "orders")));
+const stamp = parseClaimRecord(JSON.stringify(toClaimRecord(ledger, "orders")));
 
 test("what is lost is written down, on the claim as well, before the JetCluster goes with a warning", () => {
   expect(ledger.unsaved).toMatchObject({ jobs: ["payments (r)"] });
@@ -69,6 +69,6 @@ test("the next JetCluster of the name says what is gone, unless its members met 
   const lost = written(other);
   expect(lost).toMatchObject({ stateLost: { jobs: ["payments (r)"], deletedAt: ledger.unsaved?.at } });
   const seen = observe({ ...other, ledger: lost });
-  const condition = statusOf(assess(seen, plan(seen))).conditions?.find(({ type }) => type === "StateLost");
+  const condition = buildStatus(assess(seen, plan(seen))).conditions?.find(({ type }) => type === "StateLost");
   expect(condition).toMatchObject({ status: "True", message: naming(`${ledger.unsaved?.at}`, "payments (r)") });
 });

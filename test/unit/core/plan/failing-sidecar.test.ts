@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import { beginStart } from "../../../../src/core/ledger-stop-transitions.ts";
-import { changeMembers } from "../../../../src/core/ledger-transitions.ts";
-import { savable } from "../../../../src/core/plan/idle-pods.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { beginStart } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { recordMembershipChange } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { readyToSave } from "../../../../src/jetcluster/core/plan/loss/save-checks.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../naming.ts";
 import { formed, now, observe } from "../observation-fixture.ts";
 
@@ -13,7 +13,7 @@ const fails = {
   otherContainer: { name: "proxy", failure: "ended with exit code 3" },
 };
 const old = { templateHash: "old" };
-const ledger = changeMembers(formed(3), { rollout: true }, new Date(now).toISOString());
+const ledger = recordMembershipChange(formed(3), { rollout: true }, new Date(now).toISOString());
 
 test("a sidecar that fails is named, and is rolled out no further", () => {
   const step = plan(observe({ size: 3, ledger, pod: { 0: old, 1: old, 2: fails } }));
@@ -23,7 +23,7 @@ test("a sidecar that fails is named, and is rolled out no further", () => {
 test("an edit is taken up although it fails in every pod, and so is a stop", () => {
   const pod = { 0: fails, 1: fails, 2: fails };
   expect(plan(observe({ size: 3, pod, specHash: "mended" }))).toMatchObject({ effect: { kind: "WriteTemplate" } });
-  expect(savable(observe({ size: 3, pod, spec: { suspend: true } }))).toBeUndefined();
+  expect(readyToSave(observe({ size: 3, pod, spec: { suspend: true } }))).toBeUndefined();
 });
 
 test("its pod is replaced first, and as any member only while all backups are there", () => {

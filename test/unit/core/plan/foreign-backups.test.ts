@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { backupSource } from "../../../../src/core/plan/running-backups.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { backedUp } from "../../../../src/core/status/backed-up.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { backupSource } from "../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { backedUp } from "../../../../src/jetcluster/core/status/conditions/backed-up.ts";
 import { claim, saved } from "../archive-cases.ts";
 import { backedUpCase, backups, ledgerAfter } from "../backup-cases.ts";
 import { type Case, formed, observe } from "../observation-fixture.ts";
 
 /** The volume has the archive of an earlier JetCluster, from which this one has not come: stops save nothing over it. */
-const stamp = stampOf({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
+const stamp = toClaimRecord({ ...formed(3, { archive: saved }), uid: "earlier" }, "orders");
 const about = backedUpCase({ ledger: formed(3), archive: { ...backups({}), claim: { ...claim, stamp } } });
 
 const namesTaken = ["CronJob/orders-backup"];

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { JobsFacts } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { openLedger } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { openLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { JobsFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { clusterUid, formed, observe } from "../observation-fixture.ts";
 import { told } from "./told.ts";
 

@@ -1,5 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { firstUnmet, safe, settled } from "../../../../src/core/plan/gates.ts";
+import {
+  allPartitionsSafe,
+  firstBlocker,
+  steadyStateGates,
+} from "../../../../src/jetcluster/core/plan/checks/gates.ts";
 import { naming } from "../../../naming.ts";
 import { addressOf, type Case, formed, now, observe, seen, uuidOf } from "../observation-fixture.ts";
 
@@ -16,7 +20,7 @@ const onePassive = { 0: { clusterState: "PASSIVE" as const } };
 const allPassive = (size: number) => all(size, { clusterState: "PASSIVE" as const });
 const notMade = (says: string) => ({ object: "Pod/orders-2", says: `FailedCreate: ${says}` });
 
-const checkOf = (about: Case) => firstUnmet(observe(about), [...settled, safe])?.check;
+const checkOf = (about: Case) => firstBlocker(observe(about), [...steadyStateGates, allPartitionsSafe])?.check;
 
 describe("settled and safe", () => {
   test.each<[string, Case]>([
@@ -108,7 +112,10 @@ describe("settled and safe", () => {
   });
 
   test("each refusal says what it saw and what helps", () => {
-    const unmet = firstUnmet(observe({ size: 3, pod: { 1: { ready: false, trouble: "ImagePullBackOff" } } }), settled);
+    const unmet = firstBlocker(
+      observe({ size: 3, pod: { 1: { ready: false, trouble: "ImagePullBackOff" } } }),
+      steadyStateGates,
+    );
     expect(unmet).toEqual({
       check: "PodsNotReady",
       observed: "orders-1: ImagePullBackOff",
@@ -119,7 +126,8 @@ describe("settled and safe", () => {
   });
 
   test("a pod that cannot be made yet because an earlier one still leaves is told from one that is late", () => {
-    const saidOf = (more: Case) => firstUnmet(observe({ size: 3, pods: [0, 1], ...more }), settled)?.observed;
+    const saidOf = (more: Case) =>
+      firstBlocker(observe({ size: 3, pods: [0, 1], ...more }), steadyStateGates)?.observed;
     const leaving = saidOf({ earlierPods: { 2: {} } });
     expect(leaving).toMatch(/^orders-2: /);
     expect(leaving).not.toBe(saidOf({}));
@@ -179,7 +187,7 @@ describe("settled and safe", () => {
     ],
     ["what nobody knows", pending("SchedulerError: unheard of"), "unheard of", /kubectl describe pod/],
   ])("a pod kept away by %s is named with what helps", (_, about, said, helps) => {
-    const unmet = firstUnmet(observe(about), settled);
+    const unmet = firstBlocker(observe(about), steadyStateGates);
     expect(unmet?.check).toBe("PodsNotReady");
     expect(unmet?.observed).toEqual(naming("orders-2: ", said));
     expect(unmet?.remedy).toMatch(helps);

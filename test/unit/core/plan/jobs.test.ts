@@ -1,12 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { JobFacts } from "../../../../src/core/evidence/observation.ts";
-import type { JobMemory, Ledger, WaitingJob } from "../../../../src/core/ledger.ts";
-import { beginStart, beginStop, finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation, rememberIdentity } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import type { Step } from "../../../../src/core/plan/step.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger, LedgerJobRecords, WaitingJob } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  beginStart,
+  beginStop,
+  enterHalting,
+  finishStop,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation, recordClusterIdentity } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { JobFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import { beginRoll, beginShrink, recorded } from "../first-release.ts";
 import { type Case, clusterUid, formed, now, observe, uuidOf } from "../observation-fixture.ts";
 
@@ -32,14 +37,14 @@ const later: Partial<JobFacts> = { ...suspended, snapshot: { ...snapshot, id: 8,
 const loss: WaitingJob = { id: "f", name: "fixed", by: "MemberLoss", size: 3, snapshots: [stamp] };
 const minority: WaitingJob = { id: "p", by: "Minority", size: 5, snapshots: [], asked: ["uuid-0"] };
 
-function remembering(jobs: Partial<JobMemory>, more: Partial<Ledger> = {}, size = 3): Ledger {
+function remembering(jobs: Partial<LedgerJobRecords>, more: Partial<Ledger> = {}, size = 3): Ledger {
   return formed(size, { jobs: { waiting: [], vanished: [], ...jobs }, ...more });
 }
 const ran = { unscaled: { members: [...three.slice(0, 2), "uuid-lost"], jobs: ["f"] } };
 const waiting = (seconds = 60) => remembering({ waiting: [loss], settled: standsFor(seconds) });
 
 /** The jobs of a ledger that is to be written, or what else is done. */
-function told(step: Step): string | JobMemory | undefined {
+function told(step: Step): string | LedgerJobRecords | undefined {
   if (step.kind === "wait") return `wait ${step.for.check}`;
   if (step.kind === "blocked") return `blocked ${step.by.map((unmet) => unmet.check).join(" ")}`;
   if (step.kind === "done") return "done";
@@ -215,7 +220,7 @@ describe("a waiting job", () => {
     ["is damaged", { ...suspended, suspension: "is corrupted" }],
     ["is gone", undefined],
   ])("is forgotten when it %s", (_, job) => {
-    const memory = planned({ size: 3, ledger: waiting(), jobs: job ? [job] : [] }) as JobMemory | undefined;
+    const memory = planned({ size: 3, ledger: waiting(), jobs: job ? [job] : [] }) as LedgerJobRecords | undefined;
     expect(memory?.waiting ?? []).toEqual([]);
   });
 
@@ -242,7 +247,7 @@ describe("a waiting job", () => {
 
   test("is left to its user when they have taken note that nobody knows who suspended it", () => {
     const unclear = remembering({ waiting: [{ ...loss, snapshots: [] }], settled: standsFor(60) });
-    const memory = planned({ size: 3, ledger: unclear, jobs: [suspended], metadata: accepted }) as JobMemory;
+    const memory = planned({ size: 3, ledger: unclear, jobs: [suspended], metadata: accepted }) as LedgerJobRecords;
     expect(memory.waiting).toEqual([]);
   });
 });
@@ -281,12 +286,12 @@ describe("a stop of the whole cluster", () => {
     const payments = { id: "v", name: "payments" };
     const ended = { id: "e", status: "COMPLETED" as const };
     /** The ledger after the stop and the start: whole, and who its members are is written down again. */
-    const startedAgain = (jobs: JobMemory): Case => {
-      const halted = halt(formed(3), { size: 3, lossless: true, because: "Suspend", jobs }, at);
+    const startedAgain = (jobs: LedgerJobRecords): Case => {
+      const halted = enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend", jobs }, at);
       const started = finishOperation(beginStart(finishStop(halted, at), 3, at), 3, at);
-      return { size: 3, ledger: rememberIdentity(started, { members: three, clusterId: "cluster-id" }) };
+      return { size: 3, ledger: recordClusterIdentity(started, { members: three, clusterId: "cluster-id" }) };
     };
-    const before = stopping([payments, suspended, ended]) as JobMemory;
+    const before = stopping([payments, suspended, ended]) as LedgerJobRecords;
     const back: Case["jobs"] = [payments, suspended];
 
     test("all that had not ended, whatever they did", () => {
@@ -314,8 +319,8 @@ describe("a stop of the whole cluster", () => {
 test("a job that was stopped with the cluster is known also when the StatefulSet is made anew", () => {
   const waits = { id: "f", by: "Stop" as const, size: 3, snapshots: ["7@1"] };
   const jobs = { waiting: [waits], vanished: [] };
-  const ledger = finishStop(halt(formed(3), { size: 3, lossless: true, because: "Remove", jobs }, at), at);
-  const stamp = stampOf(ledger, "orders");
+  const ledger = finishStop(enterHalting(formed(3), { size: 3, lossless: true, because: "Remove", jobs }, at), at);
+  const stamp = toClaimRecord(ledger, "orders");
   const spec = { losslessRestart: { mode: "HotRestart" as const, hotRestart: { storage: { size: "1Gi" } } } };
   const about = { spec: { ...spec, replicas: 3 }, metadata: { finalizers: [finalizer] } };
   expect(plan(observe({ ...about, claims: [{ stamp }, { stamp }, { stamp }] }))).toMatchObject({
@@ -431,7 +436,7 @@ describe("a job that the engine lists no more", () => {
     ["it was told of before", { status: { jobs: [{ id: "v", status: "VANISHED" }] } }],
   ])("is not missed while %s", (_, about) => {
     const step = planned({ size: 3, ...told_, ...about });
-    expect((step as JobMemory | undefined)?.vanished ?? []).toEqual([]);
+    expect((step as LedgerJobRecords | undefined)?.vanished ?? []).toEqual([]);
   });
 
   test("is noted with the engine's words where it failed for a damaged snapshot", () => {
@@ -449,7 +454,7 @@ describe("a job that the engine lists no more", () => {
 
   test("waits again where it waited before, and only one side of a split did not know it", () => {
     const status = { jobs: [{ id: "f", name: "fixed", status: "SUSPENDED" }] };
-    const noted = planned({ size: 3, status, ledger: remembering({ waiting: [loss] }) }) as JobMemory;
+    const noted = planned({ size: 3, status, ledger: remembering({ waiting: [loss] }) }) as LedgerJobRecords;
     expect(noted).toMatchObject({ waiting: [], vanished: [{ id: "f", waited: loss }] });
     const back = planned({ size: 3, ledger: remembering(noted), jobs: [suspended] });
     expect(back).toMatchObject({ waiting: [loss], vanished: [] });

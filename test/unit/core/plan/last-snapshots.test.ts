@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts } from "../../../../src/core/evidence/archive.ts";
-import type { JobFacts } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
-  giveUpStop,
-  keepClientsOut,
+  beginArchiveStop,
+  beginStopAbort,
+  recordClientsBlocked,
   suspendForArchive,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import type { JobFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, saved, saving } from "../archive-cases.ts";
 import { beginGrow, enterStep } from "../first-release.ts";
@@ -35,9 +35,9 @@ const ready: ArchiveFacts = { claim, work: { ...saving.archive!.work!, run: "sav
 const verified: ArchiveFacts = { claim, work: { ...saving.archive!.work!, run: "save/n", phase: "Succeeded", result } };
 
 const begun = (because: "Suspend" | "Remove", accepted?: string): Ledger =>
-  keepClientsOut(
+  recordClientsBlocked(
     suspendForArchive(
-      beginArchive(formed(3), { size: 3, because, nonce: "n", accepted }, at),
+      beginArchiveStop(formed(3), { size: 3, because, nonce: "n", accepted }, at),
       [{ id: "r", refresh: false }],
       at,
     ),
@@ -53,12 +53,12 @@ const suspended = (completeness: Completeness, ledger = suspending, more: Case =
   stopping(ledger, { status: "SUSPENDED", suspension: "", completeness }, { archive: ready, ...more });
 
 const givenUp = finishOperation(
-  giveUpStop(suspending, { step: "ResumingJobs", failure: "it lacks", lacking: true }, at),
+  beginStopAbort(suspending, { step: "ResumingJobs", failure: "it lacks", lacking: true }, at),
   3,
   at,
 );
-const again = beginArchive(givenUp, { size: 3, because: "Suspend", nonce: "m", accepted: "before" }, at);
-const withoutRoom = finishOperation(giveUpStop(again, { step: "ResumingJobs", failure: "no room" }, at), 3, at);
+const again = beginArchiveStop(givenUp, { size: 3, because: "Suspend", nonce: "m", accepted: "before" }, at);
+const withoutRoom = finishOperation(beginStopAbort(again, { step: "ResumingJobs", failure: "no room" }, at), 3, at);
 const grown = finishOperation(beginGrow(givenUp, { from: 1, to: 3 }, at), 3, at);
 
 test.each<[string, Case, string]>([
@@ -129,7 +129,7 @@ test("the job goes on, and status says what is lost and how the next stop goes t
   expect(told(plan(observe(suspended(lacks, resuming))))).toBe("ResumeJob r");
   const over = ledgerAfter(stopping(resuming, { completeness: whole }));
   const observation = observe(stopping(over, { completeness: whole }));
-  const { lastOperation, blockedBy } = statusOf(assess(observation, plan(observation)));
+  const { lastOperation, blockedBy } = buildStatus(assess(observation, plan(observation)));
   expect(lastOperation).toEqual({
     ...{ kind: "Stop", result: "Abandoned", finishedAt: expect.any(String) },
     message: naming("payments (r)", "17,016", "20,003"),

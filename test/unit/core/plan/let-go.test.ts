@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import { finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, formed, now, observe } from "../observation-fixture.ts";
 import { told } from "./told.ts";
 
 /** A stopped cluster is being deleted: what its claims say then decides for good what becomes of the volumes. */
 const at = "2026-01-01T11:00:00.000Z";
-const halting = halt(formed(3), { size: 3, lossless: true, because: "Remove", archive: saved }, at);
+const halting = enterHalting(formed(3), { size: 3, lossless: true, because: "Remove", archive: saved }, at);
 const stopped = finishStop(halting, at);
-const stamp = stampOf(stopped, "orders");
+const stamp = toClaimRecord(stopped, "orders");
 const deletedBefore = (seconds: number) => ({
   metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - seconds * 1_000).toISOString() },
 });

@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginStart,
   beginStop,
+  beginStopAbort,
+  enterHalting,
   finishStop,
-  giveUpStop,
-  halt,
-  letClientsIn,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+  recordClientsAllowed,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { beginRoll, beginShrink, enterStep, letJobsGo, recorded, takeNextAway } from "../first-release.ts";
 import { addressOf, type Case, clusterUid, formed, now, observe, seen, uuidOf } from "../observation-fixture.ts";
 import { told } from "./told.ts";
@@ -60,11 +60,11 @@ const ending = (seconds: number) => ({
   ...{ id: "b", status: "COMPLETING" as const },
   moving: { forMillis: seconds * 1_000, idleMillis: seconds * 1_000 },
 });
-const halting = halt(quiescing, { size: 3, lossless: true, because: "Suspend" }, at);
+const halting = enterHalting(quiescing, { size: 3, lossless: true, because: "Suspend" }, at);
 const stopped = finishStop(halting, at);
 const starting = beginStart(stopped, 3, at);
 const justStarted = beginStart(stopped, 3, new Date(now - 60_000).toISOString());
-const lost = finishStop(halt(formed(3), { size: 3, lossless: false, because: "Suspend" }, at), at);
+const lost = finishStop(enterHalting(formed(3), { size: 3, lossless: false, because: "Suspend" }, at), at);
 const gone = { ready: false, address: undefined };
 /** Pods that no node has room for; the others are one view. */
 const unscheduled = (...ordinals: readonly number[]) => ({
@@ -751,7 +751,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "once",
-      { size: 3, spec: hotRestart, ...kept, ledger: letClientsIn(reactivating), jobs: [ending(61)] },
+      { size: 3, spec: hotRestart, ...kept, ledger: recordClientsAllowed(reactivating), jobs: [ending(61)] },
       "wait JobMoving",
     ],
     [
@@ -1064,8 +1064,8 @@ describe.each(Object.entries(cases))("%s", (_, table) => {
 
 /** After a stop with an archive that was given up by way of this step and written off so many seconds ago. */
 function abandoned(step: "Reactivating" | "ResumingJobs", seconds: number): Ledger {
-  const begun = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "nonce" }, at);
-  const givenUp = enterStep(giveUpStop(begun, { step, failure: undefined }, at), "ResumingJobs", at);
+  const begun = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "nonce" }, at);
+  const givenUp = enterStep(beginStopAbort(begun, { step, failure: undefined }, at), "ResumingJobs", at);
   return finishOperation(givenUp, 3, new Date(now - seconds * 1_000).toISOString());
 }
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts } from "../../../../src/core/evidence/archive.ts";
-import { ownClaims } from "../../../../src/core/evidence/own-claims.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { recordLoss } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { type Stamp, stampOf } from "../../../../src/core/stamp.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { type ClaimRecord, toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { recordTotalLoss } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { ownedPvcs } from "../../../../src/jetcluster/core/model/pods/owned-pvcs.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, observe } from "../observation-fixture.ts";
@@ -25,14 +25,17 @@ const accepting = (action: string) => ({
   metadata: { ...kept.metadata, annotations: { [annotation.accept]: `${clusterUid}/1/${action}` } },
 });
 
-const left = (ledger: Ledger): Stamp => ({ ...stampOf(ledger, "orders"), uid: "old" });
+const left = (ledger: Ledger): ClaimRecord => ({ ...toClaimRecord(ledger, "orders"), uid: "old" });
 const archiveLeft = (ledger: Ledger): ArchiveFacts => ({ claim: { ...claim, stamp: left(ledger) }, work: undefined });
 const volumesLeft = (size = 3) => Array.from({ length: size }, () => ({ stamp: left(formed(3)) }));
 
 const running = formed(3, { archive: saved, clusterId: "before" });
 const unsaved = { size: 3, lossless: false, because: "Remove" as const };
-const lost = recordLoss(running, { members: ["new"], clusterId: "cluster-id", jobs: ["payments"] }, at);
-const stopped = finishStop(halt(running, { size: 3, lossless: true, because: "Remove", archive: saved }, at), at);
+const lost = recordTotalLoss(running, { members: ["new"], clusterId: "cluster-id", jobs: ["payments"] }, at);
+const stopped = finishStop(
+  enterHalting(running, { size: 3, lossless: true, because: "Remove", archive: saved }, at),
+  at,
+);
 
 function ledgerAfter(about: Case): Ledger {
   const step = plan(observe(about));
@@ -57,7 +60,7 @@ describe("the one before it went without saving, and its archive is older than w
     ["while it ran", running],
     ["while it ran, by a stamp of an older operator", withoutId],
     ["after it had lost everything, before anybody had decided", lost],
-    ["the same, stopped by its deletion", finishStop(halt(lost, unsaved, at), at)],
+    ["the same, stopped by its deletion", finishStop(enterHalting(lost, unsaved, at), at)],
   ];
 
   test.each(unsavedOnes)("%s: a person is told, and can have the archive", (_, before) => {
@@ -74,7 +77,7 @@ describe("the one before it went without saving, and its archive is older than w
     const ledger = ledgerAfter({ ...there, ...accepting("lose-data") });
     expect(told(plan(observe({ ...there, ledger })))).toBe("done");
     const status = { replicas: 3, clusterId: "cluster-id", quorum: { base: 3 } } as NonNullable<Case["status"]>;
-    const own = { claim: { ...claim, stamp: stampOf(ledger, "orders") }, work: undefined };
+    const own = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };
     expect(ledgerAfter({ ...archiving, status, archive: own }), "its StatefulSet is deleted").not.toHaveProperty(
       "stateLost",
     );
@@ -82,7 +85,7 @@ describe("the one before it went without saving, and its archive is older than w
 
   test.each(unsavedOnes)("%s: told also if the StatefulSet is deleted before it has formed", (_, before) => {
     const ledger = ledgerAfter({ ...archiving, archive: archiveLeft(before) });
-    const own = { claim: { ...claim, stamp: stampOf(ledger, "orders") }, work: undefined };
+    const own = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };
     expect(told(plan(observe(atRest({ ...archiving, archive: own }))))).toBe("blocked StateLost");
   });
 
@@ -157,8 +160,8 @@ describe("the one before it had another lossless mode", () => {
       archive: { claim, work: undefined },
     };
     expect(told(plan(observe({ ...about, claims: volumesLeft(5) })))).toBe("done");
-    expect(ownClaims(observe({ ...about, claims: volumesLeft(5) })).map(({ name }) => name)).toEqual([claim.name]);
-    const stampedByIt = Array.from({ length: 5 }, () => ({ stamp: stampOf(formed(3), "orders") }));
+    expect(ownedPvcs(observe({ ...about, claims: volumesLeft(5) })).map(({ name }) => name)).toEqual([claim.name]);
+    const stampedByIt = Array.from({ length: 5 }, () => ({ stamp: toClaimRecord(formed(3), "orders") }));
     expect(told(plan(observe({ ...about, claims: stampedByIt })))).toBe("done");
   });
 });

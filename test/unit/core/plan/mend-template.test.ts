@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { PodFacts } from "../../../../src/core/evidence/observation.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginReleasing,
   beginRestore,
   beginStart,
+  enterHalting,
   finishStop,
-  halt,
   suspendForArchive,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { reopenLedger, restoreStopped } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { reopenFromVolumes, reopenLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { PodFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { saved, saving } from "../archive-cases.ts";
 import {
   beginGrow,
@@ -53,13 +53,13 @@ const rolling = beginRoll(formed(3), { size: 3, version: "5.7.0", jobs: [] }, at
 const rollingFive = beginRoll(formed(5), { size: 5, version: "5.7.0", jobs: [] }, at);
 const shrinking = takeNextAway(beginShrink(formed(5), { from: 5, to: 3 }, [{ id: "p", refresh: false }], at), at);
 const reopened = reopenLedger(remembered, { uid: clusterUid, at });
-const recovered = restoreStopped(remembered, { uid: clusterUid, at, alive: true });
+const recovered = reopenFromVolumes(remembered, { uid: clusterUid, at, alive: true });
 const growing = beginGrow(formed(3), { from: 3, to: 5 }, at);
 const mended = retemplateGrow(growing, "5.7.0");
-const stopped = finishStop(halt(formed(3), { size: 3, lossless: true, because: "Suspend" }, at), at);
+const stopped = finishStop(enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend" }, at), at);
 const earlier = { 0: { templateHash: "before" } };
 const suspended = { replicas: 3, suspend: true, ...archive };
-const preparing = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "n" }, at);
+const preparing = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "n" }, at);
 const stopping = (step: "Preparing" | "SuspendingJobs" | "ResumingJobs" | "Reactivating"): Case => ({
   ...{ size: 3, pod: { 2: crashing }, islands: [[0, 1]], member: refused, ...corrected, ...kept },
   spec: { replicas: 3, ...archive },
@@ -68,7 +68,10 @@ const stopping = (step: "Preparing" | "SuspendingJobs" | "ResumingJobs" | "React
       ? preparing
       : enterStep(suspendForArchive(preparing, [{ id: "p", refresh: false }], at), step, at),
 });
-const restored = finishStop(halt(formed(3), { size: 3, lossless: true, because: "Suspend", archive: saved }, at), at);
+const restored = finishStop(
+  enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend", archive: saved }, at),
+  at,
+);
 const who = { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" };
 const releasing = beginReleasing(beginRestore(restored, 3, { archive: saved }, at), who, at);
 const newOnes = (pod: Partial<PodFacts>) => ({ pod: { 3: pod, 4: pod }, islands: [[0, 1, 2]] });

@@ -1,20 +1,24 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import { forecast } from "../../../../src/core/forecast/forecast.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { forecast } from "../../../../src/jetcluster/core/forecast/forecast.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
   beginReleasing,
   beginRestore,
-  fillMembers,
+  enterHalting,
+  enterLoading,
   finishStop,
-  halt,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { acceptLoss, finishOperation, recordLoss } from "../../../../src/core/ledger-transitions.ts";
-import { runningEngine } from "../../../../src/core/plan/evidence.ts";
-import { ledgerHasRoom } from "../../../../src/core/plan/ledger-room.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import {
+  finishOperation,
+  recordLossAcknowledged,
+  recordTotalLoss,
+} from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { ledgerFitsAnnotation } from "../../../../src/jetcluster/core/plan/archive/ledger-size.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { runningEngine } from "../../../../src/jetcluster/core/plan/step/effect.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { backups, ledgerAfter } from "../backup-cases.ts";
 import { type Case, clusterUid, formed, observe, uuidOf } from "../observation-fixture.ts";
@@ -32,11 +36,11 @@ const upgrading: Case = {
   ...{ specHash: "other", restartHash: "other", metadata: accepting("submit-again") },
 };
 const stoppedWith = (ledger: Ledger, archive = saved) =>
-  finishStop(halt(ledger, { size: 3, lossless: true, because: "Restart", archive }, at), at);
+  finishStop(enterHalting(ledger, { size: 3, lossless: true, because: "Restart", archive }, at), at);
 const stopped = stoppedWith(formed(3));
 const who = { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" };
 const begun = beginRestore(stopped, 3, { archive: saved, asSnapshots: true }, at);
-const loading = fillMembers(begun, who, at);
+const loading = enterLoading(begun, who, at);
 const upgraded = { ...finishOperation(loading, 3, at), version: "5.8.0" };
 const idle: Case = {
   ...upgrading,
@@ -56,7 +60,7 @@ function written(about: Case, ledger: Ledger): Ledger {
 
 const healthOf = (about: Case) => {
   const seen = observe(about);
-  return statusOf(assess(seen, plan(seen))).conditions?.find(({ type }) => type === "JobsHealthy");
+  return buildStatus(assess(seen, plan(seen))).conditions?.find(({ type }) => type === "JobsHealthy");
 };
 
 test("one that also loses what a snapshot lacks can be accepted: an annotation says one thing at a time", () => {
@@ -83,7 +87,7 @@ test("it does not hold for a later change, where the edit was taken back", () =>
 
 test("a start that goes back down needs no second word", () => {
   const ledger = ledgerAfter({ ...idle, size: 0, ledger: stopped, metadata: accepting("submit-again") });
-  const down = finishStop(halt(ledger ?? stopped, { size: 3, lossless: true, because: "Suspend" }, at), at);
+  const down = finishStop(enterHalting(ledger ?? stopped, { size: 3, lossless: true, because: "Suspend" }, at), at);
   const step = plan(observe({ ...idle, size: 0, ledger: down }));
   expect(step).toMatchObject({ effect: { kind: "Scale", to: 3 } });
 });
@@ -94,7 +98,7 @@ test("jobs that still wait to be submitted are told of after another stop, too",
 });
 
 test("going back to the archive of the old version, which has them, they are not", () => {
-  const down = finishStop(halt(loading, { size: 3, lossless: true, because: "Suspend" }, at), at);
+  const down = finishStop(enterHalting(loading, { size: 3, lossless: true, because: "Suspend" }, at), at);
   const ledger = ledgerAfter({ ...idle, size: 0, version: "5.7.0", ledger: down });
   expect(ledger).toMatchObject({ operation: { jobs: [{ id: "r" }] } });
   expect(ledger).not.toHaveProperty("toSubmit");
@@ -111,9 +115,9 @@ test("nobody is asked to submit jobs whose state is still being written", () => 
 });
 
 test("state that was lost before the jobs were submitted is not offered any more", () => {
-  const lost = recordLoss(upgraded, { members: ["x"], clusterId: "new", jobs: [] }, at);
+  const lost = recordTotalLoss(upgraded, { members: ["x"], clusterId: "new", jobs: [] }, at);
   expect(lost.stateLost?.jobs).toEqual(["payments"]);
-  expect(acceptLoss(lost, "it")).not.toHaveProperty("toSubmit");
+  expect(recordLossAcknowledged(lost, "it")).not.toHaveProperty("toSubmit");
 });
 
 test("a job that failed at once, with a jar of the old version say, is still to be submitted", () => {
@@ -139,8 +143,8 @@ test("no members are started for an archive that stand-alone Jet cannot read", (
 
 test("the ledger has room for the jobs once more, which it lists when all members have stopped", () => {
   const many = Array.from({ length: 800 }, (_, index) => ({ id: `job-${index}`, name: `${index}`.padEnd(140, "x") }));
-  expect(ledgerHasRoom(observe({ ...upgrading, version: "5.7.1", jobs: many }))).toBeUndefined();
-  expect(ledgerHasRoom(observe({ ...upgrading, jobs: many }))).toMatchObject({ check: "TooManyJobs" });
+  expect(ledgerFitsAnnotation(observe({ ...upgrading, version: "5.7.1", jobs: many }))).toBeUndefined();
+  expect(ledgerFitsAnnotation(observe({ ...upgrading, jobs: many }))).toMatchObject({ check: "TooManyJobs" });
 });
 
 test("jobs of a backup that nobody has named are not passed over: the cluster lists their state", () => {
@@ -154,7 +158,7 @@ test("jobs of a backup that nobody has named are not passed over: the cluster li
 });
 
 test("after a loss of all members the old version brings back the archive from before the upgrade", () => {
-  const ledger = recordLoss({ ...upgraded, clusterId: "before" }, { ...who, jobs: [] }, at);
+  const ledger = recordTotalLoss({ ...upgraded, clusterId: "before" }, { ...who, jobs: [] }, at);
   const step = plan(observe({ ...idle, version: "5.7.0", ledger, metadata: accepting("restore-archive") }));
   expect(step).toMatchObject({ effect: { kind: "Scale", to: 0, ledger: { archive: { version: "5.7.0" } } } });
 });
@@ -165,7 +169,7 @@ test("a forecast of it comes to its end", () => {
 
 const listedIn = (ledger: Ledger) => {
   const seen = observe({ ...idle, ledger });
-  return statusOf(assess(seen, plan(seen))).jobsToSubmit;
+  return buildStatus(assess(seen, plan(seen))).jobsToSubmit;
 };
 
 test("status lists each job with its command once all is restored, one without state without a snapshot", () => {

@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import { archiveJob } from "../../../../src/core/desired/archive-job.ts";
-import type { ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import { archiveWorkFacts } from "../../../../src/core/evidence/archive-objects.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { archiveJob } from "../../../../src/jetcluster/core/desired/archive/archive-job.ts";
+import type { ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { archiveJobFacts } from "../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, loading } from "../archive-cases.ts";
 import { desiredContext } from "../desired/desired-fixture.ts";
 import { observe } from "../observation-fixture.ts";
 
 const task = { does: "restore", nonce: "n", size: 3, members: [], clusterName: "orders", mapStores: {} } as const;
-const { admissionHash } = archiveWorkFacts(archiveJob(desiredContext({ spec: archiveMode }), task), []);
+const { admissionHash } = archiveJobFacts(archiveJob(desiredContext({ spec: archiveMode }), task), []);
 const pending = { phase: "Starting", address: undefined, admissionHash } as const;
 const corrected = { ...archiveMode, podTemplate: { spec: { tolerations: [{ operator: "Exists" }] } } };
 
-function deletesJob(work: Partial<ArchiveWork>, spec: typeof archiveMode): boolean {
+function deletesJob(work: Partial<ArchiveJobFacts>, spec: typeof archiveMode): boolean {
   const step = plan(observe({ ...loading(work), spec }));
   return step.kind === "effect" && step.effect.kind === "DeleteArchiveJob";
 }

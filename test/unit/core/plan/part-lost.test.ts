@@ -1,19 +1,19 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import type { KnownMember } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginReleasing,
   beginRestore,
-  fillMembers,
-  giveUpStop,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+  beginStopAbort,
+  enterLoading,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import type { KnownMember } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { beginGrow, beginRoll, enterStep } from "../first-release.ts";
@@ -49,7 +49,7 @@ const having = (loss: Partial<Ledger>, more: Case = {}): Case => ({
 });
 const stops = { spec: { ...archiveMode, replicas: 3, suspend: true } };
 const back = { metadata: accepting("restore-archive") };
-const checking = (work: Partial<ArchiveWork>): Case => ({
+const checking = (work: Partial<ArchiveJobFacts>): Case => ({
   archive: {
     claim,
     work: {
@@ -68,7 +68,7 @@ const deleted = {
 
 const losing = formed(3, { archive: saved, ...missed });
 const rolling = beginRoll(losing, { size: 3, version: "5.7.0", jobs: [] }, since);
-const preparing = beginArchive(losing, { size: 3, because: "Suspend", nonce: "n" }, since);
+const preparing = beginArchiveStop(losing, { size: 3, because: "Suspend", nonce: "n" }, since);
 const joining = beginRestore(losing, 3, { archive: saved }, since);
 const without = (ledger: Ledger): Case => ({ ledger, member: { 2: "x" }, spec: { ...archiveMode, replicas: 3 } });
 
@@ -226,7 +226,11 @@ describe("members that are missing at once", () => {
 
   test("are written down while it lasts, when there are fewer backups", () => {
     expect(writes(having({}, gone))).toMatchObject({ certain: false, says: naming(/\b2\b.*\b3\b/) });
-    const preparing = beginArchive(formed(3, { archive: saved }), { size: 3, because: "Suspend", nonce: "n" }, since);
+    const preparing = beginArchiveStop(
+      formed(3, { archive: saved }),
+      { size: 3, because: "Suspend", nonce: "n" },
+      since,
+    );
     expect(writes(having({}, { ...gone, ...stops, ledger: preparing }))).toBeDefined();
   });
 
@@ -246,7 +250,7 @@ describe("members that are missing at once", () => {
   test("are written down where more were started than had stopped", () => {
     const who = { members: [0, 1, 2, 3, 4].map(uuidOf), clusterId: "cluster-id" };
     const five = beginRestore(formed(3, { archive: saved }), 5, { archive: saved }, since);
-    const ledger = beginReleasing(fillMembers(five, who, since), who, since);
+    const ledger = beginReleasing(enterLoading(five, who, since), who, since);
     const about = { ...gone, size: 5, islands: [[2, 3, 4]], spec: { ...archiveMode, replicas: 5 }, ledger };
     expect(writes(having({}, about))).toMatchObject({ says: naming(/\b2\b.*\b5\b/) });
   });
@@ -359,7 +363,7 @@ describe("a member that came back while the cluster was PASSIVE", () => {
   const passive = { clusterState: "PASSIVE" as const };
   const saving = (members: string[]) =>
     enterStep(
-      beginArchive(formed(3, { members }), { size: 3, because: "Suspend", nonce: "n" }, since),
+      beginArchiveStop(formed(3, { members }), { size: 3, because: "Suspend", nonce: "n" }, since),
       "Saving",
       since,
     );
@@ -390,8 +394,12 @@ test("a copy that lacks the same of a job twice tells of a loss; once, or of two
     refusedJob: "a",
   };
   const attempt = (ledger: Ledger, why: { failure: string; refusal?: string; refusedJob?: string }): Ledger => {
-    const saving = enterStep(beginArchive(ledger, { size: 3, because: "Suspend", nonce: "n" }, since), "Saving", since);
-    return finishOperation(giveUpStop(saving, { step: "Reactivating", ...why }, since), 3, since);
+    const saving = enterStep(
+      beginArchiveStop(ledger, { size: 3, because: "Suspend", nonce: "n" }, since),
+      "Saving",
+      since,
+    );
+    return finishOperation(beginStopAbort(saving, { step: "Reactivating", ...why }, since), 3, since);
   };
   const once = attempt(formed(3, { archive: saved }), refused);
   expect(once.partLost).toBeUndefined();
@@ -421,7 +429,7 @@ test.each<[string, Partial<Ledger>, Case, "Any" | undefined]>([
   ["nothing is known to be", {}, deleted, undefined],
   ["somebody can still decide", {}, { ...stops, jobs: damaged }, undefined],
 ])("a deletion saves all others beside a damaged snapshot: %s", (_, loss, more, snapshots) => {
-  const ledger = beginArchive(formed(3, loss), { size: 3, because: "Remove", nonce: "n" }, since);
+  const ledger = beginArchiveStop(formed(3, loss), { size: 3, because: "Remove", nonce: "n" }, since);
   const step = plan(observe(having({}, { ledger, ...more })));
   expect(step).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save" } } });
   const task = step.kind === "effect" && step.effect.kind === "CreateArchiveJob" ? step.effect.task : undefined;
@@ -431,7 +439,7 @@ test.each<[string, Partial<Ledger>, Case, "Any" | undefined]>([
 describe("status", () => {
   const conditions = (about: Case) => {
     const observation = observe(about);
-    const { conditions: all = [] } = statusOf(assess(observation, plan(observation)));
+    const { conditions: all = [] } = buildStatus(assess(observation, plan(observation)));
     const of = (type: string) => all.find((condition) => condition.type === type);
     return { lost: of("StateLost"), jobs: of("JobsHealthy") };
   };
@@ -449,7 +457,7 @@ describe("status", () => {
   test("goes on saying that the archive cannot be read while that is tried again", () => {
     const statusAt = (about: Case) => {
       const observation = observe(about);
-      return statusOf(assess(observation, plan(observation)));
+      return buildStatus(assess(observation, plan(observation)));
     };
     const failed = checking({ phase: "Failed", endedAt: now, trouble: "damaged at byte 7" });
     const first = statusAt(having(missed, { ...back, ...failed }));

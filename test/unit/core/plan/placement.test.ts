@@ -1,16 +1,20 @@
 import { describe, expect, test } from "vitest";
-import type { MemberService, PodFacts, PodPlace } from "../../../../src/core/evidence/observation.ts";
-import { memberServicesWanted, placementOf, surplusServices } from "../../../../src/core/evidence/placement.ts";
-import { identityNow } from "../../../../src/core/plan/members.ts";
-import { tooManyMissing } from "../../../../src/core/plan/missing-members.ts";
-import { nextToReplace } from "../../../../src/core/plan/outdated.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import type { MemberService, PodFacts, PodPlacement } from "../../../../src/jetcluster/core/model/observation.ts";
+import {
+  desiredMemberServiceCount,
+  placementRejectionKey,
+  surplusServices,
+} from "../../../../src/jetcluster/core/model/pods/placement.ts";
+import { nextToReplace } from "../../../../src/jetcluster/core/plan/checks/outdated-pods.ts";
+import { tooManyMissing } from "../../../../src/jetcluster/core/plan/loss/missing-members.ts";
+import { currentIdentity } from "../../../../src/jetcluster/core/plan/loss/total-loss.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { type Case, formed, observe } from "../observation-fixture.ts";
 
-const nowhere: PodPlace = { nodeName: "node", uses: [], zone: undefined, "public-address": undefined };
-const placed = (places: readonly Partial<PodPlace>[]) =>
+const nowhere: PodPlacement = { nodeName: "node", uses: [], zone: undefined, "public-address": undefined };
+const placed = (places: readonly Partial<PodPlacement>[]) =>
   Object.fromEntries(places.map((place, ordinal) => [ordinal, { place: { ...nowhere, ...place }, node: place.zone }]));
 const seenWith = (about: Case, services: readonly MemberService[] = []) => ({
   ...observe(about),
@@ -19,7 +23,7 @@ const seenWith = (about: Case, services: readonly MemberService[] = []) => ({
 
 function conditionOf(type: string, about: Case, services?: readonly MemberService[]) {
   const seen = seenWith(about, services);
-  return statusOf(assess(seen, plan(seen))).conditions?.find((each) => each.type === type);
+  return buildStatus(assess(seen, plan(seen))).conditions?.find((each) => each.type === type);
 }
 
 /** A letter for each member. */
@@ -44,7 +48,7 @@ describe("zones", () => {
   test("count for nothing while the engine does not know them, or backups are missing", () => {
     const labelled = { ...inZones("abc"), pod: placed([{ zone: "a" }, { zone: "b" }, { zone: "c" }]) };
     expect(conditionOf("ZoneLossSafe", labelled)).toMatchObject({ status: "False", reason: "ZonesNotInUse" });
-    expect(identityNow(observe(labelled)).groups).toBeUndefined();
+    expect(currentIdentity(observe(labelled)).groups).toBeUndefined();
     expect(conditionOf("ZoneLossSafe", { ...inZones("abc"), member: { 1: { safe: false } } })?.status).toBe("Unknown");
   });
 
@@ -55,7 +59,7 @@ describe("zones", () => {
   });
 
   test("one that is lost takes one copy, whatever its members; two members of different ones take two", () => {
-    const ledger = formed(5, { groups: [...identityNow(observe(inZones("aabbc"))).groups!] });
+    const ledger = formed(5, { groups: [...currentIdentity(observe(inZones("aabbc"))).groups!] });
     const left = (...pods: number[]) => tooManyMissing(observe({ ...inZones("aabbc"), ledger, pods }), ledger);
     expect(left(2, 3, 4)).toBeUndefined();
     expect(left(0, 2, 4)).toContain("2 of 5");
@@ -95,7 +99,7 @@ describe("zones", () => {
       restartHash: "new",
     };
     expect(plan(seenWith(asked))).toMatchObject({ for: { check: "PlacementPending" } });
-    const refused = [{ object: placementOf("orders-1", "zone"), says: "forbidden" }];
+    const refused = [{ object: placementRejectionKey("orders-1", "zone"), says: "forbidden" }];
     expect(plan(seenWith({ ...asked, refused }))).toMatchObject({ by: [{ check: "PlacementUnknown" }] });
   });
 });
@@ -131,7 +135,7 @@ describe("addresses for clients outside", () => {
   });
 
   test("stay while the cluster is stopped, and go only after the members that gave them", () => {
-    expect(memberServicesWanted(observe({ size: 0, spec, ledger: formed(3) }))).toBe(3);
+    expect(desiredMemberServiceCount(observe({ size: 0, spec, ledger: formed(3) }))).toBe(3);
     const surplus = (about: Case) => surplusServices(seenWith({ size: 3, ...about }, services(..."abcde"))).length;
     expect([surplus({ spec, pod }), surplus({ pod }), surplus({})]).toEqual([2, 0, 5]);
   });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { annotation } from "../../../../src/api/names.ts";
-import { underWay } from "../../../../src/core/ledger-record.ts";
-import { openLedger, reform, reopenLedger } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import type { Step } from "../../../../src/core/plan/step.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { currentOperation } from "../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { openLedger, reopenLedger, resizeBootstrap } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import { beginGrow, withdrawGrow } from "../first-release.ts";
 import { type Case, clusterUid, formed, now, observe, seen } from "../observation-fixture.ts";
 
@@ -28,7 +28,7 @@ function told(step: Step): string {
         : effect.kind === "DeletePod"
           ? ` ${effect.name}`
           : "";
-  return `${effect.kind}${size} ${(ledger && underWay(ledger)?.kind) ?? "rest"} Q${ledger?.quorumBase ?? "?"}`;
+  return `${effect.kind}${size} ${(ledger && currentOperation(ledger)?.kind) ?? "rest"} Q${ledger?.quorumBase ?? "?"}`;
 }
 
 const cases: Record<string, [string, Case, string][]> = {
@@ -102,7 +102,11 @@ const cases: Record<string, [string, Case, string][]> = {
       { size: 5, ledger: forming(5), pods: [0], spec: { replicas: 3 } },
       "Scale 5→3 Form Q5",
     ],
-    ["lowers Q with the first whole view", { size: 3, ledger: reform(forming(5), 3, at) }, "WriteLedger rest Q3"],
+    [
+      "lowers Q with the first whole view",
+      { size: 3, ledger: resizeBootstrap(forming(5), 3, at) },
+      "WriteLedger rest Q3",
+    ],
     [
       "a whole view is recorded before a smaller size counts",
       { size: 5, ledger: forming(5), spec: { replicas: 3 } },

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { annotation } from "../../../../src/api/names.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { beginRoll } from "../first-release.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
@@ -99,7 +99,7 @@ test.each([
   ["a restart", { ...together, metadata: accepted }],
 ])("status says that the cluster is ready, and which window %s waits for", (_, about) => {
   const observation = observe({ ...about, spec: closed });
-  const status = statusOf(assess(observation, plan(observation)));
+  const status = buildStatus(assess(observation, plan(observation)));
   const reasons = status.conditions?.map(({ type, status: is, reason }) => `${type} ${is} ${reason}`);
   expect(reasons).toEqual(
     expect.arrayContaining(["Ready True Ready", "Reconciling False WaitingForWindow", "Stalled False Progressing"]),

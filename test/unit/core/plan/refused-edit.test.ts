@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { ConfigFacts } from "../../../../src/core/evidence/observation.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { isRefusedEdit } from "../../../../src/core/plan/refused-edit.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { ConfigFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { isRefusedEdit } from "../../../../src/jetcluster/core/plan/step/refused-edit.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { ledgerAfter } from "../backup-cases.ts";
 import { type Case, formed, observe } from "../observation-fixture.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../src/api/names.ts";
-import { finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { beginRoll } from "../first-release.ts";
@@ -92,7 +92,11 @@ test("jobs that another minor version would lose are named, with the ways out", 
 const stoppedWith = (stopped: { id: string; name: string }[]): Case => ({
   ...{ ...onVolumes, size: 0 },
   ledger: finishStop(
-    halt(formed(3), { size: 3, lossless: true, because: "Suspend", jobs: { waiting: [], vanished: [], stopped } }, at),
+    enterHalting(
+      formed(3),
+      { size: 3, lossless: true, because: "Suspend", jobs: { waiting: [], vanished: [], stopped } },
+      at,
+    ),
     at,
   ),
   spec: { ...onVolumes.spec, replicas: 3 },
@@ -134,7 +138,7 @@ const inArchive = (savedWith: Record<string, string> | undefined, wanted: Record
   return {
     ...{ size: 0, spec: { ...archiveMode, replicas: 3 }, metadata: { finalizers: [finalizer] } },
     ...{ archive: { claim, work: undefined }, savedWith: { running: savedCompressed, wanted } },
-    ledger: finishStop(halt(formed(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at),
+    ledger: finishStop(enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at),
   };
 };
 const edited = { specHash: "other", sharedChanges: [{ ...compression, replaces: true }] };

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts } from "../../../../src/core/evidence/archive.ts";
-import type { Archive, Ledger } from "../../../../src/core/ledger.ts";
-import { beginReleasing, beginRestore, finishStop } from "../../../../src/core/ledger-stop-transitions.ts";
-import { enterStep, recordLoss } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Archive, Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginReleasing, beginRestore, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { enterStep, recordTotalLoss } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../naming.ts";
 import { type Case, clusterUid, formed, now, observe, uuidOf } from "../observation-fixture.ts";
 import { told } from "./told.ts";
@@ -34,7 +34,7 @@ const volume: ArchiveFacts = {
 
 const lostWith = (archive: Archive | undefined): Ledger => {
   const before = { ...formed(3, { clusterId: "before" }), ...(archive && { archive }) };
-  return recordLoss(
+  return recordTotalLoss(
     before,
     { members: ["uuid-0", "uuid-1", "uuid-2"], clusterId: "cluster-id", jobs: ["payments"] },
     at,

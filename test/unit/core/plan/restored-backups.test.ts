@@ -1,13 +1,18 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveResult, ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import { forecast } from "../../../../src/core/forecast/forecast.ts";
-import type { Archive, Ledger } from "../../../../src/core/ledger.ts";
-import { beginArchive, beginRestore, fillMembers, finishStop } from "../../../../src/core/ledger-stop-transitions.ts";
-import { recordLoss } from "../../../../src/core/ledger-transitions.ts";
-import { enoughMembers } from "../../../../src/core/plan/archive-quorum.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { backupSource } from "../../../../src/core/plan/running-backups.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { forecast } from "../../../../src/jetcluster/core/forecast/forecast.ts";
+import type { Archive, Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  beginArchiveStop,
+  beginRestore,
+  enterLoading,
+  finishStop,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { recordTotalLoss } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveJobFacts, ArchiveResult } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { backupSource } from "../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
+import { enoughMembersForArchive } from "../../../../src/jetcluster/core/plan/checks/archive-quorum.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { claim, saved } from "../archive-cases.ts";
 import { at, backedUpCase, backups, ledgerAfter, result, running } from "../backup-cases.ts";
 import { type Case, clusterUid, observe, uuidOf } from "../observation-fixture.ts";
@@ -19,14 +24,14 @@ const backup: Archive = { ...saved, at, jobs: [], live: { jobs: 2, quorum: 2 } }
 const jobs = ["r", "s"].map((id) => ({ id, name: id, status: "SUSPENDED" as const, suspension: "", quorum: 2 }));
 /** All of it is in the members. */
 function restored(archive: Archive, said: Partial<ArchiveResult> | undefined): Case {
-  const stopped = finishStop(beginArchive(running, { size: 3, because: "Suspend", nonce: saved.nonce }, at), at);
+  const stopped = finishStop(beginArchiveStop(running, { size: 3, because: "Suspend", nonce: saved.nonce }, at), at);
   const started = beginRestore({ ...stopped, archive }, 3, { archive }, at);
-  const work: ArchiveWork = {
+  const work: ArchiveJobFacts = {
     ...{ name: "orders-archive", uid: "j1", run: `restore/${saved.nonce}`, phase: "Succeeded", deleting: false },
     ...{ address: undefined, endedAt: undefined, trouble: undefined },
     result: said && { ...result, jobs: 2, ...said },
   };
-  const ledger = fillMembers(started, { members, clusterId: "cluster-id" }, at);
+  const ledger = enterLoading(started, { members, clusterId: "cluster-id" }, at);
   return backedUpCase({ ledger, jobs, archive: { claim, work } });
 }
 
@@ -62,12 +67,12 @@ test("none is begun while the operator itself has suspended jobs: they would sta
 
 test("restored once with fewer members than its jobs need, it still needs them the next time", () => {
   const lowered = { ...backup, jobs: [{ id: "r", ran: true, quorum: 1 }] };
-  expect(enoughMembers(lowered, 1)(observe(backedUpCase()))).toMatchObject({ check: "TooFewForJobs" });
+  expect(enoughMembersForArchive(lowered, 1)(observe(backedUpCase()))).toMatchObject({ check: "TooFewForJobs" });
 });
 
 test("a forecast of it comes to its end", () => {
   const before = { ...running, clusterId: "before", archive: backup };
-  const ledger = recordLoss(before, { members, clusterId: "cluster-id", jobs: [] }, at);
+  const ledger = recordTotalLoss(before, { members, clusterId: "cluster-id", jobs: [] }, at);
   const annotations = { [annotation.accept]: `${clusterUid}/7/restore-archive` };
   const metadata = { finalizers: [finalizer], generation: 7, annotations };
   expect(forecast(observe(backedUpCase({ ledger, metadata, archive: backups() })))).toMatchObject({ ends: "Done" });

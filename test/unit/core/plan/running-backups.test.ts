@@ -1,11 +1,20 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { ArchiveFacts, ArchiveResult, ArchiveWork } from "../../../../src/core/evidence/archive.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { beginArchive, beginRestore, fillMembers, finishStop } from "../../../../src/core/ledger-stop-transitions.ts";
-import { notePartLoss, recordLoss } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { backupSource } from "../../../../src/core/plan/running-backups.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  beginArchiveStop,
+  beginRestore,
+  enterLoading,
+  finishStop,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { recordTotalLoss, withPartialLoss } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type {
+  ArchiveFacts,
+  ArchiveJobFacts,
+  ArchiveResult,
+} from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { backupSource } from "../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, observe, uuidOf } from "../observation-fixture.ts";
 
@@ -15,18 +24,18 @@ const result: ArchiveResult = {
   ...{ generation: 9, nonce: "fedcba9876543210", digest: "d9", clusterId: "cluster-id", version: "5.7.0" },
   ...{ entries: 20, bytes: 200, jobs: 1, since: at, quorum: 2 },
 };
-const backup = (more: Partial<ArchiveWork> = {}): ArchiveWork => ({
+const backup = (more: Partial<ArchiveJobFacts> = {}): ArchiveJobFacts => ({
   ...{ name: "orders-backup-1", uid: "b1", run: undefined, phase: "Succeeded", deleting: false, address: undefined },
   ...{ endedAt: undefined, trouble: undefined, result },
   ...more,
 });
-const volume = (...backups: ArchiveWork[]): ArchiveFacts => ({ claim, work: undefined, backups });
+const volume = (...backups: ArchiveJobFacts[]): ArchiveFacts => ({ claim, work: undefined, backups });
 const spec = { ...archiveMode, backup: { schedule: "0 * * * *" }, replicas: 3 };
 const metadata = { finalizers: [finalizer], generation: 7 };
 const older = { ...saved, at: "2026-01-01T09:00:00.000Z" };
 const running = formed(3, { archive: older, clusterId: "cluster-id", members: [0, 1, 2].map(uuidOf) });
 const after = { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id", jobs: ["payments"] };
-const lost = recordLoss({ ...running, clusterId: "before" }, after, at);
+const lost = recordTotalLoss({ ...running, clusterId: "before" }, after, at);
 
 const cluster = (more: Case = {}): Case => ({
   ...{ size: 3, ledger: running, archive: volume(backup()), spec, metadata },
@@ -59,7 +68,7 @@ describe("a finished backup", () => {
   });
 
   test("is not taken while a part may be lost: the copy may lack it", () => {
-    const ledger = notePartLoss(running, { at, says: "two members went at once", certain: true });
+    const ledger = withPartialLoss(running, { at, says: "two members went at once", certain: true });
     expect(archiveAfter(cluster({ ledger }))).toBeUndefined();
   });
 });
@@ -87,9 +96,9 @@ describe("after the loss of all members", () => {
 
 describe("a restored backup", () => {
   const live = { ...saved, live: { jobs: 2, quorum: 2 }, jobs: [] };
-  const stopped = finishStop(beginArchive(running, { size: 3, because: "Suspend", nonce: saved.nonce }, at), at);
+  const stopped = finishStop(beginArchiveStop(running, { size: 3, because: "Suspend", nonce: saved.nonce }, at), at);
   const started = beginRestore({ ...stopped, archive: live }, 3, { archive: live }, at);
-  const filled = fillMembers(started, { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" }, at);
+  const filled = enterLoading(started, { members: [0, 1, 2].map(uuidOf), clusterId: "cluster-id" }, at);
   const restored = (jobs: Case["jobs"]): Case => {
     const done = { ...result, jobs: 2, rested: ["s"] };
     const work = { ...backup({ name: "orders-archive", result: done }), run: `restore/${saved.nonce}` };
@@ -124,7 +133,7 @@ describe("a backup that is being made", () => {
   const working = volume(backup({ phase: "Ready", result: undefined }));
 
   test("ends where a stop needs the volume, before the Job that saves is made", () => {
-    const ledger = beginArchive(running, { size: 3, because: "Suspend", nonce: "0".repeat(16) }, at);
+    const ledger = beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "0".repeat(16) }, at);
     const stopping = cluster({ ledger, spec: { ...spec, suspend: true }, archive: working });
     expect(plan(observe(stopping))).toMatchObject({ effect: { kind: "DeleteArchiveJob", name: "orders-backup-1" } });
     const going = volume(backup({ phase: "Ready", deleting: true }));
@@ -132,7 +141,7 @@ describe("a backup that is being made", () => {
   });
 
   test("ends also where it was started after the Job that has the volume", () => {
-    const ledger = beginArchive(running, { size: 3, because: "Suspend", nonce: "0".repeat(16) }, at);
+    const ledger = beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "0".repeat(16) }, at);
     const work = backup({
       name: "orders-archive",
       run: `save/${"0".repeat(16)}`,
@@ -151,8 +160,8 @@ describe("a backup that is being made", () => {
 test.each([
   ["a running cluster", running, "cluster-id"],
   ["one that has lost all", lost, undefined],
-  ["one that may have lost a part", notePartLoss(running, { at, says: "some", certain: true }), undefined],
-  ["one that is being stopped", beginArchive(running, { size: 3, because: "Suspend", nonce: "n" }, at), undefined],
+  ["one that may have lost a part", withPartialLoss(running, { at, says: "some", certain: true }), undefined],
+  ["one that is being stopped", beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at), undefined],
 ])("Kubernetes is told to back up %s by schedule, or not to", (_, ledger, clusterId) => {
   expect(backupSource(observe(cluster({ ledger })), ledger)?.clusterId).toBe(clusterId);
 });

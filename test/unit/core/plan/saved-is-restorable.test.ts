@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import { eventOf } from "../../../../src/core/event-reason.ts";
-import { archivedJobs, runOf } from "../../../../src/core/evidence/archive.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { beginRestore, finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginRestore, enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { archivedJobs, archiveRunId } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { eventForEffect } from "../../../../src/jetcluster/core/status/effect-events.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, loading, saved, saving } from "../archive-cases.ts";
 import { at, ledgerAfter, result } from "../backup-cases.ts";
@@ -15,7 +15,7 @@ import { type Case, clusterUid, formed, now, observe } from "../observation-fixt
 import { told } from "./told.ts";
 
 const next = (about: Case) => told(plan(observe(about)));
-const status = (about: Case) => statusOf(assess(observe(about), plan(observe(about))));
+const status = (about: Case) => buildStatus(assess(observe(about), plan(observe(about))));
 const accepting = (action: string) => ({
   finalizers: [finalizer],
   annotations: { [annotation.accept]: `${clusterUid}/1/${action}` },
@@ -27,7 +27,7 @@ const running: Case = {
   metadata: { finalizers: [finalizer] },
 };
 const stoppedWith = (archive = saved) =>
-  finishStop(halt(formed(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at);
+  finishStop(enterHalting(formed(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at);
 
 describe("a restore that the members reject", () => {
   const failed = { phase: "Failed", refusal: "DataNotRestorable", trouble: "map orders cannot be restored" } as const;
@@ -57,7 +57,7 @@ describe("a restore that the members reject", () => {
     if (started.kind !== "effect" || started.effect.kind !== "CreateArchiveJob") throw new Error("no restore");
     const succeeded = loading({
       phase: "Succeeded",
-      run: runOf("restore", started.effect.task.nonce),
+      run: archiveRunId("restore", started.effect.task.nonce),
       result: undefined,
     });
     expect(plan(observe({ ...succeeded, ledger }))).toMatchObject({ says: naming("restoring again", "result") });
@@ -105,7 +105,10 @@ test("what a stop dropped is in its result and in a warning, unless the spec acc
   const step = plan(observe({ ...running, spec, size: 0, ledger: halting }));
   const message = "dropped by the stop: CP lock/leader, PN counter/visits";
   expect(step).toMatchObject({ effect: { ledger: { lastOperation: { kind: "Stop", message } } } });
-  expect(step.kind === "effect" && eventOf(step, halting)).toMatchObject({ type: "Warning", reason: "DataDropped" });
+  expect(step.kind === "effect" && eventForEffect(step, halting)).toMatchObject({
+    type: "Warning",
+    reason: "DataDropped",
+  });
 });
 
 test("a possible loss from before the stop can be acknowledged while the cluster is suspended", () => {

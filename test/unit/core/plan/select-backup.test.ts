@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { parseTask } from "../../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../../src/archive/object-storage/arguments.ts";
-import { parseTask } from "../../../../src/archive/work/arguments.ts";
-import { type ArchiveTask, archiveJob } from "../../../../src/core/desired/archive-job.ts";
-import { backupCronJob } from "../../../../src/core/desired/backup-cron-job.ts";
-import { eventOf } from "../../../../src/core/event-reason.ts";
-import { type ArchiveWork, runOf } from "../../../../src/core/evidence/archive.ts";
-import { type RestoreRequest, restoreValue } from "../../../../src/core/evidence/restore-request.ts";
-import { readLedger, writeLedger } from "../../../../src/core/ledger.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
+import { type ArchiveTask, archiveJob } from "../../../../src/jetcluster/core/desired/archive/archive-job.ts";
+import { backupCronJob } from "../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+import { readLedger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { type ArchiveJobFacts, archiveRunId } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { type RestoreRequest, restoreValue } from "../../../../src/jetcluster/core/model/archive/restore-request.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { eventForEffect } from "../../../../src/jetcluster/core/status/effect-events.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, saved } from "../archive-cases.ts";
 import { result as backupResult, backups, ledgerAfter } from "../backup-cases.ts";
@@ -37,10 +37,10 @@ function taskOf(about: Case): ArchiveTask {
   return step.effect.task;
 }
 
-function withJob(state: Partial<ArchiveWork>, more: Case = {}, value?: string): Case {
+function withJob(state: Partial<ArchiveJobFacts>, more: Case = {}, value?: string): Case {
   const { does, nonce } = taskOf(requested());
-  const work: ArchiveWork = {
-    ...{ name: "orders-archive", uid: "j1", run: runOf(does, nonce), phase: "Starting", deleting: false },
+  const work: ArchiveJobFacts = {
+    ...{ name: "orders-archive", uid: "j1", run: archiveRunId(does, nonce), phase: "Starting", deleting: false },
     ...{ address: undefined, endedAt: now, trouble: undefined, result: undefined, ...state },
   };
   return requested({ archive: { claim, work }, ...more }, value);
@@ -68,7 +68,7 @@ test("downloads a backup from the bucket of spec.backup.to", () => {
 
 test("reports a download that is under way", () => {
   const value = valueFor({ source: "bucket" });
-  const run = runOf("select", taskOf(requested({}, value)).nonce);
+  const run = archiveRunId("select", taskOf(requested({}, value)).nonce);
   expect(stepOf(withJob({ run, phase: "Ready" }, {}, value))).toMatchObject({ for: { check: "Restoring" } });
 });
 
@@ -86,7 +86,7 @@ test("records the verified backup, and forgets the jobs and losses of the abando
 
 test("does not report the selection as a completed backup", () => {
   const step = stepOf(withJob(verified));
-  expect(step.kind === "effect" && eventOf(step, ledger)).toBeUndefined();
+  expect(step.kind === "effect" && eventForEffect(step, ledger)).toBeUndefined();
 });
 
 test("keeps what it knows about the jobs if the requested archive is the one of the last stop", () => {

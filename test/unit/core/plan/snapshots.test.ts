@@ -1,18 +1,18 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { Completeness, JobFacts } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import type { Step, Unmet } from "../../../../src/core/plan/step.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { JobFacts, SnapshotCompleteness } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import type { Blocker, Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import { naming } from "../../../naming.ts";
 import { beginRoll, beginShrink } from "../first-release.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
 
 const at = "2026-01-01T11:00:00.000Z";
-const incomplete: Completeness = { kind: "Incomplete", chunks: 1_900, emitted: 20_003, stored: 17_016 };
-const complete: Completeness = { kind: "Complete", chunks: 1_900, emitted: 20_003, stored: 20_003 };
-const unchecked: Completeness = { kind: "Unchecked", chunks: 1_900, why: "not compared yet", since: now };
-const job = (completeness: Completeness, more: Partial<JobFacts> = {}) => ({
+const incomplete: SnapshotCompleteness = { kind: "Incomplete", chunks: 1_900, emitted: 20_003, stored: 17_016 };
+const complete: SnapshotCompleteness = { kind: "Complete", chunks: 1_900, emitted: 20_003, stored: 20_003 };
+const unchecked: SnapshotCompleteness = { kind: "Unchecked", chunks: 1_900, why: "not compared yet", since: now };
+const job = (completeness: SnapshotCompleteness, more: Partial<JobFacts> = {}) => ({
   jobs: [{ id: "j", name: "big", completeness, ...more }],
 });
 const accepted = { annotations: { [annotation.accept]: `${clusterUid}/1/lose-data` } };
@@ -68,7 +68,7 @@ function told(step: Step): string {
   return step.kind === "effect" ? step.effect.kind : step.kind;
 }
 
-function refusal(about: Case): Unmet | undefined {
+function refusal(about: Case): Blocker | undefined {
   const step = plan(observe(about));
   return step.kind === "blocked" ? step.by[0] : undefined;
 }
@@ -154,8 +154,8 @@ describe("a refusal", () => {
 });
 
 describe("jobs that take their last snapshots in the same moment", () => {
-  const half: Completeness = { kind: "Complete", chunks: 1_600, emitted: 16_000, stored: 16_000 };
-  const two = (second: Completeness) => ({
+  const half: SnapshotCompleteness = { kind: "Complete", chunks: 1_600, emitted: 16_000, stored: 16_000 };
+  const two = (second: SnapshotCompleteness) => ({
     jobs: [
       { id: "a", completeness: half },
       { id: "b", completeness: second },

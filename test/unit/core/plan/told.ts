@@ -1,6 +1,6 @@
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { underWay } from "../../../../src/core/ledger-record.ts";
-import type { Step } from "../../../../src/core/plan/step.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { currentOperation } from "../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 
 /** A step in a word or two, for tables. */
 export function told(step: Step): string {
@@ -35,7 +35,7 @@ export function told(step: Step): string {
 
 function standing(ledger: Ledger): string {
   const { quorumBase, stopped: at0, formedSize } = ledger;
-  const operation = underWay(ledger);
+  const operation = currentOperation(ledger);
   const where = operation ? `${operation.kind}/${operation.step}` : at0 ? "stopped" : `rest ${formedSize}`;
   return `${where} Q${quorumBase}`;
 }

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { annotation } from "../../../../src/api/names.ts";
-import type { ArchiveFacts } from "../../../../src/core/evidence/archive.ts";
-import type { Archive, Ledger, LedgerOperation } from "../../../../src/core/ledger.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import type { Archive, Ledger, LedgerOperation } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginSaving,
-  giveUpStop,
+  beginStopAbort,
   suspendForArchive,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { enterStep } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { enterStep } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, saved, saving } from "../archive-cases.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
@@ -21,8 +21,8 @@ import { told } from "./told.ts";
 const at = "2026-01-01T11:00:00.000Z";
 const older: Archive = { ...saved, generation: 3, nonce: "older" };
 const before = formed(3, { archive: older, clusterId: "before", members: ["a", "b", "c"] });
-const copying = beginSaving(beginArchive(before, { size: 3, because: "Suspend", nonce: "n" }, at), saved.jobs, at);
-const givenUp = giveUpStop(copying, { step: "ResumingJobs", failure: "3 members came anew" }, at);
+const copying = beginSaving(beginArchiveStop(before, { size: 3, because: "Suspend", nonce: "n" }, at), saved.jobs, at);
+const givenUp = beginStopAbort(copying, { step: "ResumingJobs", failure: "3 members came anew" }, at);
 const result = { ...saved, nonce: "n", clusterId: "before", jobs: 1 };
 const verified = (more: Partial<typeof result> = {}): ArchiveFacts => ({
   claim,
@@ -51,7 +51,7 @@ test("it is noted before the Job goes, and is what the loss of all members offer
   const over = ledgerAfter(about(noted, { claim, work: undefined }));
   const lost = ledgerAfter(about(over, { claim, work: undefined }));
   const observation = observe(about(lost, { claim, work: undefined }));
-  const { conditions } = statusOf(assess(observation, plan(observation)));
+  const { conditions } = buildStatus(assess(observation, plan(observation)));
   const message = conditions?.find(({ type }) => type === "StateLost")?.message;
   expect(message).toEqual(naming(/\b4\b/, "payments (r)", "/restore-archive"));
 });
@@ -84,7 +84,7 @@ test.each<[string, Case]>([
 });
 
 test("what it will have of jobs is in the ledger when the copy is begun: later nobody may be left to ask", () => {
-  const begun = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "n" }, at);
+  const begun = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "n" }, at);
   const quiescing = enterStep(suspendForArchive(begun, [{ id: "r", refresh: false }], at), "Quiescing", at);
   const jobs = [{ id: "r", name: "payments", status: "SUSPENDED" as const, suspension: "", quorum: 2 }];
   const next = ledgerAfter({ ...about(quiescing), member: saving.member!, jobs });

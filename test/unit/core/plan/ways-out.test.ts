@@ -1,13 +1,17 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import { acceptance } from "../../../../src/core/evidence/accept.ts";
-import type { PodFacts } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { underWay } from "../../../../src/core/ledger-record.ts";
-import { beginArchive, giveUpStop, suspendForArchive } from "../../../../src/core/ledger-stop-transitions.ts";
-import { openLedger, reopenLedger, restoreStopped } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { currentOperation } from "../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import {
+  beginArchiveStop,
+  beginStopAbort,
+  suspendForArchive,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { openLedger, reopenFromVolumes, reopenLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { PodFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { acceptanceValue } from "../../../../src/jetcluster/core/model/spec/acceptance.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, saved, saving } from "../archive-cases.ts";
 import { beginGrow, beginRoll, beginShrink, enterStep, retemplateGrow, takeNextAway } from "../first-release.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
@@ -35,13 +39,13 @@ const rollingSuspended = enterStep(
   at,
 );
 const shrinking = takeNextAway(beginShrink(formed(9), { from: 9, to: 3 }, [], at), at);
-const reopened = restoreStopped(
+const reopened = reopenFromVolumes(
   { size: 3, quorumBase: 7, epoch: 4, version: "5.7.0", suspended: [{ id: "r", refresh: true }] },
   { uid: clusterUid, at, alive: true },
 );
-const preparing = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "0123456789abcdef" }, at);
+const preparing = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "0123456789abcdef" }, at);
 const givenUp = (step: "Reactivating" | "ResumingJobs"): Ledger =>
-  giveUpStop(suspendForArchive(preparing, [job], at), { step, failure: "no room" }, at);
+  beginStopAbort(suspendForArchive(preparing, [job], at), { step, failure: "no room" }, at);
 const savingLong: Ledger = {
   ...(saving.ledger as Ledger),
   operation: { ...(saving.ledger as Ledger).operation!, startedAt: longAgo },
@@ -211,7 +215,7 @@ test.each<[string, Case, string]>([
 
 /** Without its StatefulSet. */
 const remembered = (ledger: Ledger, more: Case = {}): Case => ({
-  ...{ spec: archiveMode, archive: { claim: { ...claim, stamp: stampOf(ledger, "orders") }, work: undefined } },
+  ...{ spec: archiveMode, archive: { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined } },
   status: { replicas: 3, quorum: { base: 3, needed: 2, live: 3 } },
   ...more,
 });
@@ -223,7 +227,7 @@ function ledgerAfter(about: Case): Ledger {
 }
 
 test("an acceptance that was used up accepts nothing again when the ledger is lost with the StatefulSet", () => {
-  const accepted = acceptance({ uid: clusterUid, generation: 1 }, undefined, "restore-archive");
+  const accepted = acceptanceValue({ uid: clusterUid, generation: 1 }, undefined, "restore-archive");
   const left = { metadata: { finalizers: [finalizer], annotations: { [annotation.accept]: accepted } } };
   expect(ledgerAfter(remembered(formed(3, { archive: saved, accepted }), left)).accepted).toBe(accepted);
 });
@@ -238,7 +242,7 @@ test.each([
     const jobs = [{ id: "r", refresh }];
     const suspending = beginShrink(formed(3), { from: 3, to: 1 }, jobs, at);
     const ledger = ledgerAfter(remembered(suspending, { ...kept, pods: [0, 1, 2], jobs: suspended }));
-    const operation = underWay(ledger);
+    const operation = currentOperation(ledger);
     expect(`${operation?.kind}/${operation?.step}`).toBe(step);
     expect(operation?.jobs).toEqual(jobs);
   },

@@ -1,10 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { type JetClusterSpecInput, type JetClusterStatus, jetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import type { Observation } from "../../../../src/core/evidence/observation.ts";
-import { beginStop } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import {
+  type JetClusterSpecInput,
+  type JetClusterStatus,
+  jetClusterStatus,
+} from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { beginStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { archiveMode, claim } from "../archive-cases.ts";
 import { type Case, formed, now, observe } from "../observation-fixture.ts";
 
@@ -23,7 +27,7 @@ const whole: Case = { size: 3, spec: archiveMode, archive, stateSize: holding(ca
 
 function statusAt(about: Case, seen: Partial<Observation> = {}): JetClusterStatus {
   const observation = { ...observe(about), ...seen };
-  const status = statusOf(assess(observation, plan(observation)));
+  const status = buildStatus(assess(observation, plan(observation)));
   expect(jetClusterStatus.safeParse(JSON.parse(JSON.stringify(status))).error).toBeUndefined();
   return status;
 }

@@ -1,16 +1,16 @@
 import { describe, expect, test } from "vitest";
-import { type JetClusterStatus, jetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { waitDeadlineMillis } from "../../../../src/core/status/stalled.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { type JetClusterStatus, jetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { waitDeadlineMillis } from "../../../../src/jetcluster/core/status/conditions/stalled.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode, claim, loading, progress, saved, saving } from "../archive-cases.ts";
 import { type Case, formed, now, observe } from "../observation-fixture.ts";
 
 function statusAt(about: Case): JetClusterStatus {
   const observation = observe(about);
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }
 
 const figures = ["copying", "1000", "4000", "2 MB", "500 kB/s", "13 s"];

@@ -1,10 +1,10 @@
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { backupFacts } from "../../../../src/core/evidence/archive-objects.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { changesOf } from "../../../../src/core/status/changes.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { backupFacts } from "../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
+import { eventsForStatusChange } from "../../../../src/jetcluster/core/status/status-events.ts";
 import { naming } from "../../../naming.ts";
 import { archiveMode } from "../archive-cases.ts";
 import { at, backedUpCase, backups, ledgerAfter } from "../backup-cases.ts";
@@ -12,7 +12,7 @@ import { type Case, now, observe } from "../observation-fixture.ts";
 
 function statusIn(about: Case) {
   const seen = observe(backedUpCase(about));
-  return statusOf(assess(seen, plan(seen)));
+  return buildStatus(assess(seen, plan(seen)));
 }
 const backedUpIn = (about: Case) => statusIn(about).conditions?.find(({ type }) => type === "BackedUp");
 
@@ -40,8 +40,8 @@ test("one that takes long is no failure", () => {
 
 test("a failure is one warning", () => {
   const [good, failed] = [statusIn(begun(1)), statusIn(begun(6))];
-  expect(changesOf(good, failed)).toMatchObject([{ type: "Warning", reason: "LastBackupFailed" }]);
-  expect(changesOf(failed, failed)).toEqual([]);
+  expect(eventsForStatusChange(good, failed)).toMatchObject([{ type: "Warning", reason: "LastBackupFailed" }]);
+  expect(eventsForStatusChange(failed, failed)).toEqual([]);
 });
 
 test("what the bucket has is still told when a newer backup is on the volume alone", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import { changesOf } from "../../../../src/core/status/changes.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { eventsForStatusChange } from "../../../../src/jetcluster/core/status/status-events.ts";
 
 type Said = readonly [status: "True" | "False" | "Unknown", reason: string];
 
@@ -45,13 +45,14 @@ const withMemory = (value: "True" | "False", reason: string): JetClusterStatus =
 
 test("a cluster that is ready and likely to be killed for memory warns, once", () => {
   const risky = withMemory("False", "HeapsExceedNode");
-  const told = (before: JetClusterStatus) => changesOf(before, risky).map(({ type, reason }) => `${type} ${reason}`);
+  const told = (before: JetClusterStatus) =>
+    eventsForStatusChange(before, risky).map(({ type, reason }) => `${type} ${reason}`);
   expect(told(withMemory("True", "EnoughMemory"))).toEqual(["Warning HeapsExceedNode"]);
   expect(told(risky)).toEqual([]);
 });
 
 describe("changes of status that are told as events", () => {
   test.each(cases)("%s", (_, before, after, told) => {
-    expect(changesOf(before, after).map(({ type, reason }) => `${type} ${reason}`)).toEqual(told);
+    expect(eventsForStatusChange(before, after).map(({ type, reason }) => `${type} ${reason}`)).toEqual(told);
   });
 });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
 
 const lostAt = "2026-01-01T11:00:00.000Z";
@@ -152,5 +152,5 @@ test("a command that is longer than status takes is left out, never cut", () => 
 function statusAt(about: Case): JetClusterStatus {
   const observation = observe(about);
   expect(observation.now).toBe(now);
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }

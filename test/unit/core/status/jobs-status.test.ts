@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import type { JobFacts, Observation } from "../../../../src/core/evidence/observation.ts";
-import type { JobMemory, WaitingJob } from "../../../../src/core/ledger.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import type { LedgerJobRecords, WaitingJob } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { JobFacts, Observation } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { type Case, formed, now, observe, uuidOf } from "../observation-fixture.ts";
 
@@ -13,7 +13,7 @@ function statusAt(about: Case): JetClusterStatus {
 }
 
 function statusIn(observation: Observation): JetClusterStatus {
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }
 
 function jobsHealthy(about: Case): string {
@@ -39,7 +39,7 @@ const waiting: WaitingJob = {
 };
 const settled = { since: new Date(now - 10_000).toISOString(), members: [0, 1, 2].map(uuidOf) };
 
-function remembering(jobs: Partial<JobMemory>) {
+function remembering(jobs: Partial<LedgerJobRecords>) {
   return formed(3, { jobs: { waiting: [], vanished: [], ...jobs } });
 }
 

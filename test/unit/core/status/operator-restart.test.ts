@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import type { JobFacts, Observation, UnconfirmedJobs } from "../../../../src/core/evidence/observation.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import type { JobFacts, Observation, UnconfirmedJobs } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { type Case, now, observe } from "../observation-fixture.ts";
 
 /** What an operator that has just started knows of jobs, beside what status says of them. */
@@ -28,7 +28,7 @@ function whole(kind: "Complete" | "Incomplete"): JobFacts["completeness"] {
 
 function statusFor(about: Case, seen: Partial<Observation> = {}): JetClusterStatus {
   const observation = { ...observe(about), ...seen };
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }
 
 const before = statusFor({ size: 3, jobs });

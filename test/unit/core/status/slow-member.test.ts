@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { type Case, observe, seen } from "../observation-fixture.ts";
 
 /**
@@ -19,7 +19,7 @@ const stood: readonly (readonly [when: string, NonNullable<Case["member"]>, chec
 
 test.each(stood)("the network is not the only suspect of a member that is slow: %s", (_, member, check) => {
   const observation = observe({ size: 3, member });
-  const { blockedBy = [], conditions = [] } = statusOf(assess(observation, plan(observation)));
+  const { blockedBy = [], conditions = [] } = buildStatus(assess(observation, plan(observation)));
   expect(blockedBy.map((blocked) => blocked.check)).toEqual([check]);
   const told = [...blockedBy.map(({ remedy }) => remedy), ...conditions.map(({ message }) => message)];
   const suspecting = told.filter((text) => /network/i.test(text));

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { type Case, formed, now, observe, uuidOf } from "../observation-fixture.ts";
 
 const stateLost = (about: Case) => {
   const observation = observe(about);
-  return statusOf(assess(observation, plan(observation))).conditions?.find(({ type }) => type === "StateLost");
+  return buildStatus(assess(observation, plan(observation))).conditions?.find(({ type }) => type === "StateLost");
 };
 
 const away = { address: undefined, ready: false, startedAt: undefined };

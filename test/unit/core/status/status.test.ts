@@ -1,28 +1,28 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import { annotation, finalizer } from "../../../../src/api/names.ts";
-import type { JobFacts } from "../../../../src/core/evidence/observation.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, finalizer } from "../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchive,
+  beginArchiveStop,
   beginStop,
-  giveUpStop,
-  halt,
+  beginStopAbort,
+  enterHalting,
   suspendForArchive,
-} from "../../../../src/core/ledger-stop-transitions.ts";
-import { finishOperation, openLedger } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { stampOf } from "../../../../src/core/stamp.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { waitDeadlineMillis } from "../../../../src/core/status/stalled.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation, openLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { JobFacts } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { waitDeadlineMillis } from "../../../../src/jetcluster/core/status/conditions/stalled.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { beginGrow, beginRoll, beginShrink, enterStep } from "../first-release.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
 
 function statusAt(about: Case): JetClusterStatus {
   const observation = observe(about);
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }
 
 /** `True OneView` of one condition. */
@@ -65,7 +65,7 @@ const surplus: Case = {
   size: 3,
   metadata: { finalizers: [finalizer] },
   spec: { ...hotRestart, persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" } },
-  claims: Array.from({ length: 4 }, () => ({ stamp: stampOf(formed(3), "orders") })),
+  claims: Array.from({ length: 4 }, () => ({ stamp: toClaimRecord(formed(3), "orders") })),
   refused: [
     {
       object: "PersistentVolumeClaim/data-orders-3",
@@ -311,12 +311,12 @@ describe("status", () => {
   test("does not move at rest", () => {
     const first = statusAt({ size: 3 });
     const observation = { ...observe({ size: 3, status: first }), now: now + 3_600_000 };
-    expect(statusOf(assess(observation, plan(observation)))).toEqual(first);
+    expect(buildStatus(assess(observation, plan(observation)))).toEqual(first);
   });
 
   test("a wait keeps the time it began at", () => {
     const later = { ...observe({ ...silent, status: statusAt(silent) }), now: now + 60_000 };
-    expect(statusOf(assess(later, plan(later))).blockedBy?.[0]?.since).toBe("2026-01-01T12:00:00Z");
+    expect(buildStatus(assess(later, plan(later))).blockedBy?.[0]?.since).toBe("2026-01-01T12:00:00Z");
   });
 
   test("goes on remembering Q when the StatefulSet is gone, or its ledger unreadable", () => {
@@ -364,7 +364,7 @@ describe("status", () => {
 
   test("says how an operation ended, and nothing of what the ledger keeps for the next", () => {
     const at = "2026-01-01T11:00:00.000Z";
-    const givenUp = giveUpStop(
+    const givenUp = beginStopAbort(
       beginStop(formed(3), 3, "Suspend", at),
       { step: "Reactivating", failure: "no room" },
       at,
@@ -460,13 +460,17 @@ test("an operation tells when it began and when its present step did, through al
   expect(timesOf(quiescing)).toMatchObject({ startedAt: began, stepStartedAt: began });
   const reactivating = enterStep(quiescing, "Reactivating", next);
   expect(timesOf(reactivating)).toMatchObject({ startedAt: began, stepStartedAt: next });
-  const halting = halt(reactivating, { size: 3, lossless: true, because: "Suspend" }, last);
+  const halting = enterHalting(reactivating, { size: 3, lossless: true, because: "Suspend" }, last);
   expect(timesOf(halting)).toMatchObject({ startedAt: began, stepStartedAt: last });
 });
 
 test("while the last pods of a stop end nothing is said of 0 members", () => {
   const at = "2026-01-01T11:00:00.000Z";
-  const ledger = halt(beginStop(formed(3), 3, "Suspend", at), { size: 3, lossless: true, because: "Suspend" }, at);
+  const ledger = enterHalting(
+    beginStop(formed(3), 3, "Suspend", at),
+    { size: 3, lossless: true, because: "Suspend" },
+    at,
+  );
   const { conditions = [] } = statusAt({ size: 0, pods: [], spec: { suspend: true, ...hotRestart }, ledger });
   const saidOf = (type: string) => conditions.find((each) => each.type === type)?.message;
   expect(saidOf("SingleView")).not.toMatch(/\b0\b/);
@@ -490,11 +494,11 @@ test("a cluster state that the engine refuses is what the stop waits for, in the
 test("a job that the engine does not let go on is what the operation waits for, in the engine's words", () => {
   const says = "resume job r: Refused: Exception: Job r not yet discovered";
   const at = "2026-01-01T11:00:00.000Z";
-  const stopping = beginArchive(formed(3), { size: 3, because: "Suspend", nonce: "0123456789abcdef" }, at);
+  const stopping = beginArchiveStop(formed(3), { size: 3, because: "Suspend", nonce: "0123456789abcdef" }, at);
   const suspended = suspendForArchive(stopping, [{ id: "r", refresh: false }], at);
   const status = statusAt({
     size: 3,
-    ledger: giveUpStop(suspended, { step: "ResumingJobs", failure: "no room" }, at),
+    ledger: beginStopAbort(suspended, { step: "ResumingJobs", failure: "no room" }, at),
     jobs: [{ id: "r", status: "SUSPENDED", suspension: "" }],
     refused: [{ object: "Engine/orders", effect: "ResumeJob", says }],
   });
@@ -515,7 +519,7 @@ test("a loss that was just taken note of is not told beside Ready=True: the note
   const observation = observe({ size: 3, ledger, metadata });
   const step = plan(observation);
   expect(step).toMatchObject({ kind: "effect", effect: { kind: "WriteLedger" } });
-  const { conditions = [] } = statusOf(assess(observation, step));
+  const { conditions = [] } = buildStatus(assess(observation, step));
   const said = Object.fromEntries(conditions.map(({ type, status }) => [type, status]));
   expect(said).toMatchObject({ StateLost: "True", Ready: "False" });
 });

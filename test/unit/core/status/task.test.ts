@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { annotation } from "../../../../src/api/names.ts";
-import type { Ledger } from "../../../../src/core/ledger.ts";
-import { beginStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginStop, enterHalting } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../naming.ts";
 import { progress, saving } from "../archive-cases.ts";
 import { beginGrow } from "../first-release.ts";
@@ -14,11 +14,11 @@ const at = "2026-01-01T11:00:00.000Z";
 const paused = { metadata: { annotations: { [annotation.paused]: "true" } } };
 const stopped: Ledger = { ...formed(3), stopped: { lossless: true, at } };
 const stopping = (because: "Suspend" | "Restart") =>
-  halt(beginStop(formed(3), 3, because, at), { size: 3, lossless: true, because }, at);
+  enterHalting(beginStop(formed(3), 3, because, at), { size: 3, lossless: true, because }, at);
 
 function statusAt(about: Case) {
   const observation = observe(about);
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }
 
 /** What is said before the annotation that holds it. */
@@ -62,7 +62,7 @@ test("what only waits says so, but not where the operation itself does what is w
   const saidOf = (about: Case) => {
     const observation = observe(about);
     const step = plan(observation);
-    const { blockedBy, operation } = statusOf(assess(observation, step));
+    const { blockedBy, operation } = buildStatus(assess(observation, step));
     const cause = step.kind === "wait" ? step.for.observed : undefined;
     const [before, after] = blockedBy?.[0]?.observed.split(cause ?? "…") ?? [];
     return { before, after, waitingFor: operation?.waitingFor };

@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import { annotation } from "../../../../src/api/names.ts";
-import { finishStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { changesOf } from "../../../../src/core/status/changes.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
-import { clusterFacts } from "../../../../src/observability/cluster-facts.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
+import { eventsForStatusChange } from "../../../../src/jetcluster/core/status/status-events.ts";
+import { clusterFacts } from "../../../../src/jetcluster/metrics/cluster-facts.ts";
 import { naming } from "../../../naming.ts";
 import { at, backedUpCase, backups, ledgerAfter } from "../backup-cases.ts";
 import { type Case, clusterUid, formed, now, observe } from "../observation-fixture.ts";
 
-const status = (about: Case) => statusOf(assess(observe(about), plan(observe(about))));
+const status = (about: Case) => buildStatus(assess(observe(about), plan(observe(about))));
 const condition = ({ conditions }: JetClusterStatus, type: string) => conditions?.find((each) => each.type === type);
 
 describe("the quorum", () => {
@@ -60,8 +60,10 @@ describe("a possible loss", () => {
   test("shows in the STATUS column, in one warning and in the metrics, and can be acknowledged", () => {
     const after = status(lost);
     expect(condition(after, "Ready")).toMatchObject({ status: "True", reason: "StatePartlyLost" });
-    expect(changesOf(status({ size: 5 }), after)).toMatchObject([{ type: "Warning", reason: "StatePartlyLost" }]);
-    expect(changesOf(after, after)).toEqual([]);
+    expect(eventsForStatusChange(status({ size: 5 }), after)).toMatchObject([
+      { type: "Warning", reason: "StatePartlyLost" },
+    ]);
+    expect(eventsForStatusChange(after, after)).toEqual([]);
     expect(clusterFacts(observe(lost).cluster, after).loss).toBe("possible");
     expect(after.acceptances).toEqual([
       { action: "acknowledge-loss", value: `${clusterUid}/1/acknowledge-loss`, explainedBy: "StateLost" },
@@ -76,7 +78,7 @@ describe("a possible loss", () => {
 
   test("is still reported after a stop and a start, until it is acknowledged", () => {
     const { earlierLoss } = finishStop(
-      halt(formed(5, { partLost }), { size: 5, lossless: true, because: "Suspend" }, at),
+      enterHalting(formed(5, { partLost }), { size: 5, lossless: true, because: "Suspend" }, at),
       at,
     );
     const started: Case = { size: 5, ledger: formed(5, { earlierLoss }) };

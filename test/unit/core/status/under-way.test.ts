@@ -1,12 +1,18 @@
 import { expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../src/api/jet-cluster.ts";
-import { finalizer } from "../../../../src/api/names.ts";
-import type { ClusterState } from "../../../../src/core/evidence/observation.ts";
-import { beginStart, beginStop, finishStop, giveUpStop, halt } from "../../../../src/core/ledger-stop-transitions.ts";
-import { enterStep, finishOperation } from "../../../../src/core/ledger-transitions.ts";
-import { plan } from "../../../../src/core/plan/plan.ts";
-import { assess } from "../../../../src/core/status/assessment.ts";
-import { statusOf } from "../../../../src/core/status/status.ts";
+import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { finalizer } from "../../../../src/api/jetcluster/names.ts";
+import {
+  beginStart,
+  beginStop,
+  beginStopAbort,
+  enterHalting,
+  finishStop,
+} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { enterStep, finishOperation } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ClusterState } from "../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { saving } from "../archive-cases.ts";
 import { type Case, formed, now, observe } from "../observation-fixture.ts";
 
@@ -24,13 +30,13 @@ const onVolumes: Case = {
   claims: [{}, {}, {}],
 };
 const quiescing = beginStop(formed(3), 3, "Suspend", at);
-const halted = finishStop(halt(quiescing, { size: 3, lossless: true, because: "Suspend" }, at), at);
-const givenUp = giveUpStop(quiescing, { step: "Reactivating", failure: "no room" }, at);
+const halted = finishStop(enterHalting(quiescing, { size: 3, lossless: true, because: "Suspend" }, at), at);
+const givenUp = beginStopAbort(quiescing, { step: "Reactivating", failure: "no room" }, at);
 const quota = 'FailedCreate: pods "orders-archive-x" is forbidden: exceeded quota: few';
 
 function statusAt(about: Case): JetClusterStatus {
   const observation = observe(about);
-  return statusOf(assess(observation, plan(observation)));
+  return buildStatus(assess(observation, plan(observation)));
 }
 
 /** Everything that people may read and act on. */

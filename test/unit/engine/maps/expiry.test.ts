@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { mapExpiry } from "../../../../src/engine/maps/expiry.ts";
 import type { Channel } from "../../../../src/engine/protocol/channel.ts";
-import type { KeyBatch } from "../../../../src/engine/protocol/expiry-messages.ts";
+import type { KeyBatch } from "../../../../src/engine/protocol/messages/expiry.ts";
 
 test("in a cluster that runs, what is left of an entry's time counts from when it is read", async () => {
   let clock = 1_000_000;

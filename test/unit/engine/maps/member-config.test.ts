@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { expiringMapsIn, storesIn } from "../../../../src/engine/maps/member-config.ts";
+import { findExpiringMapConfigs, findStoreConfigs } from "../../../../src/engine/maps/member-config.ts";
 
 test("queues with a store are found in a member's configuration, whatever their names have in them", () => {
   const config = `<hazelcast>
@@ -11,7 +11,7 @@ test("queues with a store are found in a member's configuration, whatever their 
     <queue name="off"><queue-store enabled="false"/></queue>
     <map name="orders"><map-store enabled="true"/></map>
   </hazelcast>`;
-  expect(storesIn(config, "queue")).toEqual({ default: false, 'a&"b"*': true, off: false });
+  expect(findStoreConfigs(config, "queue")).toEqual({ default: false, 'a&"b"*': true, off: false });
 });
 
 test("maps whose entries expire by default are found, not those whose near cache forgets them", () => {
@@ -22,5 +22,5 @@ test("maps whose entries expire by default are found, not those whose near cache
     <map name="brief">${times(10, 0)}</map>
     <map name="idle">${times(0, 10)}</map>
     <map name="near">${times(0, 0)}<near-cache name="x">${times(10, 10)}</near-cache></map>`;
-  expect(expiringMapsIn(config)).toEqual({ default: false, brief: true, idle: true, near: false });
+  expect(findExpiringMapConfigs(config)).toEqual({ default: false, brief: true, idle: true, near: false });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
+import type { OwnedEntries } from "../../../../src/engine/maps/client.ts";
 import { createMapReader } from "../../../../src/engine/maps/reader.ts";
-import type { OwnedEntries } from "../../../../src/engine/maps.ts";
 import type { Channel } from "../../../../src/engine/protocol/channel.ts";
 import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
 import { encodeFrames, flag } from "../../../../src/engine/protocol/frames.ts";
-import { type Incoming, type Message, readAnswer, readIncoming } from "../../../../src/engine/protocol/message.ts";
+import { type Incoming, type Message, readIncoming, readResponse } from "../../../../src/engine/protocol/message.ts";
 
 /** A partition of `sizes.length` entries of these sizes; it gives as many as it is asked for, and where to go on. */
 function partitionWith(sizes: readonly number[]) {
@@ -19,7 +19,7 @@ function partitionWith(sizes: readonly number[]) {
       .flatMap((size, index) => [longField(BigInt(from + index)), Buffer.alloc(size)]);
     const next = from + count < sizes.length ? from + count : -1;
     const contents = [Buffer.concat([intField(next), intField(64)]), null, ...data, null];
-    return readAnswer(message, incomingOf(message.type + 1, contents));
+    return readResponse(message, incomingOf(message.type + 1, contents));
   };
   const channel = { ask } as unknown as Channel;
   return { asked, target: { name: "m", channelOf: () => channel } };

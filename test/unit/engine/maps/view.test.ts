@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
-import { ClusterNotWholeError, openClusterMaps } from "../../../../src/engine/maps.ts";
+import { ClusterNotWholeError, openClusterMaps } from "../../../../src/engine/maps/client.ts";
 import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
 import { type FakeMember, fakeMember, viewReply, welcome } from "../fake-member.ts";
 

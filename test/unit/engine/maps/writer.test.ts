@@ -2,12 +2,12 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createMapWriter, type WriterLimits } from "../../../../src/engine/maps/writer.ts";
 import type { Channel } from "../../../../src/engine/protocol/channel.ts";
-import { longData, partitionOf } from "../../../../src/engine/protocol/data.ts";
 import { EngineError } from "../../../../src/engine/protocol/errors.ts";
-import { fieldsOf } from "../../../../src/engine/protocol/fields.ts";
-import { framesIn, MessageReader } from "../../../../src/engine/protocol/frames.ts";
+import { parseFields } from "../../../../src/engine/protocol/fields.ts";
+import { MessageReader, splitFrames } from "../../../../src/engine/protocol/frames.ts";
 import { encodeMessage, type Message } from "../../../../src/engine/protocol/message.ts";
 import type { RawEntry } from "../../../../src/engine/protocol/raw-entries.ts";
+import { partitionForKey, serializeLong } from "../../../../src/engine/protocol/serialization.ts";
 
 const partitionCount = 7;
 const roomy: WriterLimits = { requestBytes: 256, requestsInFlight: 4, bufferBytes: 1 << 20 };
@@ -33,7 +33,7 @@ function puts(answering: "at once" | "when told") {
 
 function putOf(message: Message<unknown>): Omit<Put, "answer"> {
   const [sent = Buffer.alloc(0)] = new MessageReader(1 << 24).push(Buffer.concat(encodeMessage(message, 1n)));
-  const [, name, list] = fieldsOf(framesIn(sent));
+  const [, name, list] = parseFields(splitFrames(sent));
   expect(String(name)).toBe("m");
   const entries: [string, string][] = [];
   const data = list as readonly Buffer[];
@@ -42,7 +42,7 @@ function putOf(message: Message<unknown>): Omit<Put, "answer"> {
 }
 
 function entry(number: number, bytes: number): RawEntry {
-  return { key: longData(BigInt(number)), value: Buffer.alloc(bytes, number) };
+  return { key: serializeLong(BigInt(number)), value: Buffer.alloc(bytes, number) };
 }
 
 describe("a writer of a map", () => {
@@ -61,7 +61,7 @@ describe("a writer of a map", () => {
         for (let at = 0; at < entries.length; at += 13) await writer.add(entries.slice(at, at + 13));
         await writer.finish();
         for (const { partition, entries: put } of sent) {
-          for (const [key] of put) expect(partitionOf(Buffer.from(key, "hex"), partitionCount)).toBe(partition);
+          for (const [key] of put) expect(partitionForKey(Buffer.from(key, "hex"), partitionCount)).toBe(partition);
         }
         const arrived = sent.flatMap((put) => put.entries);
         expect(arrived.sort()).toEqual(entries.map((e) => [e.key.toString("hex"), e.value.toString("hex")]).sort());
@@ -74,7 +74,7 @@ describe("a writer of a map", () => {
     const { sent, target } = puts("at once");
     const writer = createMapWriter(target, roomy);
     const block = Buffer.alloc(10, 5);
-    await writer.add([{ key: longData(1n), value: block }]);
+    await writer.add([{ key: serializeLong(1n), value: block }]);
     block.fill(9);
     await writer.finish();
     expect(sent[0]!.entries[0]![1]).toBe("05".repeat(10));

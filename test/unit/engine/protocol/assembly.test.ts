@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
-import { Assembly } from "../../../../src/engine/protocol/assembly.ts";
+import { MessageBuffer } from "../../../../src/engine/protocol/message-buffer.ts";
 
 const megabyte = 1024 * 1024;
 
-function assemble(assembly: Assembly, bytes: number, fill: number): Buffer {
+function assemble(assembly: MessageBuffer, bytes: number, fill: number): Buffer {
   const piece = Buffer.alloc(100_000, fill);
   for (let left = bytes; left > 0; left -= piece.length) assembly.append(piece.subarray(0, left));
   return assembly.take();
 }
 
 test("messages of any size, one after the other, are whole and each in memory of its own", () => {
-  const assembly = new Assembly();
+  const assembly = new MessageBuffer();
   const sizes = [megabyte, 10, megabyte + 1, 0, 9 * megabyte, 300_000, 20, 4 * megabyte, 1];
   const messages = sizes.map((size, index) => assemble(assembly, size, index));
   expect(messages.map((message) => message.length)).toEqual(sizes);
@@ -20,7 +20,7 @@ test("messages of any size, one after the other, are whole and each in memory of
 });
 
 test("no more memory than for a batch is kept after a large message", () => {
-  const assembly = new Assembly();
+  const assembly = new MessageBuffer();
   assemble(assembly, 40 * megabyte, 1);
   const small = assemble(assembly, 100_000, 2);
   expect(small.buffer.byteLength).toBeLessThanOrEqual(2 * megabyte);

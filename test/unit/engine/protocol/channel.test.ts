@@ -3,8 +3,8 @@ import { openChannel } from "../../../../src/engine/protocol/channel.ts";
 import { NoAnswerError } from "../../../../src/engine/protocol/errors.ts";
 import { intField } from "../../../../src/engine/protocol/fields.ts";
 import { offset } from "../../../../src/engine/protocol/frames.ts";
-import { fetchEntries, firstPointers, mapSize } from "../../../../src/engine/protocol/map-messages.ts";
 import type { Incoming } from "../../../../src/engine/protocol/message.ts";
+import { fetchEntries, firstPointers, mapSize } from "../../../../src/engine/protocol/messages/maps.ts";
 import { naming } from "../../../naming.ts";
 import { fakeMember, type Reply } from "../fake-member.ts";
 

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
-import { entryViews } from "../../../../src/engine/protocol/expiry-messages.ts";
 import { type Field, longField } from "../../../../src/engine/protocol/fields.ts";
-import { encodeMessage, readAnswer, readIncoming } from "../../../../src/engine/protocol/message.ts";
+import { encodeMessage, readIncoming, readResponse } from "../../../../src/engine/protocol/message.ts";
+import { entryViews } from "../../../../src/engine/protocol/messages/expiry.ts";
 
 const [key, value] = [Buffer.from("key"), Buffer.from("value")];
 const question = entryViews("sessions")(1, key);
 const answered = (...fields: Field[]) =>
-  readAnswer(
+  readResponse(
     question,
     readIncoming(Buffer.concat(encodeMessage({ ...question, type: question.type + 1, fields }, 1n))),
   );

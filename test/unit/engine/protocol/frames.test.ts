@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
-import { fieldsOf } from "../../../../src/engine/protocol/fields.ts";
-import { encodeFrames, type Frame, flag, framesIn, MessageReader } from "../../../../src/engine/protocol/frames.ts";
+import { parseFields } from "../../../../src/engine/protocol/fields.ts";
+import { encodeFrames, type Frame, flag, MessageReader, splitFrames } from "../../../../src/engine/protocol/frames.ts";
 
 const content = (text: string) => Buffer.from(text);
 const whole = (...texts: string[]): Frame[] => [
@@ -10,7 +10,7 @@ const whole = (...texts: string[]): Frame[] => [
   ...texts.slice(1).map((text) => ({ flags: 0, content: content(text) })),
 ];
 const texts = (messages: Buffer[]) =>
-  messages.map((message) => framesIn(message).map((frame) => frame.content.toString()));
+  messages.map((message) => splitFrames(message).map((frame) => frame.content.toString()));
 
 function fragment(id: bigint, flags: number, ...parts: string[]): Buffer {
   const head = Buffer.alloc(8);
@@ -86,7 +86,7 @@ describe("fields of a message", () => {
   test("nest as structures and lists do", () => {
     const value = { flags: 0, content: content("v") };
     const nothing = { flags: flag.null, content: Buffer.alloc(0) };
-    expect(fieldsOf([value, begin, begin, value, end, nothing, end, value])).toEqual([
+    expect(parseFields([value, begin, begin, value, end, nothing, end, value])).toEqual([
       content("v"),
       [[content("v")], null],
       content("v"),
@@ -98,6 +98,6 @@ describe("fields of a message", () => {
     ["a begin without an end", [begin]],
     ["a hundred thousand begins", Array.from({ length: 100_000 }, () => begin)],
   ])("%s is malformed", (_, frames) => {
-    expect(() => fieldsOf(frames)).toThrow(MalformedError);
+    expect(() => parseFields(frames)).toThrow(MalformedError);
   });
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EngineError, MalformedError } from "../../../../src/engine/protocol/errors.ts";
 import { encodeFrames, flag, headerBytes, offset } from "../../../../src/engine/protocol/frames.ts";
-import { LongList } from "../../../../src/engine/protocol/long-list.ts";
+import { ListSplitter } from "../../../../src/engine/protocol/list-splitter.ts";
 import { FramedEntries } from "../../../../src/engine/protocol/raw-entries.ts";
 
 const question = { type: 0x030800, read: () => undefined };
@@ -21,7 +21,7 @@ const answerOf = (items: readonly Buffer[]) =>
 
 /** The lists that come of an answer that arrives in pieces of so many bytes. */
 function listsOf(answer: Buffer, { pieceBytes = 7, batchBytes = 100, valueBytes = 1_000, together = 1 as 1 | 2 } = {}) {
-  const reader = new LongList(question, { batchBytes, valueBytes }, together);
+  const reader = new ListSplitter(question, { batchBytes, valueBytes }, together);
   const lists: Buffer[] = [];
   for (let at = 0; at < answer.length; at += pieceBytes) {
     // As from a socket: the memory of a piece is written to again.

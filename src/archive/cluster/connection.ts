@@ -1,0 +1,53 @@
+import type { AddressPolicy, MemberAddress } from "../../engine/addresses.ts";
+import type { Answer } from "../../engine/answer.ts";
+import { createEngineJobs, type EngineJobs, type Job } from "../../engine/jobs/client.ts";
+import { type ClusterMaps, openClusterMaps } from "../../engine/maps/client.ts";
+import type { CopyLimits } from "../../engine/maps/limits.ts";
+
+/** Describes how to reach the cluster that is saved or restored. */
+export interface ClusterAccess {
+  readonly clusterName: string;
+  /** All members that hold data. */
+  readonly members: readonly MemberAddress[];
+  /** The addresses that may be connected to. By default, pod addresses are allowed and loopback is rejected. */
+  readonly addresses?: AddressPolicy;
+  readonly limits?: Partial<CopyLimits>;
+}
+
+/** An open connection to a cluster. */
+export interface OpenCluster extends Disposable {
+  readonly access: ClusterAccess;
+  readonly maps: ClusterMaps;
+  readonly jobs: EngineJobs;
+  readonly signal: AbortSignal;
+}
+
+/** @throws ClusterNotWholeError, EngineError, MalformedError, NoAnswerError */
+export async function openCluster(access: ClusterAccess, signal: AbortSignal): Promise<OpenCluster> {
+  const maps = await openClusterMaps({ ...access, signal });
+  const jobs = createEngineJobs(access.addresses ? { addresses: access.addresses } : {});
+  return { access, maps, jobs, signal, [Symbol.dispose]: () => maps.close() };
+}
+
+/**
+ * Returns the jobs that have not ended, as listed by the first member.
+ * @throws if the list cannot be retrieved
+ */
+export async function liveJobs({ access, jobs, signal }: OpenCluster): Promise<readonly Job[]> {
+  const [address] = access.members;
+  if (!address) throw new RangeError("no member is named; at least one is needed");
+  const { jobs: listed } = unwrap(
+    await jobs.list({ address, clusterName: access.clusterName }, signal),
+    "list of jobs",
+  );
+  return listed.filter(({ status }) => status !== "FAILED" && status !== "COMPLETED");
+}
+
+/**
+ * Returns the value of a response.
+ * @throws if the result is unknown
+ */
+export function unwrap<T>(answer: Answer<T>, what: string): T {
+  if (!answer.known) throw new Error(`${what}: ${answer.reason}`);
+  return answer.value;
+}

@@ -1,0 +1,43 @@
+import type { JobId } from "../../engine/jobs/job-id.ts";
+
+/**
+ * A save or restore could not start or continue because of a cluster condition that an immediate retry would not
+ * change.
+ */
+export class ArchiveRefusedError extends Error {
+  /** The code under which docs/troubleshooting.md explains the problem. */
+  readonly reason: RefusalReason;
+  readonly remedy: string;
+  /** The affected job, if the problem concerns a single job. */
+  readonly job: JobId | undefined;
+
+  constructor(reason: RefusalReason, observed: string, remedy: string, job?: JobId) {
+    super(`${observed}; ${remedy}`);
+    this.name = "ArchiveRefusedError";
+    this.reason = reason;
+    this.remedy = remedy;
+    this.job = job;
+  }
+}
+
+export type RefusalReason =
+  | "ClusterState"
+  | "ClusterChanged"
+  | "ContentChanged"
+  | "ClientsConnected"
+  | "JobNotSuspended"
+  | "JobNotNoted"
+  | "JobRecordsIncomplete"
+  | "SnapshotIncomplete"
+  | "SameCluster"
+  | "OtherCluster"
+  | "NoMembers"
+  | "EngineVersion"
+  | "MapStoreAdded"
+  | "OtherJobs"
+  | "JobWentOn"
+  | "NotTakenOver"
+  | "NotAllWritten"
+  | "TooSmall"
+  | "DataNotRestorable"
+  | "UnwrittenEntries";

@@ -1,0 +1,34 @@
+import { totalStoredBytes } from "../format/manifest.ts";
+import { copyRunningCluster } from "../save/live-backup.ts";
+import { openBackups } from "../volume/volume.ts";
+import { startWorkerThread } from "../worker/worker-thread.ts";
+import type { BackupTask } from "./arguments.ts";
+import { acquireLock } from "./backup-lock.ts";
+import { prepareVolume, removeExpiredBackups, requireSpaceForStop } from "./free-space.ts";
+import type { ArchiveJobResult } from "./result.ts";
+import { copyAndVerify, type TaskContext } from "./save-task.ts";
+
+/**
+ * Backs up a running cluster and verifies the copy. Backups are stored in their own directory, apart from stop
+ * archives. Neither kind counts toward the other's `keep`, and a backup is never mistaken for the archive that the
+ * cluster should start from.
+ * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
+ */
+export async function runBackupTask(task: BackupTask, options: TaskContext): Promise<ArchiveJobResult> {
+  const { directory: volume, owner, bytesPerSecond, clusterId, snapshots } = task;
+  const backupTask = { ...task, directory: await openBackups(volume, owner) };
+  await using _lock = await acquireLock(backupTask.directory, options.signal);
+  const older = await prepareVolume(backupTask);
+  await using files = startWorkerThread();
+  options.health.ready();
+  const saved = await copyAndVerify(backupTask, options, {
+    ...{ files, older },
+    async copy(request, generation) {
+      const manifest = await copyRunningCluster({ ...request, bytesPerSecond, clusterId, snapshots }, generation);
+      await requireSpaceForStop(volume, totalStoredBytes(manifest));
+      return manifest;
+    },
+  });
+  await removeExpiredBackups(backupTask, Date.now());
+  return saved;
+}

@@ -1,0 +1,46 @@
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { OnProgress, Progress } from "../cluster/progress.ts";
+
+/** Reports the Job's readiness and progress while it runs. */
+export interface JobHealthServer extends AsyncDisposable {
+  readonly port: number;
+  /** Reports that the volume has enough space and all members respond, so the operator may stop the cluster. */
+  ready(): void;
+  progress(now: Progress): void;
+}
+
+/**
+ * Serves `/readyz` for the kubelet and `/progress` as JSON.
+ * @param port 0 selects any free port
+ */
+export async function serveHealth(port: number, onProgress?: OnProgress): Promise<JobHealthServer> {
+  let isReady = false;
+  let last: Progress | undefined;
+  const server = createServer((request, response) => {
+    const routes: Record<string, () => [number, string]> = {
+      "/readyz": () => [isReady ? 200 : 503, isReady ? "ready" : "not ready"],
+      "/progress": () => [200, JSON.stringify(last ?? {})],
+    };
+    const [status, body] = routes[request.url ?? ""]?.() ?? [404, "not found"];
+    response.writeHead(status, { "content-type": body.startsWith("{") ? "application/json" : "text/plain" }).end(body);
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject);
+    server.listen(port, resolve);
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    ready: () => {
+      isReady = true;
+    },
+    progress: (now) => {
+      last = now;
+      onProgress?.(now);
+    },
+    async [Symbol.asyncDispose]() {
+      server.closeAllConnections();
+      await new Promise((resolve) => server.close(resolve));
+    },
+  };
+}

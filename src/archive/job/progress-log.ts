@@ -1,0 +1,16 @@
+import { progressLinePrefix } from "../../api/jetcluster/names.ts";
+import { sizeText } from "../../terminal/size.ts";
+import type { OnProgress } from "../cluster/progress.ts";
+
+const intervalMillis = 3_000;
+
+/** Writes a line when a step begins and every few seconds after that. `kubectl jet backup create` shows these lines. */
+export function progressLog(write: (line: string) => void, now = () => performance.now()): OnProgress {
+  let last: { readonly step: string; readonly at: number } | undefined;
+  return ({ step, entries, entriesTotal, bytes, bytesPerSecond }) => {
+    if (last?.step === step && now() - last.at < intervalMillis) return;
+    last = { step, at: now() };
+    const volume = bytes === 0 ? "" : `, ${sizeText(bytes)}, ${sizeText(bytesPerSecond)}/s`;
+    write(`${progressLinePrefix}${step}: ${entries} of ${entriesTotal} entries${volume}\n`);
+  };
+}

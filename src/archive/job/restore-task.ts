@@ -1,0 +1,74 @@
+import { ProgressMeter } from "../cluster/progress.ts";
+import type { Manifest } from "../format/manifest.ts";
+import { type Restored, restoreCluster } from "../restore/restore.ts";
+import { openGeneration } from "../volume/generation-lifecycle.ts";
+import type { RestoreTask } from "./arguments.ts";
+import { streamCounts } from "./concurrency.ts";
+import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList, truncateToBytes } from "./result.ts";
+import type { TaskContext } from "./save-task.ts";
+
+/**
+ * Opens exactly the archive that was recorded at save time, verifies all of it, and then restores it into the cluster.
+ * It can be repeated after a failure at any point, and it starts no jobs. A `check` task ends after the verification.
+ * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
+ */
+export async function runRestoreTask(
+  task: RestoreTask,
+  { access, health, signal }: TaskContext,
+): Promise<ArchiveJobResult> {
+  const { directory, owner, nonce, digest, mostQuorum, jobs, mapStores, include, unrestorable } = task;
+  const noted = { number: task.generation, nonce, digest };
+  const startedAt = performance.now();
+  let meter: ProgressMeter | undefined;
+  const generation = await openGeneration({ directory, owner }, noted, {
+    signal,
+    onFound: (manifest) => {
+      meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
+    },
+    onBlock: (counts) => meter?.add(counts),
+  });
+  if (task.does === "check") return buildJobResult({ ...noted, manifest: generation.manifest }, startedAt);
+  health.ready();
+  const lowered = mostQuorum === undefined ? {} : { mostQuorum };
+  const options = {
+    streams: streamCounts.restore,
+    mapStores,
+    include,
+    unrestorable,
+    signal,
+    onProgress: health.progress,
+  };
+  const request = { cluster: access, ...options, ...lowered, ...(jobs && { jobs }) };
+  const restored = await restoreCluster(request, generation);
+  const { manifest } = generation;
+  const skipped = restored.skipped && { dropped: shortList(restored.skipped) };
+  return {
+    ...buildJobResult({ ...noted, manifest }, startedAt),
+    ...summarizeRestoredJobs(manifest, restored),
+    ...skipped,
+  };
+}
+
+/**
+ * Returns at most one list of jobs for the result. A truncated termination message cannot be parsed, and the archive
+ * would then be restored again and again.
+ */
+export function summarizeRestoredJobs(manifest: Manifest, { exportedSnapshots, withoutState = [] }: Restored) {
+  if (exportedSnapshots === undefined) return { names: [], ...previousJobStates(manifest) };
+  return { names: [], exportedSnapshots, withoutState: truncateToBytes(withoutState) };
+}
+
+/** The number of job IDs that fit into the termination message. */
+const maxListedJobIds = 150;
+
+/**
+ * Reports which jobs were running when the archive was made. The operator's ledger has this information only for jobs
+ * that the operator stopped itself.
+ */
+function previousJobStates({ jobs }: Manifest): Pick<ArchiveJobResult, "ran" | "rested"> {
+  const jobIds = (wasSuspended: boolean) =>
+    jobs.filter(({ statusBefore }) => (statusBefore === "SUSPENDED") === wasSuspended).map(({ id }) => id);
+  const [ran, rested] = [jobIds(false), jobIds(true)];
+  if (Math.min(ran.length, rested.length) > maxListedJobIds) return {};
+  return ran.length < rested.length ? { ran } : { rested };
+}

@@ -1,0 +1,129 @@
+import { clientFacingName } from "../../engine/metrics/distributed-objects.ts";
+import { type ClusterAccess, openCluster } from "../cluster/connection.ts";
+import { excludedByUser } from "../cluster/contents.ts";
+import { ProgressMeter } from "../cluster/progress.ts";
+import { type AddedIndexes, addedIndexes } from "../cluster/runtime-config.ts";
+import type { Manifest } from "../format/manifest.ts";
+import { type CopyRequest, copyCluster } from "../save/save.ts";
+import type { RecordedJob } from "../save/saved-jobs.ts";
+import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/write-behind.ts";
+import { writeVerifiedGeneration } from "../volume/generation-lifecycle.ts";
+import type { Generation } from "../volume/generations.ts";
+import type { FileProcessor } from "../worker/file-processor.ts";
+import { startWorkerThread } from "../worker/worker-thread.ts";
+import type { ArchivingTask, SaveTask } from "./arguments.ts";
+import { streamCounts } from "./concurrency.ts";
+import { prepareVolume } from "./free-space.ts";
+import type { JobHealthServer } from "./health-server.ts";
+import { recordJobs, waitUntilQuiesced } from "./recorded-jobs.ts";
+import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from "./result.ts";
+
+export interface TaskContext {
+  readonly access: ClusterAccess;
+  readonly health: JobHealthServer;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Checks the volume and the members, reports readiness, and waits until the cluster is quiesced. It then copies the
+ * cluster and verifies the copy. Only after that may the new archive displace an older one. After a failure, the new
+ * archive is removed.
+ * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
+ */
+export async function runSaveTask(task: SaveTask, options: TaskContext): Promise<ArchiveJobResult> {
+  const older = await prepareVolume(task);
+  await using files = startWorkerThread();
+  const { unwritten, ...before } = await prepareAndWaitForStop(task, options);
+  const { busy, clients, snapshots } = task;
+  const dropped = unwritten.map((map) => `unwritten entries/${map}`);
+  const saved = await copyAndVerify(task, options, {
+    ...{ files, older },
+    async copy(request, generation) {
+      const manifest = await copyCluster({ ...request, ...before, busy, clients, snapshots }, generation);
+      const lost = manifest.notArchived.filter(({ reason }) => reason !== excludedByUser);
+      dropped.push(...lost.map(({ kind, name }) => `${kind}/${clientFacingName(name)}`));
+      return manifest;
+    },
+  });
+  return dropped.length > 0 ? { ...saved, dropped: shortList(dropped) } : saved;
+}
+
+interface CopyStep {
+  readonly files: FileProcessor;
+  /** The sizes of the existing archives, as returned by `prepareVolume`. */
+  readonly older: readonly number[];
+  copy(request: CopyRequest, generation: Generation): Promise<Manifest>;
+}
+
+/**
+ * Copies the cluster into a new generation in the task's directory, and keeps it once it is verified.
+ * @throws the same errors as `writeVerifiedGeneration`
+ */
+export async function copyAndVerify(
+  task: ArchivingTask,
+  { access, health, signal }: TaskContext,
+  { files, older, copy }: CopyStep,
+): Promise<ArchiveJobResult> {
+  const { directory, owner, nonce, noted, uid, size: formedSize, exclude, include, mapStores, declared } = task;
+  const startedAt = performance.now();
+  const copied = { files, streams: streamCounts.save, signal, onProgress: health.progress };
+  const request = { cluster: access, uid, formedSize, choice: { exclude, include, mapStores, declared }, ...copied };
+  let meter: ProgressMeter | undefined;
+  const kept = await writeVerifiedGeneration({ directory, owner }, task.keep, {
+    ...{ nonce, signal, files, noted, pinned: task.pinned },
+    async copy(generation) {
+      const manifest = await copy(request, generation);
+      meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
+      return manifest;
+    },
+    onBlock: (counts) => meter?.add(counts),
+  });
+  meter?.end();
+  return { ...buildJobResult(kept, startedAt), olderStoredBytes: older.slice(0, task.keep - 1) };
+}
+
+/**
+ * Reports readiness once all members are reachable, then waits for the operator to suspend the jobs and change the
+ * cluster's state.
+ * @throws ArchiveRefusedError if a write-behind MapStore cannot write its queue, unless the user has accepted that
+ */
+async function prepareAndWaitForStop(task: SaveTask, { access, health, signal }: TaskContext): Promise<StoppedCluster> {
+  using cluster = await openCluster(access, signal);
+  const { maps } = cluster;
+  const writeBehindOptions = {
+    patienceMillis: task.storePatienceMillis,
+    awaitsProgress: task.unwritten === "Fail",
+    signal,
+  };
+  const checked = (unwritten: Unwritten) => {
+    if (task.unwritten === "Fail") requireAllWritten(unwritten);
+    return unwritten.keys();
+  };
+  const jobs = await recordJobs(cluster);
+  let indexes: AddedIndexes = [];
+  // A PASSIVE cluster rejects this request and a flush. It is PASSIVE already if an earlier Job of this stop was replaced.
+  const unlessPassive = async <T>(request: () => Promise<T>) => {
+    try {
+      return await request();
+    } catch (error) {
+      if (["PASSIVE", "IN_TRANSITION"].includes(await maps.state())) return undefined;
+      throw error;
+    }
+  };
+  const listIndexes = async () => {
+    indexes = (await unlessPassive(() => addedIndexes(maps))) ?? indexes;
+  };
+  const unflushed = checked((await unlessPassive(() => flushSlowMaps(maps, writeBehindOptions))) ?? new Map());
+  await listIndexes();
+  health.ready();
+  const noted = await waitUntilQuiesced(cluster, jobs, task.busy, listIndexes);
+  const unwritten = new Set([...unflushed, ...checked(await drainQueues(maps, writeBehindOptions))]);
+  return { noted, indexes, unwritten: [...unwritten] };
+}
+
+interface StoppedCluster {
+  readonly noted: readonly RecordedJob[];
+  readonly indexes: AddedIndexes;
+  /** Maps whose write-behind queues will be lost. */
+  readonly unwritten: readonly string[];
+}

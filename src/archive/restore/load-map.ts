@@ -1,0 +1,146 @@
+import { join } from "node:path";
+import { recordToRestore } from "../../engine/jobs/job-data.ts";
+import type { ClusterMaps, RawEntries } from "../../engine/maps/client.ts";
+import { createConfigLookup } from "../../hazelcast/structure-config.ts";
+import { inParallel } from "../async/parallel.ts";
+import { needsProxyOnRestore } from "../cluster/contents.ts";
+import type { ProgressMeter } from "../cluster/progress.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
+import { readMapFile } from "../format/block-reader.ts";
+import { ContentChecksum } from "../format/content-checksum.ts";
+import { type ArchivedMap, expiringKind } from "../format/manifest.ts";
+import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
+import { loadExpiring } from "./load-expiring.ts";
+
+export interface LoadOptions {
+  readonly generation: VerifiedGeneration;
+  /** The number of files that are read concurrently, and of partitions that are read back concurrently. */
+  readonly streams: number;
+  readonly signal: AbortSignal;
+  readonly meter: ProgressMeter;
+  /** An upper limit for the quorum of each job, which the user has accepted. */
+  readonly mostQuorum?: number | undefined;
+  /** Converts serialized user data to the form that this cluster would write. Undefined if no conversion is needed. */
+  readonly renew?: ((data: Buffer) => Buffer) | undefined;
+}
+
+export interface LoadTarget {
+  /** The name of the map to write to. */
+  readonly name: string;
+  /** Called with every batch that is written. The entries are valid only during the call. */
+  onEntries?(entries: RawEntries): void;
+}
+
+/**
+ * Writes one map and verifies its entry count. Maps that jobs depend on are also verified by content. The operation is
+ * idempotent.
+ * @throws ArchiveRefusedError if the map in the cluster differs afterwards
+ * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
+ */
+export async function loadMap(
+  maps: ClusterMaps,
+  map: ArchivedMap,
+  options: LoadOptions,
+  target: LoadTarget = map,
+): Promise<void> {
+  const { name } = target;
+  if (needsProxyOnRestore(name)) await maps.makeProxy(name);
+  const expiring = options.generation.manifest.structures?.find(
+    (each) => each.kind === expiringKind && each.name === map.name,
+  );
+  const entries = map.entries + (expiring?.entries ?? 0);
+  // Any entries that the map has now come from a MapStore that was configured after the save.
+  if (entries === 0) return;
+  const { content, partitions } = await writeFiles(maps, map, options, target);
+  if (expiring) await loadExpiring(maps, expiring, options);
+  const found = await maps.size(name);
+  const hasExpectedSize = found === entries || (expiring && found < entries && found >= map.entries);
+  const expectedMap = { ...map, name, entries };
+  if (!hasExpectedSize && !(await isSizeDifferenceExpected(maps, expectedMap, found)))
+    throwNotAllWritten(expectedMap, `${found} entries`);
+  if (!needsContentCheck(map)) return;
+  // Read back only the written partitions. The size check shows that the others are empty.
+  const actual = await readBackChecksum(maps, name, partitions, options);
+  if (String(actual) !== String(content))
+    throwNotAllWritten(expectedMap, `other content (${actual}, archived ${content})`);
+}
+
+/** Maps that jobs depend on are read back and compared by content. */
+function needsContentCheck({ kind }: ArchivedMap): boolean {
+  return kind !== "user" && kind !== "results";
+}
+
+function throwNotAllWritten({ name, entries }: ArchivedMap, found: string): never {
+  const observed = `map ${name} has ${found} after ${entries} archived ones were written`;
+  throw new ArchiveRefusedError("NotAllWritten", observed, "keep clients out, and repeat the restore");
+}
+
+/**
+ * Whether a different entry count has a legitimate cause. A user's map may expire or evict entries, and a MapLoader may
+ * add some. The results map may also hold jobs that the user had to cancel before this restore could begin.
+ */
+async function isSizeDifferenceExpected(
+  maps: ClusterMaps,
+  { name, kind, entries }: ArchivedMap,
+  found: number,
+): Promise<boolean> {
+  if (kind === "results") return found > entries;
+  if (kind !== "user") return false;
+  if (found < entries) return await maps.forgetsEntries(name);
+  return createConfigLookup(await maps.configs())("map", name)?.settings["map-store@enabled"] === "true";
+}
+
+interface Written {
+  readonly content: ContentChecksum;
+  readonly partitions: ReadonlySet<number>;
+}
+
+async function writeFiles(
+  maps: ClusterMaps,
+  map: ArchivedMap,
+  options: LoadOptions,
+  { name, onEntries }: LoadTarget,
+): Promise<Written> {
+  const { directory, manifest, digests } = options.generation;
+  const writer = maps.writer(name);
+  const content = new ContentChecksum();
+  const tasks = map.files.map((file) => async (signal: AbortSignal) => {
+    const expected = { nonce: manifest.generation.nonce, map: map.name, ...file };
+    for await (using archived of readMapFile(join(directory, file.path), expected, digests)) {
+      signal.throwIfAborted();
+      const entries = entriesToWrite(map, archived, options);
+      if (needsContentCheck(map)) content.add(entries);
+      onEntries?.(entries);
+      await writer.add(entries);
+      options.meter.add({ entries: archived.length, bytes: archived.bytes });
+    }
+  });
+  await inParallel(tasks, options.streams, options.signal);
+  await writer.finish();
+  return { content, partitions: writer.partitions };
+}
+
+function entriesToWrite({ kind }: ArchivedMap, archived: RawEntries, { mostQuorum, renew }: LoadOptions): RawEntries {
+  if (kind === "executionRecords") {
+    return Array.from(archived, ({ key, value }) => ({ key, value: recordToRestore(value, mostQuorum) }));
+  }
+  return kind === "user" && renew ? Array.from(archived, ({ key, value }) => ({ key: renew(key), value })) : archived;
+}
+
+async function readBackChecksum(
+  maps: ClusterMaps,
+  name: string,
+  partitions: ReadonlySet<number>,
+  { streams, signal }: LoadOptions,
+): Promise<ContentChecksum> {
+  const reader = maps.reader(name);
+  const sum = new ContentChecksum();
+  const tasks = Array.from(partitions, (partition) => async (stop: AbortSignal) => {
+    for await (using entries of reader.partition(partition)) {
+      stop.throwIfAborted();
+      sum.add(entries);
+    }
+  });
+  await inParallel(tasks, streams, signal);
+  return sum;
+}

@@ -1,0 +1,242 @@
+import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/map-stores.ts";
+import { matchesAnyPattern } from "../../api/jetcluster/maps/name-patterns.ts";
+import { withPlatformDates } from "../../engine/maps/java-dates.ts";
+import { engineMinorVersion, isPlatform } from "../../engine/server-version.ts";
+import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog.ts";
+import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
+import { executionRecordsMap, recordsMap } from "../cluster/contents.ts";
+import { hasExternalStore } from "../cluster/external-stores.ts";
+import { type OnProgress, ProgressMeter } from "../cluster/progress.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
+import { type AddedIndexes, restoreConfigs, restoreIndexes } from "../cluster/runtime-config.ts";
+import {
+  type ArchivedMap,
+  type ArchivedStructure,
+  expiringKind,
+  type Manifest,
+  type MapKind,
+} from "../format/manifest.ts";
+import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
+import { loadSnapshots, snapshotsToExport, summarizeExportedSnapshots } from "./exported-snapshots.ts";
+import { requireNoJobs, requireOnlyArchivedJobs, waitForRestoredJobs } from "./job-checks.ts";
+import { type LoadOptions, loadMap } from "./load-map.ts";
+import { loadStructure } from "./load-structure.ts";
+import { requireAllRestored, tryToRestore, type Unrestorable } from "./unrestorable.ts";
+
+const skippedCatalogName = `SQL catalog/${sqlCatalog}`;
+
+/**
+ * How jobs are restored. Undefined restores their records, which only the same minor version of the engine can read.
+ */
+export type RestoredAs = "AsSnapshots" | undefined;
+
+export interface RestoreRequest {
+  readonly cluster: ClusterAccess;
+  /** The number of files that are read concurrently. */
+  readonly streams: number;
+  /**
+   * Lowers the archived quorum of protected jobs to at most this many members. Set it only with the user's acceptance
+   * and for a cluster that is not split, because the quorum prevents both sides of a split from running the same job.
+   */
+  readonly mostQuorum?: number;
+  /** How the jobs are restored. */
+  readonly jobs?: RestoredAs;
+  readonly mapStores: MapStores;
+  /** Maps to restore although they have a `map-store`. */
+  readonly include?: readonly string[];
+  /** `Skip`: the user has accepted a start without the data structures that the members reject. */
+  readonly unrestorable?: "Fail" | "Skip";
+  readonly signal: AbortSignal;
+  readonly onProgress: OnProgress;
+}
+
+export interface Restored {
+  /** When jobs are restored as snapshots, the number of jobs whose state was exported. */
+  readonly exportedSnapshots?: number;
+  /**
+   * When jobs are restored as snapshots, the names of the jobs that must start without state. Absent if there are none.
+   */
+  readonly withoutState?: readonly string[];
+  /** What is in the archive but was not restored, as `kind/name`. */
+  readonly skipped?: readonly string[];
+}
+
+/**
+ * Restores an archive into a cluster that has no jobs, or only suspended jobs from this archive. It can be repeated
+ * after a failure at any point, even with different members. It starts no jobs: the caller resumes those that were
+ * running, and only after the promise has resolved. The order of the steps is the only safe one, as
+ * docs/decisions/0065-restore-order.md explains.
+ * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
+ */
+export async function restoreCluster(request: RestoreRequest, generation: VerifiedGeneration): Promise<Restored> {
+  using cluster = await openCluster(request.cluster, request.signal);
+  return await restoreInto(cluster, request, generation);
+}
+
+/** Like `restoreCluster`, with an existing connection. */
+export async function restoreInto(
+  cluster: OpenCluster,
+  request: Omit<RestoreRequest, "cluster">,
+  generation: VerifiedGeneration,
+): Promise<Restored> {
+  const { streams, mostQuorum, jobs, signal, onProgress } = request;
+  const { manifest } = generation;
+  const engineVersion = await checkTargetCluster(cluster, manifest, jobs);
+  if (manifest.runTime) await restoreConfigs(cluster.maps, manifest.runTime);
+  await rejectNewStores(cluster, manifest, request);
+  const exported = jobs && (await snapshotsToExport(generation));
+  const data = dataToRestore(manifest, engineVersion, jobs);
+  const loaded = [...data.maps, ...data.structures, ...(exported ?? []).map(({ map }) => map)];
+  const total = loaded.reduce((sum, { entries }) => sum + entries, 0);
+  const renew = isPlatform(engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
+  const meter = new ProgressMeter("restoring", total, onProgress);
+  const options = { generation, streams, mostQuorum, renew, signal, meter };
+  await (exported ? requireNoJobs(cluster) : requireOnlyArchivedJobs(cluster, options));
+  // Register the schemas before writing any value that needs them.
+  for (const schema of manifest.schemas) await cluster.maps.addSchema(schema);
+  if (!exported) {
+    await loadRecords(cluster, options);
+    await waitForRestoredJobs(
+      cluster,
+      manifest.jobs.map(({ id }) => id),
+    );
+  }
+  // The user's data comes first because it is large, and no job needs to be checked while it is written.
+  const { failed, withoutIndexes } = await loadUserData(cluster, data, options);
+  if (request.unrestorable !== "Skip") requireAllRestored(failed);
+  await loadEngineMaps(cluster, data, options);
+  if (exported) {
+    await loadSnapshots(cluster.maps, exported, options);
+    // A job that was submitted during the restore has started with missing or partial state.
+    await requireNoJobs(cluster);
+  }
+  options.meter.end();
+  const skipped = [
+    ...failed.map(({ kind, name }) => `${kind}/${name}`),
+    ...withoutIndexes.map((name) => `indexes/${name}`),
+    ...(data.lacksCatalog ? [skippedCatalogName] : []),
+  ];
+  return { ...(exported && summarizeExportedSnapshots(exported, manifest)), ...(skipped.length > 0 && { skipped }) };
+}
+
+/**
+ * Checks that the cluster is ACTIVE, is not the archived cluster itself, and runs a compatible version.
+ * @returns the cluster's engine version
+ * @throws ArchiveRefusedError
+ */
+async function checkTargetCluster({ maps }: OpenCluster, manifest: Manifest, jobs: RestoredAs): Promise<string> {
+  const { clusterId, state, engineVersion } = await maps.look();
+  if (state !== "ACTIVE") {
+    throw new ArchiveRefusedError("ClusterState", `the cluster is ${state}, not ACTIVE`, "set it ACTIVE");
+  }
+  if (clusterId === manifest.cluster.id) {
+    const remedy = "resume its jobs: their state is newer than the archive or the same";
+    throw new ArchiveRefusedError("SameCluster", "this is the cluster that the archive was made of", remedy);
+  }
+  const { version, line } = manifest.engine;
+  const observed = `the cluster runs ${engineVersion}, and the archive is of ${version}`;
+  if (jobs === undefined && engineMinorVersion(engineVersion) !== line) {
+    throw new ArchiveRefusedError("EngineVersion", observed, `start it with a version ${line}`);
+  }
+  if (isPlatform(version) && !isPlatform(engineVersion)) {
+    throw new ArchiveRefusedError("EngineVersion", `${observed}, which 4.x cannot read`, "start it with a version 5.x");
+  }
+  return engineVersion;
+}
+
+/**
+ * Rejects maps and structures that have been given a store since the save. Restoring them would overwrite the store's
+ * current content with entries that existed only in memory.
+ * @throws ArchiveRefusedError
+ */
+async function rejectNewStores(
+  { maps: { structures } }: OpenCluster,
+  manifest: Manifest,
+  { mapStores, include = [] }: Pick<RestoreRequest, "mapStores" | "include">,
+): Promise<void> {
+  const stored: { readonly name: string }[] = manifest.maps.filter(
+    ({ name, kind, entries }) =>
+      kind === "user" && entries > 0 && hasMapStore(mapStores, name) && !matchesAnyPattern(include, name),
+  );
+  for (const { kind, name } of manifest.structures ?? []) {
+    if (kind !== expiringKind && (await hasExternalStore(structures, { kind, name }))) stored.push({ name });
+  }
+  if (stored.length === 0) return;
+  const names = stored.map(({ name }) => name).join(", ");
+  const observed = `${names} has a store now, into which the restore would write the archived entries`;
+  const remedy =
+    "remove the store from spec.config, or list the map in spec.losslessRestart.archive.maps.include to allow the writes";
+  throw new ArchiveRefusedError("MapStoreAdded", observed, remedy);
+}
+
+/**
+ * Writes the execution records first, because a job that has a record but no execution record starts without state.
+ * Both must precede the snapshots, because the engine deletes the snapshots of jobs without a record.
+ */
+async function loadRecords(cluster: OpenCluster, options: LoadOptions): Promise<void> {
+  for (const name of [executionRecordsMap, recordsMap]) {
+    const map = options.generation.manifest.maps.find((each) => each.name === name);
+    if (map) await loadMap(cluster.maps, map, options);
+  }
+}
+
+/** Restores the user's data structures and maps. One that the members reject does not keep the others from being restored. */
+async function loadUserData({ maps }: OpenCluster, data: RestoreData, options: LoadOptions) {
+  const indexes = Map.groupBy(options.generation.manifest.runTime?.indexes ?? [], ({ map }) => map);
+  const failed: (Unrestorable | undefined)[] = [];
+  for (const structure of data.structures) {
+    const { kind } = structure;
+    // Expiring entries are restored with their map.
+    if (kind === expiringKind) continue;
+    failed.push(await tryToRestore(structure, () => loadStructure(maps, { ...structure, kind }, options)));
+  }
+  const withoutIndexes: string[] = [];
+  for (const map of data.maps.filter(({ kind }) => kind === "user")) {
+    const { name } = map;
+    const load = (added: AddedIndexes) =>
+      tryToRestore({ kind: "map", name }, async () => {
+        await restoreIndexes(maps, name, added);
+        await loadMap(maps, map, options);
+      });
+    let rejection = await load(indexes.get(name) ?? []);
+    if (rejection && indexes.has(name)) {
+      // No edit of the spec can remove an index that is in the archive, and an application can add it again.
+      await maps.remove(name);
+      rejection = await load([]);
+      if (!rejection) withoutIndexes.push(name);
+    }
+    failed.push(rejection);
+  }
+  return { failed: failed.filter((each) => each !== undefined), withoutIndexes };
+}
+
+const engineMapOrder: readonly MapKind[] = ["resources", "snapshot", "results", "sql"];
+
+async function loadEngineMaps(cluster: OpenCluster, { maps }: RestoreData, options: LoadOptions): Promise<void> {
+  for (const kind of engineMapOrder) {
+    for (const map of maps.filter((each) => each.kind === kind)) await loadMap(cluster.maps, map, options);
+  }
+}
+
+interface RestoreData {
+  readonly maps: readonly ArchivedMap[];
+  readonly structures: readonly ArchivedStructure[];
+  /** Whether the archive has an SQL catalog that this version of Hazelcast cannot use. */
+  readonly lacksCatalog: boolean;
+}
+
+/** Another minor version gets only the user's data, and the SQL catalog if it is known to read it. */
+function dataToRestore(
+  { maps, structures = [], engine }: Manifest,
+  engineVersion: string,
+  jobs: RestoredAs,
+): RestoreData {
+  if (!jobs) return { maps, structures, lacksCatalog: false };
+  const keepsCatalog = isCatalogCompatible(engine.version, engineVersion);
+  const isKept = ({ name }: { readonly name: string }) => keepsCatalog || !name.startsWith("__sql.");
+  return {
+    maps: maps.filter(({ kind }) => kind === "user" || kind === "sql").filter(isKept),
+    structures: structures.filter(isKept),
+    lacksCatalog: ![...maps, ...structures].every(isKept),
+  };
+}

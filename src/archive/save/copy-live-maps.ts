@@ -1,0 +1,25 @@
+import type { ClusterMaps } from "../../engine/maps/client.ts";
+import type { Copier, MapCopy } from "./copier.ts";
+import type { SizedMap } from "./copy-maps.ts";
+import { mayExpire, type SampleOptions } from "./expiry-sampling.ts";
+
+/**
+ * Copies maps while clients write to them. A client may set a time to live on an entry of a large map after the sample
+ * found no expiring entries, and that entry would never expire after a restore. Such maps are therefore sampled again
+ * afterwards, and copied again entry by entry if needed.
+ * @throws the same errors as `Copier.maps`
+ */
+export async function copyLiveMaps(
+  maps: ClusterMaps,
+  chosen: readonly SizedMap[],
+  { copier, ...options }: SampleOptions & { readonly copier: Copier },
+): Promise<MapCopy[]> {
+  const copies = await copier.maps(chosen);
+  for (const [index, map] of chosen.entries()) {
+    const copy = copies[index];
+    if (!copy?.isSampled || !(await mayExpire(maps, map, options))) continue;
+    await copier.discard([copy.archived]);
+    copies.splice(index, 1, ...(await copier.maps([map], { isSampled: false })));
+  }
+  return copies;
+}

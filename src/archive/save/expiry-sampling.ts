@@ -1,0 +1,53 @@
+import type { ClusterMaps } from "../../engine/maps/client.ts";
+import { inParallel } from "../async/parallel.ts";
+import type { Throttle } from "./throttle.ts";
+
+/** The number of entries that are sampled from a map that is larger than this. */
+const sampleSize = 50_000;
+/**
+ * For entries of at least this many bytes, a request per entry costs little compared with transferring the value. A
+ * smaller entry costs the members as much as one of this size.
+ */
+export const largeEntryBytes = 4_096;
+const partitionsAtOnce = 8;
+
+export interface SampleOptions {
+  readonly expiresByDefault?: boolean;
+  readonly signal: AbortSignal;
+  /** Limits the read rate. By default it is unlimited. */
+  readonly pace?: Throttle;
+}
+
+/**
+ * Decides whether a map must be read entry by entry. That is the only way in which the engine reports expiry times, but
+ * it is ten times slower for small entries.
+ * For a large map of small entries, a sample from all partitions decides. The sample detects expiry if at least one
+ * entry in 5,000 expires. It cannot be taken earlier, because clients may set a time to live on any entry until they
+ * are blocked.
+ */
+export async function mayExpire(
+  maps: ClusterMaps,
+  { name, size }: { readonly name: string; readonly size: number },
+  { expiresByDefault = false, signal, pace }: SampleOptions,
+): Promise<boolean> {
+  if (size <= sampleSize || expiresByDefault) return true;
+  const expiry = maps.expiry(name);
+  const perPartition = Math.ceil(sampleSize / maps.partitionCount);
+  let needsEntryReads = false;
+  const sampleTasks = Array.from({ length: maps.partitionCount }, (_, partition) => async (stop: AbortSignal) => {
+    let [entries, bytes] = [0, 0];
+    if (needsEntryReads) return;
+    for await (using batch of expiry.partition(partition, perPartition)) {
+      const { permanent, expiring, expired } = batch;
+      if (expiring.length + expired > 0) needsEntryReads = true;
+      entries += permanent.length;
+      for (const { key, value } of permanent) bytes += key.length + value.length;
+      await pace?.(largeEntryBytes * permanent.length, stop);
+      if (needsEntryReads || entries >= perPartition) break;
+    }
+    // The entries are too large to read thousands of them at once.
+    if (bytes > largeEntryBytes * entries) needsEntryReads = true;
+  });
+  await inParallel(sampleTasks, partitionsAtOnce, signal);
+  return needsEntryReads;
+}

@@ -1,0 +1,253 @@
+import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
+import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
+import { NoAnswerError } from "../../engine/protocol/errors.ts";
+import { readLong } from "../../engine/protocol/serialization.ts";
+import { withWatchdog } from "../async/watchdog.ts";
+import { liveJobs, type OpenCluster, openCluster } from "../cluster/connection.ts";
+import {
+  type ContentSelection,
+  executionRecordsMap,
+  jobMaps,
+  type OmittedItem,
+  recordsMap,
+  resultsMap,
+  type SelectedMap,
+  selectContents,
+} from "../cluster/contents.ts";
+import { decodeJobIds } from "../cluster/job-records.ts";
+import { ProgressMeter } from "../cluster/progress.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
+import { addedIndexes, saveRunTimeConfig } from "../cluster/runtime-config.ts";
+import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
+import type { Generation } from "../volume/generations.ts";
+import { Copier } from "./copier.ts";
+import { copyLiveMaps } from "./copy-live-maps.ts";
+import { nonEmptyStructures } from "./copy-structures.ts";
+import type { SampleOptions } from "./expiry-sampling.ts";
+import { type CopiedJob, type CopiedJobs, copyJobs, type SnapshotTimings } from "./running-jobs.ts";
+import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./save.ts";
+import { lightJobs } from "./saved-jobs.ts";
+import { createThrottle } from "./throttle.ts";
+
+export interface LiveBackupRequest extends CopyRequest {
+  /** The expected cluster ID. If undefined, any cluster is accepted. */
+  readonly clusterId?: string | undefined;
+  /** The rate limit. Undefined means unlimited. */
+  readonly bytesPerSecond: number | undefined;
+  /** `Whole` fails the backup if one job cannot be copied. `Any` omits that job. */
+  readonly snapshots: "Whole" | "Any";
+  readonly times?: Partial<SnapshotTimings>;
+  /** The interval between checks of the cluster, in milliseconds. Defaults to 10 seconds. */
+  readonly every?: number;
+}
+
+/**
+ * Copies a running cluster. Each job is copied as of a complete snapshot. Each map entry and each other data structure
+ * is copied as it was at some moment during the copy. The files have the same format as those of `copyCluster` and are
+ * restored in the same way.
+ * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
+ */
+export async function copyRunningCluster(request: LiveBackupRequest, generation: Generation): Promise<Manifest> {
+  using cluster = await openCluster(request.cluster, request.signal);
+  return await copyRunningFrom(cluster, request, generation);
+}
+
+/** Like `copyRunningCluster`, with an existing connection. */
+export async function copyRunningFrom(
+  cluster: OpenCluster,
+  request: LiveBackupRequest,
+  generation: Generation,
+): Promise<Manifest> {
+  const { maps } = cluster;
+  const before = await requireActive(maps);
+  requireExpectedCluster(before, request);
+  // Abort if a stop has begun or members have left. The copy is then useless, and a stop needs the disk space.
+  const checkCluster = async () => checkNoMigration(before, await requireActive(maps));
+  const copy = async (signal: AbortSignal) => {
+    const manifest = await copyAll(cluster, { ...request, signal }, { generation, before });
+    await checkCluster();
+    return manifest;
+  };
+  // A slow response is no reason to start over. If a member is gone, the copy itself fails.
+  const checkIgnoringTimeouts = () =>
+    checkCluster().catch((error: unknown) => (error instanceof NoAnswerError ? undefined : Promise.reject(error)));
+  return await withWatchdog(copy, {
+    look: checkIgnoringTimeouts,
+    every: request.every ?? 10_000,
+    signal: request.signal,
+  });
+}
+
+async function copyAll(
+  cluster: OpenCluster,
+  request: LiveBackupRequest,
+  { generation, before }: { readonly generation: Generation; readonly before: ClusterView },
+): Promise<Manifest> {
+  const since = new Date().toISOString();
+  const { maps } = cluster;
+  const { files, streams, signal, choice, bytesPerSecond, snapshots: needed, times } = request;
+  const listed = (await liveJobs(cluster)).filter(({ light }) => !light);
+  const ids = listed.map(({ id }) => id);
+  const meter = new ProgressMeter("copying", await estimateEntryCount(maps, ids, choice), request.onProgress);
+  const pace = bytesPerSecond === undefined ? {} : { pace: createThrottle(bytesPerSecond) };
+  const copier = new Copier(maps, { generation, files, streams, signal, meter, isRunning: true, ...pace });
+  // Copy the jobs first. Everything that a job wrote before its snapshot is then in the copied maps, and it repeats
+  // later writes after a restore.
+  const jobs = await copyJobs(maps, listed, { copier, signal, snapshots: needed, ...(times && { times }) });
+  const others = await copyDataAndResults(maps, jobs.copied, { copier, choice, signal, ...pace });
+  const records = await copyRecords(maps, jobs, { copier, ended: others.ended });
+  meter.end();
+  const snapshots = jobs.copied.flatMap(({ snapshot }) => snapshot ?? []);
+  const mapsOfEndedJobs = jobMapNames(jobs.copied.filter((job) => !records.jobs.includes(job)));
+  const isKept = ({ name, kind, entries }: ArchivedMap | ArchivedStructure) =>
+    (entries > 0 || kind === "user") && !mapsOfEndedJobs.has(name);
+  const copied = [...records.maps, ...snapshots, ...others.maps];
+  await copier.discard([...copied, ...others.structures].filter((each) => !isKept(each)));
+  const added = await saveRunTimeConfig(maps, choice.declared, await addedIndexes(maps));
+  const { formatVersion, ...held } = versionedFields(others.structures.filter(isKept), { since }, added.runTime);
+  return {
+    formatVersion,
+    ...manifestHeader(before, request, generation),
+    jobs: records.jobs.map(({ archived }) => archived),
+    schemas: copier.schemas,
+    maps: copied.filter(isKept),
+    notArchived: [
+      ...others.leftOut,
+      ...added.leftOut,
+      ...jobs.leftOut.values(),
+      ...records.leftOut,
+      ...(await lightJobs(cluster)),
+    ],
+    ...held,
+  };
+}
+
+/**
+ * Returns the current view of the cluster. A state other than ACTIVE means that a stop has begun or that an
+ * administrator is working on the cluster.
+ * @throws ArchiveRefusedError if the cluster is not ACTIVE
+ */
+async function requireActive(maps: ClusterMaps): Promise<ClusterView> {
+  const view = await maps.look();
+  if (view.state === "ACTIVE") return view;
+  const remedy = "the next backup is made when it is ACTIVE again";
+  throw new ArchiveRefusedError("ClusterState", `the cluster is ${view.state}, not ACTIVE`, remedy);
+}
+
+/**
+ * @throws ArchiveRefusedError if members joined or left or partitions migrated, because the copy might then lack
+ * entries
+ */
+function checkNoMigration(before: ClusterView, now: ClusterView): void {
+  checkClusterUnchanged(before, now);
+  if (String(before.owners) === String(now.owners)) return;
+  const observed = "entries moved between members while they were copied";
+  throw new ArchiveRefusedError("ClusterChanged", observed, "the next backup is made when they have their places");
+}
+
+/**
+ * Rejects a cluster whose members were all replaced and have lost the state. Its backup would displace one that still
+ * contains that state.
+ * @throws ArchiveRefusedError
+ */
+function requireExpectedCluster({ clusterId: found }: ClusterView, { clusterId: wanted }: LiveBackupRequest): void {
+  if (wanted === undefined || found === wanted) return;
+  const observed = `the cluster is ${found}, not ${wanted}: all members were replaced`;
+  throw new ArchiveRefusedError("OtherCluster", observed, "the JetCluster's condition StateLost says what helps");
+}
+
+/** Counts the entries for the progress estimate only. The number changes during the copy. */
+async function estimateEntryCount(
+  maps: ClusterMaps,
+  jobs: readonly JobId[],
+  choice: ContentSelection,
+): Promise<number> {
+  const contents = selectContents(await maps.objects(), jobs, choice);
+  const { chosen } = await nonEmptyStructures(maps.structures, contents.structures);
+  return [...(await withMapSizes(maps, contents.maps)), ...chosen].reduce((sum, { size }) => sum + size, 0);
+}
+
+function jobMapNames(jobs: readonly CopiedJob[]): ReadonlySet<string> {
+  return new Set(jobs.flatMap(({ archived }) => jobMaps(archived.id)).map(({ name }) => name));
+}
+
+interface CopiedData {
+  readonly maps: readonly ArchivedMap[];
+  readonly structures: readonly ArchivedStructure[];
+  readonly leftOut: readonly OmittedItem[];
+  /** The jobs whose results are in the copy. */
+  readonly ended: ReadonlySet<JobId>;
+}
+
+/** Copies everything except the jobs' snapshots and records. */
+async function copyDataAndResults(
+  maps: ClusterMaps,
+  jobs: readonly CopiedJob[],
+  { choice, ...options }: SampleOptions & { readonly copier: Copier; readonly choice: ContentSelection },
+): Promise<CopiedData> {
+  const { copier } = options;
+  const ids = jobs.map(({ archived }) => archived.id);
+  const contents = selectContents(await maps.objects(), ids, choice);
+  const copied = new Set(jobs.map(({ snapshot }) => snapshot?.name));
+  const isOther = ({ name, kind }: SelectedMap) =>
+    !(copied.has(name) || name.startsWith("__jet.snapshot.") || name === resultsMap) &&
+    kind !== "records" &&
+    kind !== "executionRecords";
+  const copies = await copyLiveMaps(maps, await withMapSizes(maps, contents.maps.filter(isOther)), options);
+  const filled = await nonEmptyStructures(maps.structures, contents.structures);
+  const structures = await copier.structures(filled.chosen);
+  // The engine writes a job's result before it removes the job's maps and record. Results are copied last, so any job
+  // whose maps were removed during the copy has its result here.
+  const ended = new Set<JobId>();
+  const results = await copier.maps(await withMapSizes(maps, [{ name: resultsMap, kind: "results" }]), {
+    onEntries(_, entries) {
+      for (const id of decodeJobIds(entries)) ended.add(id);
+    },
+  });
+  return {
+    maps: [...copies, ...results].map(({ archived }) => archived),
+    structures: [...structures, ...copies.map(({ expiring }) => expiring)],
+    leftOut: [...contents.leftOut, ...filled.leftOut],
+    ended,
+  };
+}
+
+interface CopiedRecords {
+  /** The jobs that had not ended when the records were copied. */
+  readonly jobs: readonly CopiedJob[];
+  readonly maps: readonly ArchivedMap[];
+  readonly leftOut: readonly OmittedItem[];
+}
+
+/**
+ * Copies job records and execution records in matching pairs. A restored job that lacks one of them would start without
+ * its state.
+ */
+async function copyRecords(
+  maps: ClusterMaps,
+  { copied, leftOut }: CopiedJobs,
+  { copier, ended }: { readonly copier: Copier; readonly ended: ReadonlySet<JobId> },
+): Promise<CopiedRecords> {
+  const wanted = new Set(copied.map(({ archived }) => archived.id).filter((id) => !ended.has(id)));
+  const found = new Set<JobId>();
+  const records = await copier.maps(await withMapSizes(maps, [{ name: recordsMap, kind: "records" }]), {
+    archived(_, entries) {
+      for (const id of decodeJobIds(entries)) found.add(id);
+      return Array.from(entries).filter(({ key }) => wanted.has(formatJobId(readLong(key))));
+    },
+  });
+  const jobs = copied.filter(({ archived: { id } }) => wanted.has(id) && found.has(id));
+  const executionRecords = await copier.entries(
+    { name: executionRecordsMap, kind: "executionRecords" },
+    jobs.map(({ record }) => record),
+  );
+  const isNew = (id: JobId) => !(wanted.has(id) || ended.has(id) || leftOut.has(id));
+  const reason = "it was submitted while the others were copied: the next backup has it";
+  return {
+    jobs,
+    maps: [executionRecords, ...records.map(({ archived }) => archived)],
+    leftOut: Array.from(found)
+      .filter(isNew)
+      .map((name) => ({ name, kind: "job", reason })),
+  };
+}

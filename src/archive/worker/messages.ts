@@ -1,0 +1,62 @@
+import type { FileContent } from "../format/block-file.ts";
+import type { BlockCounts } from "../format/block-reader.ts";
+import { ArchiveError } from "../format/errors.ts";
+import type { KnownFile } from "../format/file-digests.ts";
+import type { FileTotals, MapFileHeader } from "../format/map-file.ts";
+import type { ExpectedFile } from "./file-processor.ts";
+
+/** A request to the worker thread. Files that are being written are identified by number. */
+export type WorkerRequest =
+  | { readonly does: "create"; readonly file: number; readonly path: string; readonly header: MapFileHeader }
+  /** Stores the first `bytes` bytes of the block. The response transfers the buffer back. */
+  | {
+      readonly does: "store";
+      readonly file: number;
+      readonly block: ArrayBuffer;
+      readonly bytes: number;
+      readonly entries: number;
+    }
+  /** Stores a block that consists of a single entry. */
+  | { readonly does: "storeLarge"; readonly file: number; readonly block: ArrayBuffer }
+  | { readonly does: "finish"; readonly file: number; readonly content: FileContent }
+  | { readonly does: "abort"; readonly file: number }
+  | {
+      readonly does: "check";
+      readonly path: string;
+      readonly expected: ExpectedFile;
+      readonly known: KnownFile | undefined;
+    };
+
+export interface WorkerResponse {
+  /** Set in the response to `store`. */
+  readonly block?: ArrayBuffer;
+  /** Set in the response to `finish`. */
+  readonly totals?: FileTotals;
+  readonly known?: KnownFile | undefined;
+}
+
+/** A message about the request with this number. A check sends the counts of each block before its final response. */
+export type WorkerMessage = { readonly number: number } & (
+  | { readonly counts: BlockCounts }
+  | { readonly value: WorkerResponse }
+  | { readonly error: SerializedError }
+);
+
+/** An error in serialized form, because its class is lost when it is sent between threads. */
+export interface SerializedError {
+  readonly name: string;
+  readonly message: string;
+  readonly file: string | undefined;
+  readonly code: string | undefined;
+}
+
+export function serializeError(error: unknown): SerializedError {
+  const { name, message } = error instanceof Error ? error : new Error(String(error));
+  const { code } = error as { readonly code?: string };
+  return { name, message, file: error instanceof ArchiveError ? error.file : undefined, code };
+}
+
+export function deserializeError({ name, message, file, code }: SerializedError): Error {
+  const error = file === undefined ? new Error(message) : new ArchiveError(file, message.replace(`${file}: `, ""));
+  return Object.assign(error, { name, ...(code !== undefined && { code }) });
+}

@@ -1,0 +1,155 @@
+import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { archiveContainerName, progressLinePrefix, uploadContainerName } from "../../api/jetcluster/names.ts";
+import type { ArchiveJobFacts, ArchiveResult } from "../../jetcluster/core/model/archive/archive.ts";
+import { backupFacts } from "../../jetcluster/core/model/archive/kubernetes-objects.ts";
+import { fullBackupId } from "../../jetcluster/core/model/archive/restore-request.ts";
+import { formatCount, formatSize } from "../../lib/format.ts";
+import { printableText } from "../../terminal/printable.ts";
+import {
+  containerState,
+  createJob,
+  type JobRef,
+  podStartMillis,
+  readBackupCronJob,
+  readJob,
+  readLog,
+} from "../backup/helper-job.ts";
+import { createProgressPrinter, poll, type ShowProgress } from "../backup/polling.ts";
+import { findCondition, namespacedName, readCluster } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { Refused } from "../errors.ts";
+import type { Session } from "../session.ts";
+import { formatJson } from "../terminal.ts";
+
+export const backupCreate = defineCommand({
+  name: "backup create",
+  about: "makes a backup of the running cluster and waits for the result",
+  details: "The backup is uploaded if spec.backup.to is set. It continues if you interrupt this command.",
+  words: [{ name: "NAME", needed: true }],
+  options: {},
+  examples: ["kubectl jet backup create orders"],
+  takes: { json: true },
+  async run({ connect, words: [word = ""], terminal, json }) {
+    const session = connect();
+    const { cluster, cronJob } = await waitUntilReadyForBackup(session, word);
+    const job = await createJob(session, jobFromCronJob(cronJob));
+    const show = createProgressPrinter(terminal);
+    show(`Started the Job ${job.name}.`);
+    const result = await followBackup(session, job, show);
+    const { generation: number, nonce, entries, jobs, storedBytes, location, since: time } = result;
+    if (json) {
+      const { namespace, name } = cluster.metadata;
+      const id = fullBackupId({ kind: "backup", number, nonce });
+      await terminal.print(formatJson({ namespace, name, id, time, jobs, entries, storedBytes, location }));
+      return 0;
+    }
+    const contents = `${formatCount(jobs, "job")}, ${entries} entries, ${formatSize(storedBytes ?? result.bytes)}`;
+    const places = location === undefined ? "on the volume" : `on the volume and in ${printableText(location)}`;
+    await terminal.print(`${namespacedName(cluster)}: backup-${number} (${contents}) is ${places}\n`);
+    return 0;
+  },
+});
+
+/** How long to wait for the operator to update the CronJob after a spec edit or the end of an operation. */
+const cronJobUpdateMillis = 15_000;
+
+function waitUntilReadyForBackup(session: Session, word: string): Promise<{ cluster: JetCluster; cronJob: V1CronJob }> {
+  return poll(session, async (waitedMillis) => {
+    const cluster = await readCluster(session, word);
+    rejectIfStoppedOrStateLost(session, cluster);
+    const isObserved = cluster.status?.observedGeneration === cluster.metadata.generation;
+    const cronJob = isObserved || !cluster.spec.backup ? await readBackupCronJob(session, cluster) : undefined;
+    if (cronJob && makesCompleteBackups(cronJob, cluster)) return { cluster, cronJob };
+    if (waitedMillis < cronJobUpdateMillis) return undefined;
+    const cause = isObserved
+      ? findCondition(cluster, "Ready")?.message
+      : "The operator has not processed the spec yet.";
+    throw new Refused(`${namespacedName(cluster)} cannot be backed up now; try again when it is Ready. ${cause ?? ""}`);
+  });
+}
+
+function rejectIfStoppedOrStateLost(session: Session, cluster: JetCluster): void {
+  const { namespace, name } = cluster.metadata;
+  if (cluster.spec.suspend || cluster.spec.replicas === 0) {
+    const start = session.plugin(`start ${name} -n ${namespace}`);
+    throw new Refused(
+      `${namespacedName(cluster)} is stopped or stopping, and a backup needs a running cluster: ${start}`,
+    );
+  }
+  if (findCondition(cluster, "StateLost")?.status !== "True") return;
+  const why = session.plugin(`why ${name} -n ${namespace}`);
+  throw new Refused(
+    `${namespacedName(cluster)} has lost state, and a new backup could displace a good one. Decide how to continue first: ${why}`,
+  );
+}
+
+/** During an operation, the operator removes the cluster ID and the upload from the CronJob, and ignores the backups that it makes. */
+function makesCompleteBackups(cronJob: V1CronJob, { spec }: JetCluster): boolean {
+  const { initContainers = [], containers = [] } = cronJob.spec?.jobTemplate.spec?.template.spec ?? {};
+  const args = [...initContainers, ...containers].flatMap((container) => container.args ?? []);
+  const uploads = containers.some(({ name }) => name === uploadContainerName);
+  return args.some((argument) => argument.startsWith("--cluster-id=")) && uploads === (spec.backup?.to !== undefined);
+}
+
+/** Builds the same Job as `kubectl create job --from` does. The operator recognizes a backup by its owner. */
+function jobFromCronJob({ metadata: { name = "", uid = "" } = {}, spec }: V1CronJob): V1Job {
+  const { metadata, ...template } = spec?.jobTemplate ?? {};
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: {
+      generateName: `${name}-manual-`,
+      labels: { ...metadata?.labels },
+      annotations: { ...metadata?.annotations, "cronjob.kubernetes.io/instantiate": "manual" },
+      ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }],
+    },
+    ...template,
+  };
+}
+
+function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promise<ArchiveResult> {
+  let lastActiveMillis = 0;
+  return poll(session, async (waitedMillis) => {
+    const found = await readJob(session, ref);
+    if (!found)
+      throw new Refused(`the Job ${ref.name} was deleted before it finished; a stop cancels a running backup`);
+    const backup = backupFacts(found.job, found.pods);
+    if (backup.phase === "Failed") throw new Refused(failureMessage(backup));
+    if (backup.phase === "Succeeded") {
+      if (backup.result) return backup.result;
+      throw new Refused(`the Job ${ref.name} succeeded, but its result is unavailable; check kubectl jet backup list`);
+    }
+    const pod = found.pods.find(({ metadata }) => metadata?.name === backup.pod?.name);
+    if (!backup.unstarted) lastActiveMillis = waitedMillis;
+    if (waitedMillis - lastActiveMillis > podStartMillis) {
+      const describe = session.kubectl(
+        `kubectl describe -n ${ref.namespace} ${pod ? `pod ${backup.pod?.name}` : `job ${ref.name}`}`,
+      );
+      const cause = backup.unstarted?.why ?? "it may be waiting for a volume, a Secret or a quota";
+      throw new Refused(`the backup has not started: ${cause}. Its Job keeps waiting; see ${describe}`);
+    }
+    show(await readProgress(session, backup, pod));
+    return undefined;
+  });
+}
+
+function failureMessage({ trouble = "its pod is gone", result }: ArchiveJobFacts): string {
+  if (!result) return `the backup failed: ${trouble}`;
+  return `backup-${result.generation} is on the volume, but its upload failed: ${trouble}`;
+}
+
+async function readProgress(
+  session: Session,
+  backup: ArchiveJobFacts,
+  pod: V1Pod | undefined,
+): Promise<string | undefined> {
+  if (pod && containerState(pod, archiveContainerName)?.running) {
+    // Progress is optional, so a log that cannot be read must not fail the command.
+    const lines = await readLog(session, pod, { container: archiveContainerName, tailLines: 5 }).catch(() => []);
+    return lines.findLast((line) => line.startsWith(progressLinePrefix))?.slice(progressLinePrefix.length);
+  }
+  if (backup.result) return "Uploading the backup to the bucket.";
+  if (backup.trouble !== undefined) return `An attempt failed and will be retried: ${backup.trouble}`;
+  return backup.unstarted?.why === undefined ? undefined : `Waiting for the pod: ${backup.unstarted.why}`;
+}

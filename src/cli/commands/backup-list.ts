@@ -1,0 +1,66 @@
+import { fullBackupId, type RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request.ts";
+import { formatSize } from "../../lib/format.ts";
+import { printableText } from "../../terminal/printable.ts";
+import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../backup/catalog.ts";
+import { findCopies } from "../backup/inventory-job.ts";
+import { namespacedName, readCluster } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { formatJson, formatTable } from "../terminal.ts";
+
+const columns = ["ID", "TIME", "WHERE", "ENGINE", "JOBS", "ENTRIES", "SIZE"];
+
+export const backupList = defineCommand({
+  name: "backup list",
+  about: "lists the backups and stop archives on the volume and in the bucket",
+  details: "Runs a short-lived Job that reads the manifests. Fails if the volume or the bucket cannot be read.",
+  words: [{ name: "NAME", needed: true }],
+  options: { from: fromOption },
+  examples: ["kubectl jet backup list orders", "kubectl jet backup list orders --from=volume -o json"],
+  takes: { json: true },
+  async run({ connect, words: [word = ""], given, terminal, json }) {
+    const place = parsePlace(given.from);
+    const session = connect();
+    const cluster = await readCluster(session, word);
+    const catalog = buildCatalog(await findCopies(session, cluster, place));
+    if (json) {
+      const { namespace, name } = cluster.metadata;
+      await terminal.print(formatJson({ namespace, name, backups: catalog.map(toJson) }));
+      return 0;
+    }
+    if (catalog.length === 0) terminal.complain(`No backups or archives of ${namespacedName(cluster)} were found.\n`);
+    else await terminal.print(formatTable(terminal, [columns, ...catalog.map(toRow)]));
+    for (const { problem } of catalog.flatMap(({ copies }) => copies)) {
+      if (problem !== undefined) terminal.complain(`${printableText(problem)}\n`);
+    }
+    return 0;
+  },
+});
+
+function toJson(entry: CatalogEntry) {
+  const copyIn = (wanted: RestoreSourceKind) => {
+    const copy = entry.copies.find(({ place }) => place === wanted);
+    return copy && { state: copy.state, problem: copy.problem };
+  };
+  const { kind, number, content } = entry;
+  return { id: fullBackupId(entry), kind, number, ...content, volume: copyIn("volume"), bucket: copyIn("bucket") };
+}
+
+function toRow({ shortId, copies, content }: CatalogEntry): string[] {
+  const where = copies
+    .map(({ place, state }) =>
+      state === "verified" ? place : `${place} (${state === "complete" ? "unverified" : state})`,
+    )
+    .join(", ");
+  if (!content) return [shortId, "", printableText(where), "", "", "", ""];
+  const { time, engineVersion, jobs, entries, storedBytes } = content;
+  const cells = [
+    shortId,
+    time.replace(/\.\d+Z$/, "Z"),
+    where,
+    engineVersion,
+    `${jobs}`,
+    `${entries}`,
+    formatSize(storedBytes),
+  ];
+  return cells.map(printableText);
+}

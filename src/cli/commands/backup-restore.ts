@@ -1,0 +1,219 @@
+import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { annotation, childNames } from "../../api/jetcluster/names.ts";
+import { type Ledger, readLedger } from "../../jetcluster/core/ledger/ledger.ts";
+import {
+  currentRestoreRequest,
+  fullBackupId,
+  parseRestoreValue,
+  type RestoreRequest,
+  type RestoreSourceKind,
+  restoreValue,
+} from "../../jetcluster/core/model/archive/restore-request.ts";
+import { annotationPath } from "../../kube/client/annotation-path.ts";
+import { type KubeObject, resources } from "../../kube/objects.ts";
+import { buildCatalog, checkBackupId, fromOption, hasId, parsePlace, resolveId } from "../backup/catalog.ts";
+import { ignoreNotFound } from "../backup/helper-job.ts";
+import { findCopies } from "../backup/inventory-job.ts";
+import { createProgressPrinter, poll, type ShowProgress } from "../backup/polling.ts";
+import { findCondition, namespacedName, readCluster } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
+import { Refused } from "../errors.ts";
+import type { Session } from "../session.ts";
+import { formatJson } from "../terminal.ts";
+
+export const backupRestore = defineCommand({
+  name: "backup restore",
+  about: "stops the cluster and starts it from a backup or a stop archive",
+  details: `The stop saves the current state as an archive, which you can restore to undo this command.
+Clients are disconnected, and jobs repeat the work that they did after the backup.
+If the command fails or is interrupted, run it again to continue.`,
+  words: [
+    { name: "NAME", needed: true },
+    { name: "ID", needed: true },
+  ],
+  options: { from: fromOption },
+  examples: ["kubectl jet backup restore orders backup-7", "kubectl jet backup restore orders backup-7 --from=bucket"],
+  takes: { json: true },
+  async run({ connect, words: [word = "", id = ""], given, terminal, json }) {
+    checkBackupId(id);
+    const place = parsePlace(given.from);
+    const session = connect();
+    const cluster = await readCluster(session, word);
+    const request = await restore({ session, initial: cluster, show: createProgressPrinter(terminal) }, id, place);
+    const { namespace, name } = cluster.metadata;
+    await terminal.print(
+      json
+        ? formatJson({ namespace, name, id: fullBackupId(request), source: request.source })
+        : `${namespacedName(cluster)}: restored ${id} from the ${request.source}\n`,
+    );
+    return 0;
+  },
+});
+
+interface RestoreContext {
+  readonly session: Session;
+  /** The JetCluster as it was when the command started. */
+  readonly initial: JetCluster;
+  readonly show: ShowProgress;
+}
+
+/** Skips the steps that an earlier run with the same arguments has completed. */
+async function restore(
+  context: RestoreContext,
+  id: string,
+  place: RestoreSourceKind | undefined,
+): Promise<RestoreRequest> {
+  const { session, initial, show } = context;
+  const ifSame = (request: RestoreRequest | undefined) =>
+    request && hasId(request, id) && (place ?? request.source) === request.source ? request : undefined;
+  const starting = ifSame(startingRequest(initial, await fetchLedger(context)));
+  if (starting) return await awaitReady(context, starting);
+  let request = ifSame(initial.spec.suspend ? currentRestoreRequest(initial.metadata) : undefined);
+  if (!request) {
+    rejectIfUnrestorable(session, initial);
+    show(`Looking for ${id}.`);
+    request = resolveId(buildCatalog(await findCopies(session, initial, place)), id);
+    await stopAndRequest(context, request);
+  }
+  show("Waiting for the cluster to stop and for the backup to be verified.");
+  await awaitSelection(context, request);
+  await start(context, request);
+  return await awaitReady(context, request);
+}
+
+/** Reads the ledger directly, because the status does not show whether the operator has fulfilled a request. */
+async function fetchLedger({ session, initial: { metadata } }: RestoreContext): Promise<Ledger | undefined> {
+  const { namespace, name } = metadata;
+  const ref = { resource: resources.statefulSets, namespace, name: childNames(name).statefulSet };
+  const statefulSet = await ignoreNotFound(session.client.get<KubeObject>(ref));
+  const reading = readLedger(statefulSet?.metadata.annotations?.[annotation.ledger]);
+  return reading.kind === "ledger" ? reading.ledger : undefined;
+}
+
+/** Returns the fulfilled restore request that the cluster is currently starting from, if any. */
+function startingRequest({ spec }: JetCluster, ledger: Ledger | undefined): RestoreRequest | undefined {
+  const isStarting =
+    !spec.suspend && spec.replicas > 0 && (ledger?.stopped?.lossless || ledger?.operation?.kind === "Start");
+  const request = parseRestoreValue(ledger?.accepted);
+  return isStarting && request?.digest === ledger?.archive?.digest ? request : undefined;
+}
+
+function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
+  const { namespace, name } = cluster.metadata;
+  const [paused] = pausedNotice(session, cluster);
+  if (paused !== undefined) throw new Refused(`${namespacedName(cluster)} is paused. ${paused}`);
+  if (cluster.spec.replicas === 0) {
+    throw new Refused(
+      `${namespacedName(cluster)} has spec.replicas: 0. Set spec.suspend to true and spec.replicas to the size that it should start with.`,
+    );
+  }
+  if (findCondition(cluster, "StateLost")?.status !== "True" || findCondition(cluster, "Suspended")?.status === "True")
+    return;
+  const accept = (action: string) => session.plugin(`accept ${name} ${action} -n ${namespace}`);
+  throw new Refused(
+    `${namespacedName(cluster)} has lost state and cannot be stopped until you decide how to continue. To restore the newest copy: ${accept("restore-archive")}. To restore another one, run ${accept("acknowledge-loss")} and then repeat this command.`,
+  );
+}
+
+/**
+ * Stops the cluster and requests the restore in a single patch, so that the retention that runs during the stop keeps
+ * the requested archive.
+ */
+async function stopAndRequest({ session, initial }: RestoreContext, request: RestoreRequest): Promise<void> {
+  await editCluster(session, initial.metadata.name, (cluster) => {
+    const { metadata, spec } = cluster;
+    if (metadata.uid !== initial.metadata.uid) throw new Refused(`${namespacedName(cluster)} was recreated meanwhile`);
+    rejectIfUnrestorable(session, cluster);
+    const generation = (metadata.generation ?? 0) + (spec.suspend ? 0 : 1);
+    return [
+      ...(spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true } as const]),
+      ...annotationPatch(cluster, annotation.restore, restoreValue({ uid: metadata.uid, generation }, request)),
+    ];
+  });
+}
+
+/**
+ * @returns the value of the annotation
+ * @throws Refused if the request no longer applies
+ */
+function requireRequest(cluster: JetCluster, request: RestoreRequest): string {
+  const value = restoreValue(cluster.metadata, request);
+  if (cluster.metadata.annotations?.[annotation.restore] === value) return value;
+  throw new Refused(
+    `the spec or the restore annotation of ${namespacedName(cluster)} was changed, so this command has stopped. Check which state the cluster has in status.archive, or run the command again.`,
+  );
+}
+
+async function awaitSelection(context: RestoreContext, request: RestoreRequest): Promise<void> {
+  const { session, initial } = context;
+  const cancel = session.plugin(`start ${initial.metadata.name} -n ${initial.metadata.namespace}`);
+  const advice = `The operator keeps trying. Run this command again to continue. While the problem persists, this cancels the restore: ${cancel}`;
+  await poll(session, async (waitedMillis) => {
+    const cluster = await readCluster(session, initial.metadata.name);
+    const value = requireRequest(cluster, request);
+    if ((await fetchLedger(context))?.accepted === value) return true;
+    followStatus(context, cluster, waitedMillis, advice);
+    return undefined;
+  });
+}
+
+async function start({ session, initial }: RestoreContext, request: RestoreRequest): Promise<void> {
+  await editCluster(session, initial.metadata.name, (cluster) => {
+    requireRequest(cluster, request);
+    return [
+      { op: "add", path: "/spec/suspend", value: false },
+      { op: "remove", path: annotationPath(annotation.restore) },
+    ];
+  });
+}
+
+function awaitReady(context: RestoreContext, request: RestoreRequest): Promise<RestoreRequest> {
+  const { session, initial, show } = context;
+  show(`Starting the cluster from ${fullBackupId(request)}.`);
+  return poll(session, async (waitedMillis) => {
+    const cluster = await readCluster(session, initial.metadata.name);
+    if (cluster.spec.suspend || cluster.spec.replicas === 0) {
+      throw new Refused(`${namespacedName(cluster)} was stopped again before the restore had finished`);
+    }
+    if (isObserved(cluster) && findCondition(cluster, "Ready")?.status === "True") return request;
+    followStatus(context, cluster, waitedMillis, "The start continues when this is resolved.");
+    return undefined;
+  });
+}
+
+const isObserved = ({ metadata, status }: JetCluster) => status?.observedGeneration === metadata.generation;
+
+/** The operator retries every minute, so a failure from before this command may have been fixed already. */
+const retryMillis = 90_000;
+
+/**
+ * Shows what the operator is doing, or that it has not processed the change yet.
+ * @throws Refused if the operator is stalled
+ */
+function followStatus(
+  { initial, show }: RestoreContext,
+  cluster: JetCluster,
+  waitedMillis: number,
+  advice: string,
+): void {
+  if (!isObserved(cluster)) {
+    if (waitedMillis > retryMillis) show("Waiting for the operator to process the change. Check that it is running.");
+    return;
+  }
+  const stalled = findCondition(cluster, "Stalled");
+  // A download reports no progress, so a long one counts as stalled. Its Job has a deadline.
+  if (stalled?.status !== "True" || stalled.reason === "Restoring") {
+    const reconciling = findCondition(cluster, "Reconciling");
+    if (reconciling?.status === "True") show(cluster.status?.blockedBy?.[0]?.observed ?? reconciling.message);
+    return;
+  }
+  if (waitedMillis > retryMillis || !isSameCondition(stalled, findCondition(initial, "Stalled"))) {
+    throw new Refused(`${stalled.reason}: ${stalled.message} ${advice}`);
+  }
+  show(`Waiting for the operator to retry after ${stalled.reason}.`);
+}
+
+function isSameCondition(condition: Condition, earlier: Condition | undefined): boolean {
+  return condition.lastTransitionTime === earlier?.lastTransitionTime && condition.message === earlier.message;
+}

@@ -1,0 +1,30 @@
+import { defineCommand } from "../command.ts";
+
+export const completion = defineCommand({
+  name: "completion",
+  about: "prints a script by which bash completes kubectl-jet",
+  details: `kubectl jet needs none: kubectl asks the program kubectl_complete-jet, which comes with this one.
+zsh takes the script after: autoload -U +X bashcompinit && bashcompinit`,
+  words: [],
+  options: {},
+  examples: ["source <(kubectl jet completion)"],
+  takes: { target: false },
+  async run({ terminal }) {
+    await terminal.print(script);
+    return 0;
+  },
+});
+
+/** The script passes the typed words to the plugin, which responds in the same format as it does for kubectl. */
+const script = `_kubectl_jet() {
+  local line
+  COMPREPLY=()
+  while IFS= read -r line; do
+    case "$line" in
+      :*) ;;
+      *) COMPREPLY+=("\${line%%$'\\t'*}") ;;
+    esac
+  done < <(kubectl-jet __complete "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+}
+complete -o default -F _kubectl_jet kubectl-jet
+`;

@@ -1,0 +1,150 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../api/jetcluster/names.ts";
+import { type Forecast, forecast } from "../../jetcluster/core/forecast/forecast.ts";
+import { buildInitialObservation } from "../../jetcluster/core/forecast/initial-state.ts";
+import { printableText } from "../../terminal/printable.ts";
+import { namespacedName } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { Refused, UsageError } from "../errors.ts";
+import { formatObstacle, withConnectionFlags } from "../obstacle-text.ts";
+import { dryRunApply } from "../plan/dry-run.ts";
+import { formatSteps } from "../plan/format-steps.ts";
+import { type Manifest, readManifest } from "../plan/manifest.ts";
+import { inferOperatorSettings, readClusterObjects } from "../plan/objects.ts";
+import type { Session } from "../session.ts";
+import { colorize, formatJson, type Terminal } from "../terminal.ts";
+import { findObstacles, type Obstacle } from "../views/obstacles.ts";
+
+export const plan = defineCommand({
+  name: "plan",
+  about: "what an edited manifest would do, before you apply it",
+  details: `The steps of the operator in their order if nothing fails: members that leave or are replaced, jobs that are suspended or restart,
+when clients are kept out; or what stands in the way. The API server checks the manifest as kubectl apply would, and writes nothing.
+Objects of other kinds in the file are passed over. Ends with 3 when something stands in the way.`,
+  words: [],
+  options: {
+    filename: {
+      type: "string",
+      short: "f",
+      value: "FILE",
+      about: "file with the manifest of one JetCluster; - reads standard input",
+    },
+  },
+  examples: [
+    "kubectl jet plan -f orders.yaml",
+    "kubectl get jetcluster orders -o yaml | sed 's/replicas: 3/replicas: 5/' | kubectl jet plan -f -",
+  ],
+  takes: { json: true },
+  async run(call) {
+    const { terminal, json, now } = call;
+    const file = call.given.filename;
+    if (file === undefined)
+      throw new UsageError("plan: -f is missing; -f FILE is accepted, and -f - for standard input");
+    const manifest = await readManifest(file, terminal);
+    const session = call.connect();
+    const { live, cluster } = await dryRunApply(
+      session.client,
+      resolveNamespace(manifest, file, session, call.given),
+      manifest,
+    );
+    if (live?.metadata.deletionTimestamp !== undefined)
+      throw new Refused(`${namespacedName(live)} is being deleted: no edit changes that`);
+    const objects = await readClusterObjects(session.client, cluster);
+    const found = forecast(buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now));
+    const planResult = { live, cluster, found, ...obstacles(session, { live, cluster, found }) };
+    await terminal.print(json ? formatJson(toJson(planResult)) : formatPlan(terminal, planResult, now));
+    return found.ends === "Done" && found.waits.length === 0 ? 0 : 3;
+  },
+});
+
+/**
+ * Resolves the namespace as kubectl does: the manifest's namespace takes precedence, and --namespace must match it.
+ * @throws UsageError
+ */
+function resolveNamespace({ metadata }: Manifest, file: string, session: Session, given: object) {
+  const { namespace = session.namespace } = metadata;
+  const { namespace: flagNamespace }: { readonly namespace?: string } = given;
+  if (flagNamespace === undefined || flagNamespace === namespace) return namespace;
+  throw new UsageError(
+    `${file}: metadata.namespace is "${namespace}"; "${flagNamespace}" is accepted, as --namespace says`,
+  );
+}
+
+interface PlanResult {
+  readonly live: JetCluster | undefined;
+  readonly cluster: JetCluster;
+  readonly found: Forecast;
+}
+
+interface PlanObstacles {
+  /** Obstacles of the cluster in its current state. */
+  readonly present: readonly Obstacle[];
+  /** Obstacles of the planned change: what the user must do while it runs, and what stops it. */
+  readonly ahead: readonly Obstacle[];
+}
+
+function obstacles(session: Session, { live, cluster, found }: PlanResult): PlanObstacles {
+  const { generation = 0 } = cluster.metadata;
+  const status = { observedGeneration: generation, blockedBy: [...found.waits, ...found.obstacles] };
+  const ahead = findObstacles({ ...cluster, status }).map(({ since: _, ...obstacle }) =>
+    withConnectionFlags(session, cluster, obstacle),
+  );
+  return {
+    present: live ? findObstacles(live).map((obstacle) => withConnectionFlags(session, live, obstacle)) : [],
+    ahead: ahead.map((obstacle) => forUnappliedEdit(session, cluster, obstacle)),
+  };
+}
+
+/**
+ * Adapts an obstacle's commands to an edit that is not applied yet. There is nothing to patch yet, and an acceptance
+ * annotation set in advance would apply to whichever edit comes first. The plugin's accept command is shown instead,
+ * because it only accepts what the operator has requested.
+ */
+function forUnappliedEdit(session: Session, { metadata }: JetCluster, obstacle: Obstacle): Obstacle {
+  const { command, otherCommands: _, remedy, ...said } = obstacle;
+  const accepts = new RegExp(`kubectl (?:(?!kubectl )[^;])* ${annotation.accept}=${metadata.uid}/\\d+/([a-z-]+)`, "g");
+  const accept = (_: string, action: string) =>
+    session.plugin(`accept ${metadata.name} ${action} -n ${metadata.namespace}`);
+  const rewrittenCommand = command?.replace(accepts, accept);
+  return {
+    ...said,
+    ...(remedy !== undefined && { remedy: remedy.replace(accepts, accept) }),
+    ...(rewrittenCommand !== undefined && !rewrittenCommand.includes(" jetcluster ") && { command: rewrittenCommand }),
+  };
+}
+
+/** Builds the output for `-o json`. */
+function toJson({ live, cluster, found, present, ahead }: PlanResult & PlanObstacles) {
+  const { namespace, name } = cluster.metadata;
+  const steps = found.steps.map(({ window, ...step }) => ({
+    ...step,
+    ...(window && { window: { ...window, opensAt: new Date(window.opensAt).toISOString() } }),
+  }));
+  const { ends, notKnown } = found;
+  return { namespace, name, exists: live !== undefined, present, ends, steps, obstacles: ahead, notKnown };
+}
+
+function formatPlan(
+  terminal: Terminal,
+  { live, cluster, found, present, ahead }: PlanResult & PlanObstacles,
+  now: number,
+): string {
+  const title = namespacedName(cluster);
+  const waiting = present.map(
+    ({ check, observed }) =>
+      `${title}: waits at present: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`,
+  );
+  return [
+    ...waiting,
+    `${title}: ${formatHeadline(live, found)}\n`,
+    formatSteps(terminal, found),
+    ...ahead.map((obstacle) => formatObstacle(terminal, cluster, obstacle, now)),
+  ].join("");
+}
+
+function formatHeadline(live: JetCluster | undefined, { steps, ends }: Forecast): string {
+  if (ends === "NeverBegins") return "the change never begins: none of its maintenance windows ever opens";
+  if (!live) return "does not exist yet, and would be created";
+  if (steps.length > 0) return "the operator would do this if nothing fails";
+  return ends === "Done" ? "nothing to do: members and jobs stay as they are" : "the change does not begin";
+}

@@ -1,0 +1,83 @@
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
+import { operatorVersion } from "../../config/version.ts";
+import { printableName, printableText } from "../../terminal/printable.ts";
+import { checkNamespace, parseIntegerFlag } from "../arguments.ts";
+import { namespacedName, readCluster } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { Refused, UsageError } from "../errors.ts";
+import { collect } from "../report/collect.ts";
+import { createMask } from "../report/mask.ts";
+import { createTar } from "../report/tar.ts";
+import { formatJson } from "../terminal.ts";
+
+const directory = "jet-report";
+const defaultTail = 5_000;
+
+export const report = defineCommand({
+  name: "report",
+  about: "writes a file with all that support needs, without secrets",
+  details: `A .tar.gz with the JetCluster, what the operator made for it, events, pods, and the logs of members and operator. No Secret or
+ConfigMap is read. Values of environment variables, and what is a secret by its name or shape, are masked, in logs too. Logs are what
+your jobs and the engine print: look through them before you send the file.`,
+  words: [{ name: "NAME", needed: true }],
+  options: {
+    file: { type: "string", value: "FILE", about: "file to write; it must not exist" },
+    tail: { type: "string", value: "N", about: `lines of each log, the newest; default: ${defaultTail}` },
+    "operator-namespace": {
+      type: "string",
+      value: "NAMESPACE",
+      about: "where the operator runs, if you may not list all pods",
+    },
+  },
+  examples: ["kubectl jet report orders", "kubectl jet report orders --file=orders.tar.gz"],
+  takes: { json: true },
+  async run(call) {
+    const { given, now, terminal, json } = call;
+    const { file: asked, tail, "operator-namespace": operatorNamespace } = given;
+    checkNamespace("operator-namespace", operatorNamespace);
+    if (asked !== undefined && existsSync(asked))
+      throw new UsageError(`--file "${asked}": exists already; a new file is accepted`);
+    const tailLines = tail === undefined ? defaultTail : parseIntegerFlag("tail", tail, 1, 1_000_000);
+    const session = call.connect();
+    const cluster = await readCluster(session, call.words[0] ?? "");
+    const { files, missing } = await collect(session, {
+      cluster,
+      mask: createMask([cluster]),
+      tailLines,
+      operatorNamespace,
+    });
+    const at = new Date(now).toISOString();
+    const about = [
+      `${namespacedName(cluster)} at ${at}`,
+      `kubectl-jet ${operatorVersion}`,
+      ...missing.map((each) => `missing: ${each}`),
+    ];
+    files.set("about.txt", about.map((line) => `${line}\n`).join(""));
+    const file =
+      asked ??
+      `jet-report-${cluster.metadata.namespace}-${cluster.metadata.name}-${at.replace(/[-:]|\.\d+/g, "")}.tar.gz`;
+    const tarEntries = new Map([...files].map(([path, text]) => [`${directory}/${path}`, text]));
+    writeNewFile(file, gzipSync(createTar(tarEntries, now)));
+    if (json) await terminal.print(formatJson({ file, files: [...files.keys()], missing }));
+    else await terminal.print(`${printableName(file)}\n`);
+    for (const each of json ? [] : missing) terminal.complain(`Not in it: ${printableText(each)}\n`);
+    return 0;
+  },
+});
+
+/**
+ * Creates a file that only its owner can read. A partially written file is removed.
+ * @throws Refused
+ */
+function writeNewFile(file: string, content: Buffer): void {
+  let wasCreated = false;
+  try {
+    writeFileSync(file, "", { flag: "wx", mode: 0o600 });
+    wasCreated = true;
+    writeFileSync(file, content);
+  } catch (error) {
+    if (wasCreated) rmSync(file, { force: true });
+    throw new Refused(`--file "${file}": ${error instanceof Error ? error.message : String(error)}`);
+  }
+}

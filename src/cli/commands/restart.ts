@@ -1,0 +1,34 @@
+import { annotation } from "../../api/jetcluster/names.ts";
+import { namespacedName } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
+import { printEditResult } from "../edit-result.ts";
+import { Refused } from "../errors.ts";
+
+export const restart = defineCommand({
+  name: "restart",
+  about: "restarts the members one by one, while the jobs go on",
+  details: `Sets the annotation ${annotation.restartAt}. The members also get changes of the pod template that wait for a restart.
+A JetCluster of one member is saved, stopped and started again.`,
+  words: [{ name: "NAME", needed: true }],
+  options: {},
+  examples: ["kubectl jet restart orders"],
+  takes: { json: true },
+  async run(call) {
+    const session = call.connect();
+    const at = new Date(call.now).toISOString();
+    const { cluster, changed } = await editCluster(session, call.words[0] ?? "", (current) => {
+      if (current.spec.suspend || current.spec.replicas === 0) {
+        throw new Refused(
+          `${namespacedName(current)} is stopped: ${session.plugin(`start ${current.metadata.name} -n ${current.metadata.namespace}`)}`,
+        );
+      }
+      return annotationPatch(current, annotation.restartAt, at);
+    });
+    const notes = [
+      ...pausedNotice(session, cluster),
+      `To follow it: ${session.plugin(`status ${cluster.metadata.name} -n ${cluster.metadata.namespace}`)}`,
+    ];
+    return printEditResult(call, { cluster, changed, says: "its members are asked to restart", notes });
+  },
+});

@@ -1,0 +1,58 @@
+import { maxReplicas } from "../../api/common/limits.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JsonPatchOperation } from "../../kube/client/client.ts";
+import { parseIntegerFlag } from "../arguments.ts";
+import { namespacedName } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { editCluster, pausedNotice } from "../edit-cluster.ts";
+import { printEditResult } from "../edit-result.ts";
+import { Refused } from "../errors.ts";
+import { waitNote } from "./stop.ts";
+
+export const start = defineCommand({
+  name: "start",
+  about: "starts a stopped JetCluster with the state that was saved",
+  details: "Sets spec.suspend to false; with --replicas also another size.",
+  words: [{ name: "NAME", needed: true }],
+  options: {
+    replicas: { type: "string", value: "N", about: `number of members, odd; default: as it was` },
+  },
+  examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5"],
+  takes: { json: true },
+  async run(call) {
+    const { replicas: given } = call.given;
+    const replicas = given === undefined ? undefined : parseIntegerFlag("replicas", given, 1, maxReplicas);
+    const session = call.connect();
+    const { cluster, changed } = await editCluster(session, call.words[0] ?? "", (current) =>
+      startPatch(current, replicas),
+    );
+    const notes = [...pausedNotice(session, cluster), waitNote(session, cluster, "Ready")];
+    return printEditResult(call, {
+      cluster,
+      changed,
+      says: changed ? "is asked to start" : "is not asked to be stopped",
+      notes,
+    });
+  },
+});
+
+function startPatch(cluster: JetCluster, replicas: number | undefined): JsonPatchOperation[] {
+  const { suspend, replicas: present } = cluster.spec;
+  if (!suspend && present > 0) {
+    if (replicas === undefined || replicas === present) return [];
+    throw new Refused(
+      `${namespacedName(cluster)} is not stopped; to change its size: kubectl scale jetcluster ${cluster.metadata.name} -n ${cluster.metadata.namespace} --replicas=${replicas}`,
+    );
+  }
+  const size = replicas ?? present;
+  if (size === 0) {
+    const before = cluster.status?.quorum?.base;
+    throw new Refused(
+      `${namespacedName(cluster)} was stopped by spec.replicas: 0; give its size, such as --replicas=${before ?? 3}`,
+    );
+  }
+  return [
+    ...(suspend ? [{ op: "add", path: "/spec/suspend", value: false } as const] : []),
+    ...(size === present ? [] : [{ op: "add", path: "/spec/replicas", value: size } as const]),
+  ];
+}

@@ -1,0 +1,69 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { printableText } from "../../terminal/printable.ts";
+import { selectClusters } from "../clusters.ts";
+import { defineCommand } from "../command.ts";
+import { formatStatusScreen, statusCell } from "../status-screen.ts";
+import { formatJson, formatTable, type Terminal } from "../terminal.ts";
+import { findObstacles } from "../views/obstacles.ts";
+
+export const status = defineCommand({
+  name: "status",
+  about: "members, quorum, jobs, what the operator does and waits for",
+  details: "Without a name: a line for each JetCluster.",
+  words: [{ name: "NAME", needed: false }],
+  options: {},
+  examples: ["kubectl jet status orders", "kubectl jet status -A", "kubectl jet status orders -o json"],
+  takes: { allNamespaces: true, json: true },
+  async run(call) {
+    const { terminal, json, now, words } = call;
+    const session = call.connect();
+    const clusters = await selectClusters(session, call);
+    if (json) {
+      await terminal.print(formatJson({ clusters: clusters.map(toJson) }));
+    } else if (words.length === 0) {
+      await terminal.print(clusters.length === 0 ? "" : formatOverview(terminal, clusters, call.allNamespaces));
+      if (clusters.length === 0)
+        terminal.complain(`No JetCluster${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);
+    } else {
+      for (const cluster of clusters) await terminal.print(formatStatusScreen(terminal, cluster, now, session.plugin));
+    }
+    return 0;
+  },
+});
+
+/** Builds the output for `-o json`: the status as `kubectl get -o json` shows it, without the rest of the object. */
+function toJson(cluster: JetCluster) {
+  const { namespace, name, generation } = cluster.metadata;
+  const { replicas, suspend } = cluster.spec;
+  return { namespace, name, generation, replicas, suspend, status: cluster.status ?? {} };
+}
+
+function formatOverview(terminal: Terminal, clusters: readonly JetCluster[], allNamespaces: boolean): string {
+  const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITS FOR"];
+  const rows = clusters.map((cluster) => {
+    const {
+      readyMembers = 0,
+      replicas = 0,
+      clusterState = "",
+      quorumSummary = "",
+      jobsSummary = "",
+    } = cluster.status ?? {};
+    const [first] = findObstacles(cluster);
+    return [
+      ...[
+        cluster.metadata.name,
+        `${readyMembers}/${replicas}`,
+        printableText(clusterState),
+        quorumSummary,
+        jobsSummary,
+      ],
+      ...[statusCell(terminal, cluster), first ? printableText(first.observed) : ""],
+    ];
+  });
+  if (!allNamespaces) return formatTable(terminal, [head, ...rows]);
+  const namespaces = clusters.map(({ metadata }) => metadata.namespace);
+  return formatTable(terminal, [
+    ["NAMESPACE", ...head],
+    ...rows.map((row, index) => [namespaces[index] ?? "", ...row]),
+  ]);
+}

@@ -1,0 +1,30 @@
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { printableText } from "../terminal/printable.ts";
+import { namespacedName } from "./clusters.ts";
+import type { Invocation } from "./command.ts";
+import { formatJson } from "./terminal.ts";
+
+export interface EditResult {
+  readonly cluster: JetCluster;
+  readonly changed: boolean;
+  /** Describes what was written, or why no write was needed. */
+  readonly says: string;
+  /** Additional information for the user, such as how to follow the progress. */
+  readonly notes: readonly string[];
+}
+
+/**
+ * Prints the result of a command that edits a JetCluster. In text mode, notes go to standard error so that they do not
+ * disturb programs that parse the output.
+ */
+export async function printEditResult(
+  { terminal, json }: Pick<Invocation, "terminal" | "json">,
+  outcome: EditResult,
+): Promise<number> {
+  const { cluster, changed, says, notes } = outcome;
+  const { namespace, name, generation } = cluster.metadata;
+  if (json) await terminal.print(formatJson({ namespace, name, generation, changed, notes }));
+  else await terminal.print(`${namespacedName(cluster)}: ${says}\n`);
+  if (!json) for (const note of notes) terminal.complain(`${printableText(note)}\n`);
+  return 0;
+}

@@ -1,0 +1,89 @@
+import type { ForecastStep } from "../../jetcluster/core/forecast/describe-step.ts";
+import type { Forecast } from "../../jetcluster/core/forecast/forecast.ts";
+import { paragraph } from "../obstacle-text.ts";
+import type { Terminal } from "../terminal.ts";
+
+type Reason = ForecastStep["reason"];
+
+/** Formats a run of consecutive steps with the same reason as one sentence. Steps with other reasons are not shown. */
+const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => string } = {
+  CreateStatefulSet: (run) => `starts ${membersText(run)}`,
+  ScalingUp: (run) => `adds ${membersText(run)}`,
+  ScalingDown: (run) => `takes ${membersInOrder(run)} away${oneAtATime(run)}`,
+  MemberReplaced: (run) => `replaces ${membersInOrder(run)}${oneAtATime(run)}`,
+  SuspendJob: (run) => `suspends ${jobsText(run)}`,
+  SetJobProtection: (run) => `sets how many members ${jobsText(run)} needs`,
+  ResumeJob: (run) => `resumes ${jobsText(run)}`,
+  BackupCompleted: (run) => `saves jobs, maps and other data to the archive, then stops ${membersText(run)} together`,
+  Stopping: (run) =>
+    run.some(({ losesState }) => losesState)
+      ? `stops ${membersText(run)} together: the state of jobs, maps and other data are lost`
+      : `stops ${membersText(run)} together`,
+  Starting: (run) => `starts ${membersText(run)}`,
+  RestoreCompleted: () => "restores jobs, maps and other data from the archive",
+  DeleteClaim: () => "deletes the volumes of members that have left",
+};
+
+interface StepLine {
+  readonly says: string;
+  readonly clientsOut: boolean;
+}
+
+export function formatSteps(terminal: Terminal, { steps, clientsOut, notKnown }: Forecast): string {
+  const lines = toStepLines(steps);
+  const closedFrom = lines.findIndex((line) => line.clientsOut) + 1;
+  const restarts = [...new Set(steps.flatMap((step) => step.restarts))];
+  const facts = new Map<string, string>();
+  const restart = restarts.length === 1 ? "restarts" : "restart";
+  if (restarts.length > 0)
+    facts.set("Jobs", `${restarts.join(", ")} ${restart} meanwhile, from the last snapshot if there is one`);
+  const until = clientsOut ? "the cluster is started again" : "all is done";
+  if (closedFrom > 0) facts.set("Clients", `kept out from step ${closedFrom} on, until ${until}`);
+  if (notKnown.length > 0) facts.set("Unknown", notKnown.join("; "));
+  return [
+    ...lines.map(({ says }, index) => paragraph(terminal, `${index + 1}.`, says)),
+    ...[...facts].map(([label, says]) => paragraph(terminal, label, says)),
+  ].join("");
+}
+
+function toStepLines(steps: readonly ForecastStep[]): StepLine[] {
+  const lines: StepLine[] = [];
+  let window: ForecastStep["window"];
+  for (const run of groupConsecutiveSteps(steps)) {
+    window ??= run[0]?.window;
+    const says = run[0] && sentences[run[0].reason]?.(run);
+    if (says === undefined) continue;
+    const when = window ? `when the maintenance window ${window.name} opens, ${timeText(window.opensAt)}: ` : "";
+    lines.push({ says: `${when}${says}`, clientsOut: run.some((step) => step.clientsOut) });
+    window = undefined;
+  }
+  if (lines.length > 0 || steps.length === 0) return lines;
+  return [{ says: "writes another pod template, which no member needs", clientsOut: false }];
+}
+
+function groupConsecutiveSteps(steps: readonly ForecastStep[]): ForecastStep[][] {
+  const runs: ForecastStep[][] = [];
+  for (const step of steps) {
+    const last = runs.at(-1);
+    if (last?.[0]?.reason === step.reason) last.push(step);
+    else runs.push([step]);
+  }
+  return runs;
+}
+
+const timeText = (millis: number) => new Date(millis).toISOString().replace(/:00\.000Z$/, "Z");
+
+const membersInOrder = (run: readonly ForecastStep[]) => run.flatMap(({ members }) => members).join(", then ");
+const oneAtATime = ({ length }: readonly ForecastStep[]) => (length > 1 ? ", one at a time" : "");
+
+function membersText(run: readonly ForecastStep[]): string {
+  return run
+    .flatMap(({ members }) => members)
+    .toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
+    .join(", ");
+}
+
+function jobsText(run: readonly ForecastStep[]): string {
+  const jobs = [...new Set(run.flatMap((step) => step.jobs))];
+  return `${jobs.length === 1 ? "job" : "jobs"} ${jobs.join(", ")}`;
+}

@@ -1,0 +1,145 @@
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request.ts";
+import { resources } from "../kube/objects.ts";
+import { commandOptions, findSubcommands, parseArguments } from "./arguments.ts";
+import type { Command, Options } from "./command.ts";
+import { listClusterPods } from "./pods.ts";
+import type { Session, Target } from "./session.ts";
+import { actionDescriptions } from "./views/acceptances.ts";
+
+/**
+ * The candidates for shell completion, each with an optional description, and whether the shell should complete file
+ * names.
+ */
+export interface Completion {
+  readonly choices: readonly (string | readonly [word: string, about: string])[];
+  readonly files?: true;
+}
+
+export interface CompletionSources {
+  contexts(target: Target): readonly string[];
+  /** @throws if the options do not select an API server */
+  connect(target: Target): Session;
+}
+
+/**
+ * Returns the candidates for the last word, based on the words before it. The API server is only queried for names. A
+ * failure yields no candidates, because an error message would end up in the user's command line.
+ */
+export async function completeArguments(
+  words: readonly string[],
+  commands: readonly Command[],
+  sources: CompletionSources,
+): Promise<Completion> {
+  const typed = words.at(-1) ?? "";
+  const found = await findChoices(words.slice(0, -1), typed, commands, sources).catch(() => ({ choices: [] }));
+  return { ...found, choices: found.choices.filter((choice) => choiceValue(choice).startsWith(typed)) };
+}
+
+/**
+ * Formats the candidates for kubectl: one per line, with the description after a tab. The last line is a Cobra
+ * directive: `:0` lets the shell complete file names, and `:4` does not.
+ */
+export function formatCompletion({ choices, files }: Completion): string {
+  const lines = choices.map((choice) => (typeof choice === "string" ? choice : choice.join("\t")));
+  return [...lines, files ? ":0" : ":4"].map((line) => `${line}\n`).join("");
+}
+
+const choiceValue = (choice: Completion["choices"][number]) => (typeof choice === "string" ? choice : choice[0]);
+
+async function findChoices(
+  before: readonly string[],
+  typed: string,
+  commands: readonly Command[],
+  sources: CompletionSources,
+): Promise<Completion> {
+  const known = commands.find(({ name }) => name.split(" ").every((word) => before.includes(word)));
+  const subcommands = known ? [] : before.flatMap((word) => findSubcommands(word, commands));
+  if (subcommands.length > 0)
+    return { choices: subcommands.map(({ name, about }) => [name.split(" ")[1] ?? "", about]) };
+  const options = known ? commandOptions(known) : {};
+  const pendingOption = optionAwaitingValue(before, options);
+  // Drop a trailing option that still lacks its value, so that the rest can be parsed.
+  const { given, words } = parseLeniently(pendingOption === undefined ? before : before.slice(0, -1), commands);
+  const target = {
+    namespace: given["namespace"],
+    context: given["context"],
+    kubeconfig: given["kubeconfig"],
+  } as Target;
+  if (pendingOption !== undefined) return { ...(await completeOptionValue(pendingOption, target, sources)) };
+  if (typed.startsWith("-"))
+    return { choices: Object.entries(options).map(([name, { about }]) => [`--${name}`, about]) };
+  if (!known) return { choices: commandChoices(commands) };
+  return completePositional(known, words, sources, target);
+}
+
+function commandChoices(commands: readonly Command[]): Completion["choices"] {
+  const choices = commands.map(({ name, about }) => {
+    const [first = name, second] = name.split(" ");
+    return [first, second === undefined ? about : `the ${first} commands`] as const;
+  });
+  return [...new Map(choices)];
+}
+
+function parseLeniently(before: readonly string[], commands: readonly Command[]) {
+  // A missing positional argument is not an error during completion.
+  const lenient = commands.map((command) => ({
+    ...command,
+    words: [{ name: "", needed: false, many: true as const }],
+  }));
+  return parseArguments(before, lenient);
+}
+
+function optionAwaitingValue(before: readonly string[], options: Options): string | undefined {
+  const last = before.at(-1) ?? "";
+  return Object.entries(options).find(
+    ([name, { type, short }]) => type === "string" && (last === `--${name}` || last === `-${short}`),
+  )?.[0];
+}
+
+async function completeOptionValue(option: string, target: Target, sources: CompletionSources): Promise<Completion> {
+  switch (option) {
+    case "output":
+      return { choices: ["json"] };
+    case "from":
+      return { choices: restoreSourceKinds };
+    case "context":
+      return { choices: sources.contexts(target) };
+    case "namespace":
+    case "operator-namespace": {
+      const { items } = await sources
+        .connect(target)
+        .client.list<JetCluster>(resources.namespaces, {}, completionTimeout);
+      return { choices: items.map(({ metadata }) => metadata.name) };
+    }
+    default:
+      return { choices: [], ...(["kubeconfig", "file", "filename"].includes(option) && { files: true as const }) };
+  }
+}
+
+/** A short timeout, because the user is waiting after pressing Tab. */
+const completionTimeout = { timeoutMillis: 2_000 };
+
+async function completePositional(
+  { name, words: wanted }: Command,
+  words: readonly string[],
+  sources: CompletionSources,
+  target: Target,
+): Promise<Completion> {
+  const positional = wanted[words.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
+  // Listing backups takes a pod, which is too slow for completion.
+  if (!positional || positional.name === "ID") return { choices: [] };
+  if (positional.name === "FILE") return { choices: [], files: true };
+  if (positional.name === "ACTION") return { choices: Object.entries(actionDescriptions) };
+  const session = sources.connect(target);
+  if (name === "logs" && positional.name === "POD") {
+    const pods = await listClusterPods(session, session.namespace, words[0] ?? "");
+    return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !words.includes(pod)) };
+  }
+  const { items } = await session.client.list<JetCluster>(
+    resources.jetClusters,
+    { namespace: session.namespace },
+    completionTimeout,
+  );
+  return { choices: items.map(({ metadata }) => metadata.name) };
+}

@@ -1,0 +1,39 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../api/jetcluster/names.ts";
+import type { AcceptedAction } from "../../jetcluster/core/model/spec/acceptance.ts";
+
+/** The description of each action, shown to the user who is about to accept it. */
+export const actionDescriptions: Record<AcceptedAction, string> = {
+  "lose-data": "go on with what was asked for, although jobs or maps lose state by it",
+  "submit-again": "change the engine's minor version, and submit the jobs again yourself, each from its state",
+  "acknowledge-loss": "confirm that you have seen a loss that has happened; nothing more is lost by it",
+  "restore-archive": "give up what the members hold, and go back to the newest archive",
+  "lower-job-quorum": "let protected jobs of the archive run with fewer members than they ask for",
+};
+
+export interface OfferedAcceptance {
+  readonly action: AcceptedAction;
+  /** The value of the annotation. */
+  readonly value: string;
+}
+
+/**
+ * Returns the acceptances that the operator currently requests. Setting the annotation to any other value would accept
+ * the next loss before the user has seen it. Requests for an earlier generation of the spec are ignored.
+ * @param explainedBy limits the result to the acceptances of one failed check or condition
+ */
+export function offeredAcceptances({ metadata, status }: JetCluster, explainedBy?: string): OfferedAcceptance[] {
+  const offers = new Map<AcceptedAction, OfferedAcceptance>();
+  for (const { action, value, ...offer } of status?.acceptances ?? []) {
+    const isCurrent = value.startsWith(`${metadata.uid}/${metadata.generation}/`);
+    const matchesFilter = explainedBy === undefined || offer.explainedBy === explainedBy;
+    if (isAction(action) && isCurrent && matchesFilter) offers.set(action, { action, value });
+  }
+  return [...offers.values()];
+}
+
+export const isAction = (text: string): text is AcceptedAction => Object.hasOwn(actionDescriptions, text);
+
+export function acceptanceCommand({ metadata }: JetCluster, { value }: OfferedAcceptance): string {
+  return `kubectl annotate --overwrite -n ${metadata.namespace} jetcluster ${metadata.name} ${annotation.accept}=${value}`;
+}

@@ -1,9 +1,0 @@
-import type { Observation } from "./observation.ts";
-
-/**
- * Returns the text of the warning event about an object (`Kind/name`) that has been unavailable for a long time.
- * @param uid The UID of an existing pod. Omit it for a pod that has not been created.
- */
-export function troubleOf({ troubles }: Observation, object: string, uid?: string): string | undefined {
-  return troubles.find((trouble) => trouble.object === object && trouble.uid === uid)?.says;
-}

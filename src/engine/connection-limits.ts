@@ -1,0 +1,23 @@
+import { readFileSync } from "node:fs";
+
+/** The file descriptor limit to assume if the system does not report one. */
+const defaultFileLimit = 1_024;
+/** Enough for 5,000 clusters of three members. Each connection costs a few kB. */
+const maxFileDescriptors = 25_000;
+
+/**
+ * Returns the maximum size of each connection pool. A fifth of the process's file descriptors is reserved for
+ * everything else.
+ */
+export function connectionPoolSizes(limits = readProcessLimits()): { readonly health: number; readonly jobs: number } {
+  const files = Math.min(maxFileDescriptors, Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? defaultFileLimit));
+  return { health: Math.floor(0.6 * files), jobs: Math.floor(0.2 * files) };
+}
+
+function readProcessLimits(): string {
+  try {
+    return readFileSync("/proc/self/limits", "utf8");
+  } catch {
+    return "";
+  }
+}

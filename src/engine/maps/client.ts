@@ -1,0 +1,280 @@
+import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../hazelcast/structure-config.ts";
+import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../addresses.ts";
+import { isNotTrusted, readClusterMetadata } from "../cluster-metadata.ts";
+import { type JobId, parseJobId } from "../jobs/job-id.ts";
+import { type Channel, openChannel } from "../protocol/channel.ts";
+import { NoAnswerError } from "../protocol/errors.ts";
+import { clusterMetadata, joinJob, ping } from "../protocol/messages/cluster-and-jobs.ts";
+import { addConfig, addIndex, mapIndexes } from "../protocol/messages/config.ts";
+import {
+  createProxy,
+  type DistributedObject,
+  distributedObjects,
+  flushMap,
+  mapExpiresOrEvicts,
+  mapKeys,
+  mapService,
+  mapSize,
+} from "../protocol/messages/maps.ts";
+import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/schemas.ts";
+import { destroyProxy, memberConfig } from "../protocol/messages/structures.ts";
+import { partitionForKey } from "../protocol/serialization.ts";
+import { type SessionRequest, withSession } from "../protocol/session.ts";
+import type { ClusterState } from "../rest/client.ts";
+import { isPlatform } from "../server-version.ts";
+import { type ClusterView, readClusterView } from "./cluster-view.ts";
+import { type DirtyEntries, dirtyEntries } from "./dirty-entries.ts";
+import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./expiry.ts";
+import { type CopyLimits, defaultCopyLimits } from "./limits.ts";
+import { findExpiringMapConfigs } from "./member-config.ts";
+import { createMapReader, type MapReader } from "./reader.ts";
+import { parseStructureConfigs } from "./structure-configs.ts";
+import { type ClusterStructures, clusterStructures } from "./structures.ts";
+import { createMapWriter, type MapWriter } from "./writer.ts";
+
+export { type DistributedObject, mapService } from "../protocol/messages/maps.ts";
+export type { CompactSchema } from "../protocol/messages/schemas.ts";
+export { isStructureKind, type StructureKind } from "../protocol/messages/structures.ts";
+export type { EntryCursor, OwnedEntries, RawEntries, RawEntry } from "../protocol/raw-entries.ts";
+export type { ClusterView } from "./cluster-view.ts";
+export { ClusterNotWholeError } from "./cluster-view.ts";
+export type { EntriesByExpiry, ExpiringEntry } from "./expiry.ts";
+export type { ClusterStructures, NamedStructure } from "./structures.ts";
+
+export interface ClusterMapsOptions {
+  readonly clusterName: string;
+  /** Exactly the members of the cluster that hold data. */
+  readonly members: readonly MemberAddress[];
+  /** Aborts all requests in flight. */
+  readonly signal: AbortSignal;
+  /** Defaults to the policy for pod addresses, which rejects loopback. */
+  readonly addresses?: AddressPolicy;
+  readonly limits?: Partial<CopyLimits>;
+}
+
+/**
+ * Raw access to the maps of one cluster through the engine's client protocol. It keeps one connection to each member
+ * until `close`. Only `makeProxy` creates a map proxy, because the engine's cleanup deletes snapshot maps that have a
+ * proxy but no job record.
+ * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member
+ */
+export interface ClusterMaps {
+  readonly partitionCount: number;
+  /**
+   * Reads the current cluster view from every member.
+   * @throws ClusterNotWholeError
+   */
+  look(): Promise<ClusterView>;
+  /** Reads the cluster state from one member, which is cheap enough to call often. Use `look` to query all members. */
+  state(): Promise<ClusterState>;
+  /** Lists all distributed objects that any member knows, by kind and name. */
+  objects(): Promise<readonly DistributedObject[]>;
+  size(name: string): Promise<number>;
+  /** Returns the number of keys of a small map and the partitions that they are in. Expired entries may be missing. */
+  keys(name: string): Promise<{ readonly count: number; readonly partitions: ReadonlySet<number> }>;
+  /** Returns true if the map's configuration expires or evicts entries. */
+  forgetsEntries(name: string): Promise<boolean>;
+  reader(name: string): MapReader;
+  writer(name: string): MapWriter;
+  expiry(name: string, options?: ExpiryOptions): MapExpiry;
+  /**
+   * Returns, for each map configuration, whether it expires entries. Names may be patterns. Empty if the members do not
+   * trust the caller's address.
+   */
+  expiringMaps(): Promise<Readonly<Record<string, boolean>>>;
+  /** The current configurations of data structures. Empty if the members do not trust the caller's address. */
+  configs(): Promise<readonly StructureConfig[]>;
+  addConfig(config: RestorableConfig): Promise<void>;
+  /** Empty on Jet 4.5, and if the members do not trust the caller's address. The cluster must not be PASSIVE. */
+  indexes(name: string): Promise<readonly IndexDefinition[]>;
+  addIndex(name: string, index: IndexDefinition): Promise<void>;
+  /** Resolves to false if the map's MapStore has not written its queue in time. The cluster must not be PASSIVE. */
+  flush(name: string, withinMillis: number): Promise<boolean>;
+  dirtyEntries(): Promise<DirtyEntries>;
+  /** Creates the map's proxy on every member, so that its configuration applies and its name is listed. */
+  makeProxy(name: string): Promise<void>;
+  /** Destroys the map and its entries on every member. */
+  remove(name: string): Promise<void>;
+  /** Fetches the Compact schema with this ID. Undefined if no member knows it, which is always the case on 4.x. */
+  schema(id: bigint): Promise<CompactSchema | undefined>;
+  /** Registers the schema with all members, including those that join later. */
+  addSchema(schema: CompactSchema): Promise<void>;
+  /**
+   * Makes the master process these jobs' records now instead of at its next scan. The outcome appears in a later job
+   * list.
+   */
+  joinJobs(ids: readonly JobId[]): Promise<void>;
+  /** Access to data structures other than maps. */
+  readonly structures: ClusterStructures;
+  close(): void;
+}
+
+/**
+ * Reads the cluster view and connects to every member.
+ * @throws ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
+ */
+export async function openClusterMaps(options: ClusterMapsOptions): Promise<ClusterMaps> {
+  validateAddresses(options);
+  const limits = { ...defaultCopyLimits, ...options.limits };
+  const closing = new AbortController();
+  const signal = AbortSignal.any([options.signal, closing.signal]);
+  const cluster: Cluster = { clusterName: options.clusterName, members: options.members, limits, signal };
+  const close = () => closing.abort();
+  try {
+    const { owners } = await readView(cluster);
+    const channels = await Promise.all(
+      cluster.members.map((address) => openChannel({ address, clusterName: cluster.clusterName, limits, signal })),
+    );
+    return clusterMaps(cluster, routeChannels(channels, owners), close);
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+interface Cluster {
+  readonly clusterName: string;
+  readonly members: readonly MemberAddress[];
+  readonly limits: CopyLimits;
+  readonly signal: AbortSignal;
+}
+
+interface Channels {
+  readonly all: readonly Channel[];
+  /** The channel for requests that are not bound to a partition. */
+  readonly any: Channel;
+  /**
+   * Returns the channel to the member that owned the partition at connection time. If the owner changes, that member
+   * forwards the request.
+   */
+  of(partition: number): Channel;
+}
+
+function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): ClusterMaps {
+  const { partitionCount } = channels.any.peer;
+  const { batchBytes, requestBytes } = cluster.limits;
+  const target = (name: string) => ({ name, partitionCount, channelOf: channels.of });
+  // Members that do not trust the caller's address do not report their time, so fall back to the local clock.
+  const now = () =>
+    channels.any.ask(clusterMetadata).then(
+      ({ time }) => time,
+      (error) => (isNotTrusted(error) ? Date.now() : Promise.reject(error)),
+    );
+  let config: Promise<string> | undefined;
+  // A PASSIVE cluster rejects a request for a map's configuration, but returns the member's configuration.
+  const cachedMemberConfig = () => {
+    config ??= channels.any.ask(memberConfig).catch(ifNotTrusted(""));
+    return config;
+  };
+  return {
+    partitionCount,
+    close,
+    look: () => readView(cluster),
+    state: async () => (await readClusterMetadata(channels.any)).state,
+    async objects() {
+      const lists = await Promise.all(channels.all.map((channel) => channel.ask(distributedObjects)));
+      return [...new Map(lists.flat().map((object) => [`${object.service} ${object.name}`, object])).values()];
+    },
+    size: (name) => channels.any.ask(mapSize(name)),
+    async keys(name) {
+      const keys = await channels.any.ask(mapKeys(name));
+      return { count: keys.length, partitions: new Set(keys.map((key) => partitionForKey(key, partitionCount))) };
+    },
+    // If the member does not return the configuration, assume that entries may have expired or been evicted.
+    forgetsEntries: (name) =>
+      channels.any.ask(mapExpiresOrEvicts(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
+    reader: (name) => createMapReader(target(name), batchBytes),
+    writer: (name) => createMapWriter(target(name), cluster.limits),
+    expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
+    expiringMaps: async () => findExpiringMapConfigs(await cachedMemberConfig()),
+    configs: async () => parseStructureConfigs(await channels.any.ask(memberConfig).catch(ifNotTrusted(""))),
+    async addConfig(added) {
+      await channels.any.ask(addConfig(added));
+      config = undefined;
+    },
+    indexes: (name) => channels.any.ask(mapIndexes(name)).catch(ifNotTrusted([])),
+    addIndex: (name, index) => channels.any.ask(addIndex(name, index)),
+    flush: (name, withinMillis) => flush(sessionRequest(cluster, channels.any.address), name, withinMillis),
+    dirtyEntries: () => dirtyEntries(channels.all),
+    async makeProxy(name) {
+      await Promise.all(channels.all.map((channel) => channel.ask(createProxy({ service: mapService, name }))));
+    },
+    remove: (name) => channels.any.ask(destroyProxy({ service: mapService, name })),
+    async schema(id) {
+      return isPlatform(channels.any.peer.serverVersion) ? await channels.any.ask(fetchSchema(id)) : undefined;
+    },
+    addSchema: (schema) => channels.any.ask(sendSchema(schema)),
+    joinJobs: (ids) => joinAll(cluster, ids),
+    structures: clusterStructures({
+      ...{
+        partitionCount,
+        requestBytes,
+        channels: channels.all,
+        channelOf: channels.of,
+        memberConfig: cachedMemberConfig,
+      },
+      streaming: { ...cluster, batchBytes },
+    }),
+  };
+}
+
+function ifNotTrusted<T>(fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (isNotTrusted(error)) return fallback;
+    throw error;
+  };
+}
+
+/** Uses a connection of its own, because a flush that takes too long is abandoned together with its connection. */
+async function flush(request: SessionRequest, name: string, totalMillis: number): Promise<boolean> {
+  try {
+    await withSession({ ...request, limits: { ...request.limits, totalMillis } }, (session) =>
+      session.ask(flushMap(name)),
+    );
+    return true;
+  } catch (error) {
+    if (error instanceof NoAnswerError && !request.signal.aborted) return false;
+    throw error;
+  }
+}
+
+function validateAddresses({ members, addresses = podAddressPolicy() }: ClusterMapsOptions): void {
+  if (members.length === 0) throw new RangeError("no member is named; at least one is needed");
+  for (const address of members) {
+    const refusal = addresses.refusal(address);
+    if (refusal) throw new RangeError(`member ${address.host}:${address.port}: ${refusal} is never asked`);
+  }
+}
+
+/** Builds a session request with limits that fit a few small requests and one partition table. */
+function sessionRequest({ clusterName, limits, signal }: Cluster, address: MemberAddress): SessionRequest {
+  const { connectMillis, idleMillis, answerBytes } = limits;
+  const totalMillis = connectMillis + idleMillis;
+  return { address, clusterName, signal, limits: { connectMillis, totalMillis, receivedBytes: answerBytes } };
+}
+
+function readView(cluster: Cluster): Promise<ClusterView> {
+  return readClusterView(cluster.members.map((address) => sessionRequest(cluster, address)));
+}
+
+function routeChannels(all: readonly Channel[], owners: readonly string[]): Channels {
+  const [any] = all;
+  if (!any) throw new RangeError("no channel");
+  const byUuid = new Map(all.map((channel) => [channel.peer.memberUuid, channel]));
+  return { all, any, of: (partition) => byUuid.get(owners[partition] ?? "") ?? any };
+}
+
+/**
+ * A join request is not answered until the job ends, so this does not wait for it. The response to a final ping
+ * confirms that the member has received the joins.
+ */
+function joinAll(cluster: Cluster, ids: readonly JobId[]): Promise<void> {
+  const [address] = cluster.members;
+  if (!address) throw new RangeError("no member");
+  return withSession(sessionRequest(cluster, address), async (session) => {
+    const platform = isPlatform(session.peer.serverVersion);
+    const joins = ids.map((id) => session.ask(joinJob(parseJobId(id), platform)));
+    for (const refusal of joins) refusal.catch(() => {});
+    await session.ask(ping);
+  });
+}

@@ -1,0 +1,185 @@
+import { releaseMemory } from "../../release-memory.ts";
+import { MalformedError } from "../errors.ts";
+import { allBytesAt, bytesAt, intField, structListAt, textAt, uuidAt, uuidBytes } from "../fields.ts";
+import { flag, headerBytes, offset, writeFrame } from "../frames.ts";
+import type { Incoming, Message } from "../message.ts";
+import { FramedEntries, type RawEntry } from "../raw-entries.ts";
+
+/** A distributed object that the queried member knows, such as a map or a queue. */
+export interface DistributedObject {
+  /** The engine's service name for this kind of object, such as `hz:impl:mapService`. */
+  readonly service: string;
+  readonly name: string;
+}
+
+/**
+ * Lists the distributed objects that the queried member knows. Only objects with a proxy are listed, and a new name may
+ * still be missing on some members.
+ */
+export const distributedObjects: Message<DistributedObject[]> = {
+  type: 0x000800,
+  read: (_, fields) =>
+    structListAt(fields, 0).map((object) => ({ service: textAt(object, 0), name: textAt(object, 1) })),
+};
+
+/** Creates the object's proxy on every member. A PASSIVE cluster rejects the request. */
+export function createProxy({ service, name }: DistributedObject): Message<undefined> {
+  return { type: 0x000400, fields: [Buffer.from(name), Buffer.from(service)], read: () => undefined };
+}
+
+export const mapService = "hz:impl:mapService";
+
+/**
+ * The member responds when the map's MapStore has written everything that is queued now. A PASSIVE cluster rejects the
+ * request.
+ */
+export function flushMap(name: string): Message<undefined> {
+  return { type: 0x010a00, fields: [Buffer.from(name)], read: () => undefined };
+}
+
+/** Counts the entries in all partitions. Does not create a proxy. */
+export function mapSize(name: string): Message<number> {
+  const read = (fixed: Buffer) => bytesAt([fixed], 0, offset.responseFixed + 4).readInt32LE(offset.responseFixed);
+  return { type: 0x012a00, fields: [Buffer.from(name)], read };
+}
+
+/** Returns all keys. Does not create a proxy. */
+export function mapKeys(name: string): Message<readonly Buffer[]> {
+  return { type: 0x012200, fields: [Buffer.from(name)], read: (_, fields) => allBytesAt(fields, 0) };
+}
+
+const evictionPolicyNone = 2;
+
+/** Returns whether the map's configuration expires entries by age or idle time, or evicts them. */
+export function mapExpiresOrEvicts(name: string): Message<boolean> {
+  return {
+    type: 0x200300,
+    fields: [Buffer.from(name)],
+    read(fixed) {
+      // After three other numbers, the fields are: time to live and max idle in seconds, max size and its policy, read
+      // from backups, and the eviction policy.
+      const results = bytesAt([fixed], 0, offset.responseFixed + 33).subarray(offset.responseFixed);
+      return (
+        results.readInt32LE(12) > 0 || results.readInt32LE(16) > 0 || results.readInt32LE(29) !== evictionPolicyNone
+      );
+    },
+  };
+}
+
+/** The position at which reading a partition continues: pairs of index and table size, as the engine returned them. */
+export type IterationPointers = Buffer;
+export const firstPointers: IterationPointers = Buffer.concat([intField(0x7fff_ffff), intField(-1)]);
+
+export interface Batch {
+  readonly entries: FramedEntries;
+  /** Undefined if the whole partition has been read. */
+  readonly next: IterationPointers | undefined;
+}
+
+/** Fetches about `count` entries of a partition, starting at `pointers`. Does not create a proxy. */
+export function fetchEntries(
+  name: string,
+  partition: number,
+  pointers: IterationPointers,
+  count: number,
+): Message<Batch> {
+  const fields = [Buffer.from(name), pointers];
+  return { type: 0x013800, partition, fixed: [intField(count)], fields, readFrames: parseBatch };
+}
+
+function parseBatch(frames: Buffer): Batch {
+  const pointersEnd = frames.length === 0 ? 0 : frames.readInt32LE(0);
+  // Copy the pointers, because a view would keep the whole response in memory.
+  const pointers = Buffer.from(frames.subarray(headerBytes, pointersEnd));
+  if (pointers.length === 0 || pointers.length % 8 !== 0) throw new MalformedError("iteration pointers cut short");
+  const entries = new FramedEntries(frames.subarray(pointersEnd));
+  const isLast = entries.length === 0 || pointers.readInt32LE(pointers.length - 8) < 0;
+  return { entries, next: isLast ? undefined : pointers };
+}
+
+/** Puts the entries of an `EntryList` into one partition, and overwrites existing entries. Does not create a proxy. */
+export function putAll(name: string, partition: number, list: Buffer): Message<undefined> {
+  const withoutMapLoader = Buffer.from([0]);
+  const fields = [Buffer.from(name)];
+  return { type: 0x012c00, partition, fixed: [withoutMapLoader], fields, encoded: list, read: () => undefined };
+}
+
+const maxHeadroomBytes = 128 * 1024;
+
+/**
+ * Collects entries as the frames that `putAll` sends. Entries are copied, because an entry is often a slice of a large
+ * block and would keep that block in memory.
+ */
+export class EntryList {
+  #bytes: Buffer;
+  #length: number;
+
+  constructor(initialBytes: number) {
+    this.#bytes = Buffer.allocUnsafe(Math.max(initialBytes, 2 * headerBytes));
+    this.#length = writeFrame(this.#bytes, 0, flag.structBegin, emptyBuffer);
+  }
+
+  /** The allocated memory, in bytes. */
+  get capacity(): number {
+    return this.#bytes.length;
+  }
+
+  get length(): number {
+    return this.#length;
+  }
+
+  add({ key, value }: RawEntry): void {
+    this.#makeRoom(key.length + value.length + 3 * headerBytes);
+    this.#length = writeFrame(this.#bytes, this.#length, 0, key);
+    this.#length = writeFrame(this.#bytes, this.#length, 0, value);
+  }
+
+  /** Returns the finished list. Nothing may be added afterward. */
+  finish(): Buffer {
+    const end = writeFrame(this.#bytes, this.#length, flag.structEnd | flag.final, emptyBuffer);
+    return this.#bytes.subarray(0, end);
+  }
+
+  #makeRoom(bytes: number): void {
+    const needed = this.#length + bytes;
+    if (needed <= this.#bytes.length) return;
+    // Reserve space for another entry of about the same size. Otherwise the next entry would cause this one to be
+    // copied again.
+    const larger = Buffer.allocUnsafe(Math.max(needed + Math.min(bytes, maxHeadroomBytes), 2 * this.#bytes.length));
+    this.#bytes.copy(larger, 0, 0, this.#length);
+    releaseMemory(this.#bytes);
+    this.#bytes = larger;
+  }
+}
+
+const emptyBuffer = Buffer.alloc(0);
+
+/**
+ * The partition table event. It arrives with the member list once partitions have been assigned, and again on every
+ * change.
+ */
+export const partitionsEvent = 0x000303;
+
+/**
+ * Returns the UUID of the member that owns each partition.
+ * @throws MalformedError if a partition has no owner
+ */
+export function readPartitions({ fields }: Incoming): string[] {
+  const lists = fields[0];
+  const uuids = bytesAt(fields, 1);
+  if (!Array.isArray(lists) || uuids.length !== uuidBytes * lists.length)
+    throw new MalformedError("no partition table");
+  const owners = new Map<number, string>();
+  for (const index of lists.keys()) {
+    const partitions = bytesAt(lists, index);
+    const owner = uuidAt(uuids, uuidBytes * index);
+    for (let at = 0; owner !== undefined && at + 4 <= partitions.length; at += 4) {
+      owners.set(partitions.readInt32LE(at), owner);
+    }
+  }
+  return Array.from({ length: owners.size }, (_, partition) => {
+    const owner = owners.get(partition);
+    if (owner === undefined) throw new MalformedError(`partition ${partition} has no owner`);
+    return owner;
+  });
+}

@@ -1,0 +1,227 @@
+import { connect, type Socket } from "node:net";
+import type { MemberAddress } from "../addresses.ts";
+import { MalformedError, NoAnswerError } from "./errors.ts";
+import type { MessageReader } from "./frames.ts";
+import { encodeMessage, encodeMessages, type Incoming, type Message, readIncoming, readResponse } from "./message.ts";
+
+/** The first three bytes select the protocol, because the member's port serves several. */
+const protocolPrefix = Buffer.from("CP2");
+
+interface PendingResponse {
+  resolve(incoming: Incoming): void;
+  reject(error: Error): void;
+}
+
+/** Receives one long response in chunks. */
+export interface Receiver {
+  /**
+   * The chunk is overwritten after this call returns.
+   * @returns whether the receiver can accept more data
+   * @throws MalformedError, EngineError
+   */
+  push(chunk: Buffer): boolean;
+  fail(error: Error): void;
+}
+
+/**
+ * A socket and its pending requests. It fails only once: the same error rejects all pending requests and all later
+ * ones.
+ */
+export class ProtocolSocket {
+  readonly socket: Socket;
+  readonly #reader: MessageReader;
+  readonly #answers = new Map<bigint, PendingResponse>();
+  readonly #events = new Map<number, Incoming[]>();
+  readonly #listeners = new Map<number, PendingResponse>();
+  #connecting: { resolve(): void; reject(error: Error): void } | undefined;
+  #pausing: { resolve(): void; reject(error: Error): void } | undefined;
+  #failure: Error | undefined;
+  #correlation = 0n;
+  #receiver: Receiver | undefined;
+  #dropsEvents = false;
+  #hasWritten = false;
+
+  /**
+   * Starts connecting.
+   * @param readBuffer receives the data from the socket, which is copied out before the next read
+   */
+  constructor({ host, port }: MemberAddress, reader: MessageReader, readBuffer: Buffer) {
+    const callback = (length: number) => this.#receive(readBuffer.subarray(0, length));
+    const onread = { buffer: readBuffer, callback };
+    const socket = connect({ host, port, noDelay: true, onread });
+    this.socket = socket;
+    this.#reader = reader;
+    socket.on("error", (error: NodeJS.ErrnoException) => this.fail(new NoAnswerError(describeSocketError(error))));
+    socket.on("close", () => this.#failure ?? this.fail(new NoAnswerError("closed by the member")));
+  }
+
+  connected(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#failure) {
+        reject(this.#failure);
+        return;
+      }
+      this.#connecting = { resolve, reject };
+      this.socket.once("connect", resolve);
+    });
+  }
+
+  async ask<T>(message: Message<T>): Promise<T> {
+    this.#correlation += 1n;
+    const correlation = this.#correlation;
+    const incoming = await this.#wait(this.#answers, correlation, () =>
+      this.#write(encodeMessage(message, correlation)),
+    );
+    return readResponse(message, incoming);
+  }
+
+  /**
+   * Equivalent to calling `ask` for each message, but with one write and one promise. No message may have `encoded`
+   * frames.
+   */
+  async askAll<T>(messages: readonly Message<T>[]): Promise<T[]> {
+    if (this.#failure) throw this.#failure;
+    if (messages.length === 0) return [];
+    const first = this.#correlation + 1n;
+    const responses = new Array<Incoming>(messages.length);
+    await new Promise<void>((done, reject) => {
+      let left = messages.length;
+      const resolve = (incoming: Incoming) => {
+        responses[Number(incoming.correlation - first)] = incoming;
+        if (--left === 0) done();
+      };
+      const waiting = { resolve, reject };
+      for (let index = 0; index < messages.length; index++) this.#answers.set(++this.#correlation, waiting);
+      this.#write([encodeMessages(messages, first)]);
+    });
+    return messages.map((message, index) => readResponse(message, responses[index] as Incoming));
+  }
+
+  /**
+   * Sends the last request on this socket. From then on, all incoming data goes directly to the receiver. When the
+   * receiver is full, reading pauses until `socket.resume()` is called.
+   */
+  askLast(message: Message<unknown>, receiver: Receiver): void {
+    if (this.#failure) throw this.#failure;
+    this.#correlation += 1n;
+    this.#receiver = receiver;
+    this.#write(encodeMessage(message, this.#correlation));
+  }
+
+  /** The number of outstanding responses. */
+  get awaited(): number {
+    return this.#answers.size;
+  }
+
+  event(type: number): Promise<Incoming> {
+    const queued = this.#events.get(type)?.shift();
+    return queued ? Promise.resolve(queued) : this.#wait(this.#listeners, type, () => {});
+  }
+
+  /**
+   * Marks the socket as idle and releases its response buffer. Events are dropped until `wake`, because the next
+   * session would mistake them for current ones.
+   */
+  rest(): void {
+    this.#dropsEvents = true;
+    if (this.#events.size > 0) this.#events.clear();
+    this.#reader.shrink();
+  }
+
+  wake(): void {
+    this.#dropsEvents = false;
+  }
+
+  pause(millis: number): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    const elapsed = new Promise<void>((resolve, reject) => {
+      if (this.#failure) {
+        reject(this.#failure);
+        return;
+      }
+      this.#pausing = { resolve, reject };
+      timer = setTimeout(resolve, millis);
+    });
+    return elapsed.finally(() => clearTimeout(timer));
+  }
+
+  /** Closes the socket and rejects everything that is pending. Only the first error is kept. */
+  fail(error: Error): void {
+    if (this.#failure) return;
+    this.#failure = error;
+    this.socket.destroy();
+    for (const waiting of [...this.#answers.values(), ...this.#listeners.values()]) waiting.reject(error);
+    this.#receiver?.fail(error);
+    this.#connecting?.reject(error);
+    this.#pausing?.reject(error);
+  }
+
+  /**
+   * Corks the socket so that requests from the same tick are sent together. With thousands of requests, one packet per
+   * request would be most of the cost.
+   */
+  #write(parts: readonly Buffer[]): void {
+    if (this.socket.writableCorked === 0) {
+      this.socket.cork();
+      process.nextTick(() => this.socket.uncork());
+    }
+    if (!this.#hasWritten) this.socket.write(protocolPrefix);
+    this.#hasWritten = true;
+    for (const part of parts) this.socket.write(part);
+  }
+
+  #wait<K>(where: Map<K, PendingResponse>, key: K, send: () => void): Promise<Incoming> {
+    return new Promise((resolve, reject) => {
+      if (this.#failure) {
+        reject(this.#failure);
+        return;
+      }
+      where.set(key, { resolve, reject });
+      send();
+    });
+  }
+
+  /** @returns whether more data can be accepted */
+  #receive(chunk: Buffer): boolean {
+    if (this.#failure) return true;
+    try {
+      if (this.#receiver) return this.#receiver.push(chunk);
+      for (const message of this.#reader.push(chunk)) this.#deliver(readIncoming(message));
+    } catch (error) {
+      // Report every failure to process a member's data as MalformedError. Any other error would be treated as a bug in
+      // this program and would end the process.
+      this.fail(error instanceof MalformedError ? error : new MalformedError("an answer that cannot be read"));
+    }
+    return true;
+  }
+
+  #deliver(incoming: Incoming): void {
+    if (incoming.event) {
+      this.#tell(incoming);
+      return;
+    }
+    const waiting = this.#answers.get(incoming.correlation);
+    if (!waiting) throw new MalformedError("an answer without a question");
+    this.#answers.delete(incoming.correlation);
+    waiting.resolve(incoming);
+  }
+
+  #tell(event: Incoming): void {
+    if (this.#dropsEvents) return;
+    const waiting = this.#listeners.get(event.type);
+    this.#listeners.delete(event.type);
+    if (waiting) {
+      waiting.resolve(event);
+      return;
+    }
+    const queued = this.#events.get(event.type) ?? [];
+    queued.push(event);
+    this.#events.set(event.type, queued);
+  }
+}
+
+function describeSocketError(error: NodeJS.ErrnoException): string {
+  if (error.code === "ECONNREFUSED") return "connection refused";
+  if (error.code === "ECONNRESET") return "connection reset";
+  return error.code ?? "the connection failed";
+}

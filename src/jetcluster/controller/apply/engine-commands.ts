@@ -1,0 +1,116 @@
+import { port } from "../../../api/jetcluster/names.ts";
+import type { Answer } from "../../../engine/answer.ts";
+import type { EngineJobs } from "../../../engine/jobs/client.ts";
+import type { EngineRest } from "../../../engine/rest/client.ts";
+import { isJoining, memberIp } from "../../core/model/membership/views.ts";
+import type { ClusterState, KnownMember, Observation, PodFacts } from "../../core/model/observation.ts";
+import { podSlots } from "../../core/model/pods/pod-slots.ts";
+import { runningClusterName } from "../../core/model/spec/spec-diff.ts";
+import { isExcludedFromSave } from "../../core/plan/loss/save-checks.ts";
+import type { RequestedClusterState } from "../../core/plan/step/step.ts";
+import { selectMemberTarget } from "../observe/jobs.ts";
+
+/**
+ * The commands that the reconciler sends to the engine. A response does not prove that a command took effect; only the
+ * next observation does.
+ */
+export interface EngineCommands {
+  changeState(observation: Observation, to: RequestedClusterState, signal: AbortSignal): Promise<void>;
+  /** @param which.through the UUID of a member on the intended side of a split. */
+  suspendJob(observation: Observation, which: { job: string; through?: string }, signal: AbortSignal): Promise<void>;
+  resumeJob(observation: Observation, job: string, signal: AbortSignal): Promise<void>;
+  setProtection(observation: Observation, job: string, to: "On" | "Off", signal: AbortSignal): Promise<void>;
+  /**
+   * A read-only query. Returns the pods whose members currently report a different cluster state or do not respond.
+   * Pods that are not members are excluded.
+   */
+  contradicting(observation: Observation, state: ClusterState, signal: AbortSignal): Promise<string[]>;
+}
+
+/** No member reported whether it accepted the command. The reconcile fails and is retried with backoff. */
+class EngineSilent extends Error {
+  constructor(command: string, reason: string) {
+    super(`${command}: ${reason}`);
+    this.name = "EngineSilent";
+  }
+}
+
+/** The engine rejected the command. Status shows the engine's message, and the command is retried with backoff. */
+export class CommandRefused extends Error {
+  /** The command, followed by the engine's message. */
+  readonly said: string;
+
+  constructor(command: string, reason: string) {
+    super(`${command}: ${reason}`);
+    this.name = "CommandRefused";
+    this.said = this.message;
+  }
+}
+
+/**
+ * The timeout for a cluster state change. A change to PASSIVE waits for the jobs' final snapshots without a timeout,
+ * and an abandoned call still takes effect later (observed on real engines). The operator therefore stops waiting after
+ * this time and polls the state instead.
+ */
+const stateChangeTimeoutMillis = 10_000;
+
+export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): EngineCommands {
+  return {
+    async changeState(observation, to, signal) {
+      // Prefer a member that is not in the target state yet, because each side of a split has its own cluster state.
+      const candidates = joinedMembers(observation);
+      const member = candidates.find((m) => m.clusterState !== to) ?? candidates[0];
+      const own = member?.view.find((seen) => seen.uuid === member.uuid);
+      if (!own) throw new EngineSilent(`cluster state ${to}`, "no member that has joined");
+      const address = { host: memberIp(own.address), port: port.member };
+      const change = { clusterName: runningClusterName(observation), to, deadlineMillis: stateChangeTimeoutMillis };
+      const response = await rest.changeState(address, change, signal);
+      // Neither a timeout nor a success proves anything. The next observation shows the actual state.
+      if (!response.known && isRejectionReason(response.reason))
+        throw new CommandRefused(`cluster state ${to}`, response.reason);
+    },
+    async suspendJob(observation, { job, through }, signal) {
+      requireAccepted(`suspend job ${job}`, await jobs.suspend(selectCommandTarget(observation, through), job, signal));
+    },
+    async resumeJob(observation, job, signal) {
+      requireAccepted(`resume job ${job}`, await jobs.resume(selectCommandTarget(observation), job, signal));
+    },
+    async setProtection(observation, job, to, signal) {
+      requireAccepted(
+        `protection of job ${job} ${to}`,
+        await jobs.setProtection(selectCommandTarget(observation), job, to, signal),
+      );
+    },
+    async contradicting(observation, state, signal) {
+      const seats = podSlots(observation).filter((seat) => !isExcludedFromSave(seat, observation));
+      const pods = seats.flatMap(({ pod }) => pod ?? []);
+      const says = async ({ address }: PodFacts) => {
+        if (address === undefined) return "no answer";
+        const health = await rest.health({ host: address, port: port.member }, signal);
+        return health.known ? health.value.clusterState : "no answer";
+      };
+      const reportedStates = await Promise.all(pods.map(async (pod) => ({ pod, says: await says(pod) })));
+      return reportedStates.filter((each) => each.says !== state).map((each) => `${each.pod.name} says ${each.says}`);
+    },
+  };
+}
+
+function joinedMembers(observation: Observation): KnownMember[] {
+  return observation.members.filter((m): m is KnownMember => m.known && !isJoining(m, observation));
+}
+
+function selectCommandTarget(observation: Observation, through?: string) {
+  const members = joinedMembers(observation).filter((member) => through === undefined || member.uuid === through);
+  const target = selectMemberTarget({ members, clusterName: runningClusterName(observation) });
+  if (!target) throw new EngineSilent("jobs", "no member that has joined");
+  return target;
+}
+
+function requireAccepted(command: string, response: Answer<unknown>): void {
+  if (response.known) return;
+  throw isRejectionReason(response.reason)
+    ? new CommandRefused(command, response.reason)
+    : new EngineSilent(command, response.reason);
+}
+
+const isRejectionReason = (reason: string) => reason.startsWith("Refused");

@@ -1,0 +1,304 @@
+import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
+import { annotation, fieldManager, finalizer } from "../../../api/jetcluster/names.ts";
+import { annotationPath } from "../../../kube/client/annotation-path.ts";
+import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../kube/client/client.ts";
+import { ApiError, NotFoundError } from "../../../kube/errors.ts";
+import { type KubeObject, type Resource, resources } from "../../../kube/objects.ts";
+import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
+import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-hash.ts";
+import { type Ledger, ledgerVersion, rollbackGuardVersion, writeLedger } from "../../core/ledger/ledger.ts";
+import type { ClusterState, Observation } from "../../core/model/observation.ts";
+import { belongsTo } from "../../core/model/pods/ownership.ts";
+import { capturePreconditions } from "../../core/plan/step/effect.ts";
+import type { Effect, Preconditions } from "../../core/plan/step/step.ts";
+import type { EngineCommands } from "./engine-commands.ts";
+import { getUncached, restoreManagedByLabel } from "./managed-by-label.ts";
+
+/**
+ * The cluster has changed since the observation that the effect was planned from. The effect was not executed, and the
+ * cluster must be observed again.
+ */
+export class StaleObservationError extends Error {
+  constructor(what: string) {
+    super(`${what} changed since the decision`);
+    this.name = "StaleObservationError";
+  }
+}
+
+export interface ExecutionContext {
+  readonly client: KubeClient;
+  readonly engine: EngineCommands;
+  /** Rereads the caches immediately before the write. */
+  readonly observeAgain: () => Observation;
+  /** Builds the complete StatefulSet for a create request, including replicas and ledger. */
+  readonly newStatefulSet: (replicas: number, ledger: string) => V1StatefulSet;
+  readonly newArchiveJob: (task: ArchiveTask) => V1Job;
+  /** Writes the configuration files that belong to the new pod template. */
+  readonly writeTemplateChildren: () => Promise<void>;
+  readonly signal: AbortSignal;
+}
+
+/** The object that an effect wrote or deleted, to be recorded in the expectations. */
+export interface ExecutionResult {
+  readonly written?: KubeObject;
+  readonly deleted?: KubeObject;
+}
+
+/**
+ * Executes one effect if its preconditions still hold. Every write also has preconditions on content, so that a stale
+ * cache, a second operator or a concurrent user edit makes it fail instead of doing harm.
+ * @throws `StaleObservationError`, the errors of src/jetcluster/controller/apply/engine-commands.ts if the engine rejects a command or does
+ * not respond, or the errors of src/kube/errors.ts. A failed `test` in a patch is an InvalidError.
+ */
+export async function execute(
+  effect: Effect,
+  planned: Preconditions,
+  execution: ExecutionContext,
+): Promise<ExecutionResult> {
+  const now = execution.observeAgain();
+  const evidence = capturePreconditions(now);
+  requireUnchanged(planned, evidence);
+  if (removesMembers(effect)) requirePodsStillReady(planned, evidence);
+  switch (effect.kind) {
+    case "CreateStatefulSet": {
+      const body = execution.newStatefulSet(effect.replicas, serializeClusterLedger(now, effect.ledger));
+      const call = { signal: execution.signal };
+      return {
+        written: await execution.client.create<KubeObject>(statefulSetRef(now), body, templateWriteOptions(now), call),
+      };
+    }
+    case "Scale":
+      await requireClusterState(effect.provided, now, execution);
+      return patch(execution, statefulSetRef(now), [
+        ...statefulSetPatchTests(now, effect.from),
+        replaceLedger(now, effect.ledger),
+        { op: "replace", path: "/spec/replicas", value: effect.to },
+      ]);
+    case "WriteLedger":
+      // Test the replicas too, because the sizes in the ledger are valid only for this replica count.
+      return patch(execution, statefulSetRef(now), [
+        ...statefulSetPatchTests(now, now.statefulSet?.replicas),
+        replaceLedger(now, effect.ledger),
+      ]);
+    case "WriteTemplate":
+      return writeTemplate(effect.ledger, now, execution);
+    case "DeletePod":
+      return deleteObject(execution, now, resources.pods, effect);
+    case "CreateArchiveJob": {
+      const ref = { ...statefulSetRef(now), resource: resources.jobs };
+      const call = { signal: execution.signal };
+      const job = execution.newArchiveJob(effect.task);
+      // A download may need its ServiceAccount as the credential for the bucket.
+      const downloads = effect.task.does === "fetch" || effect.task.requested?.source === "bucket";
+      const body = downloads ? job : await withoutMissingServiceAccount(job, execution);
+      return { written: await execution.client.create<KubeObject>(ref, body, { fieldManager }, call) };
+    }
+    case "DeleteArchiveJob":
+      return deleteObject(execution, now, resources.jobs, effect, "Foreground");
+    case "DeleteClaim":
+      return deleteObject(execution, now, resources.persistentVolumeClaims, effect);
+    case "AddFinalizer":
+      return patch(
+        execution,
+        jetClusterRef(now),
+        finalizerPatch(now, (current) => [...current, finalizer]),
+      );
+    case "RemoveFinalizer":
+      if (effect.unseen) await requireNoStatefulSet(now, execution);
+      return patch(
+        execution,
+        jetClusterRef(now),
+        finalizerPatch(now, (current) => current.filter((name) => name !== finalizer)),
+      );
+    default:
+      await sendEngineCommand(effect, now, execution);
+      return {};
+  }
+}
+
+type EngineEffect = Extract<Effect, { kind: "ChangeClusterState" | "SuspendJob" | "ResumeJob" | "SetJobProtection" }>;
+
+async function sendEngineCommand(
+  effect: EngineEffect,
+  now: Observation,
+  { engine, signal }: ExecutionContext,
+): Promise<void> {
+  switch (effect.kind) {
+    case "ChangeClusterState":
+      return engine.changeState(now, effect.to, signal);
+    case "SuspendJob":
+      return engine.suspendJob(now, effect, signal);
+    case "ResumeJob":
+      return engine.resumeJob(now, effect.job, signal);
+    case "SetJobProtection":
+      return engine.setProtection(now, effect.job, effect.protection, signal);
+    default:
+      return effect satisfies never;
+  }
+}
+
+/**
+ * Rechecks the cluster state with the members. Their responses from this reconcile may be seconds old, and a state
+ * change has no preconditions. If a user's change to ACTIVE was in flight, a stop that should keep all state would keep
+ * only what was already on the volumes.
+ */
+async function requireClusterState(
+  state: ClusterState | undefined,
+  now: Observation,
+  { engine, signal }: ExecutionContext,
+): Promise<void> {
+  const others = state === undefined ? [] : await engine.contradicting(now, state, signal);
+  if (others.length > 0) throw new StaleObservationError(`the cluster state: ${others.join(", ")}`);
+}
+
+/**
+ * Checks with the API server that the StatefulSet is gone. One that has lost its label is not cached, but still runs
+ * with all its state. Its label is restored so that it is observed again.
+ */
+async function requireNoStatefulSet(now: Observation, { client, signal }: ExecutionContext): Promise<void> {
+  const ref = statefulSetRef(now);
+  const live = await getUncached(client, ref, signal);
+  if (!live || live.metadata.deletionTimestamp !== undefined || !belongsTo(now.cluster.metadata, live)) return;
+  await restoreManagedByLabel(client, ref, live, signal);
+  throw new StaleObservationError("the StatefulSet's label");
+}
+
+function requireUnchanged(planned: Preconditions, now: Preconditions): void {
+  if (planned.clusterUid !== now.clusterUid) throw new StaleObservationError("the JetCluster");
+  if (planned.generation !== now.generation) throw new StaleObservationError("the spec");
+  if (planned.statefulSetUid !== now.statefulSetUid) throw new StaleObservationError("the StatefulSet");
+  if (planned.ledgerEpoch !== now.ledgerEpoch) throw new StaleObservationError("the ledger");
+  if (planned.view !== now.view) throw new StaleObservationError("the members' view");
+}
+
+function removesMembers(effect: Effect): boolean {
+  return effect.kind === "DeletePod" || (effect.kind === "Scale" && effect.to < effect.from);
+}
+
+/**
+ * Fails if a pod has stopped being ready since planning, because removing another member would then lose one too many.
+ * Pods show this immediately, while member responses may be a minute old.
+ */
+function requirePodsStillReady(planned: Preconditions, now: Preconditions): void {
+  if (planned.pods.some((uid) => !now.pods.includes(uid))) throw new StaleObservationError("the pods that are ready");
+}
+
+const statefulSetRef = ({ cluster: { metadata } }: Observation): ObjectRef => ({
+  resource: resources.statefulSets,
+  namespace: metadata.namespace,
+  name: metadata.name,
+});
+
+const jetClusterRef = (now: Observation): ObjectRef => ({ ...statefulSetRef(now), resource: resources.jetClusters });
+
+async function patch(
+  { client, signal }: ExecutionContext,
+  ref: ObjectRef,
+  operations: readonly JsonPatchOperation[],
+): Promise<ExecutionResult> {
+  return { written: await client.jsonPatch<KubeObject>(ref, operations, { fieldManager }, { signal }) };
+}
+
+/**
+ * Writes the configuration files and then the pod template. A crash in between leaves the old template, so the effect
+ * is planned again. A dry run comes first: if the template were rejected after the files were written, a restarting
+ * member would read a different configuration than the other members.
+ */
+async function writeTemplate(ledger: Ledger, now: Observation, execution: ExecutionContext): Promise<ExecutionResult> {
+  const { client, signal } = execution;
+  const desired = execution.newStatefulSet(now.statefulSet?.replicas ?? 0, serializeClusterLedger(now, ledger));
+  const annotations = Object.entries(desired.metadata?.annotations ?? {}).filter(
+    ([name]) => name !== annotation.ledger,
+  );
+  const operations: JsonPatchOperation[] = [
+    ...statefulSetPatchTests(now, now.statefulSet?.replicas),
+    replaceLedger(now, ledger),
+    ...annotations.map(([name, value]) => ({ op: "add" as const, path: annotationPath(name), value })),
+    { op: "replace", path: "/spec/template", value: desired.spec?.template },
+  ];
+  await client
+    .jsonPatch(statefulSetRef(now), operations, { ...templateWriteOptions(now), dryRun: "All" }, { signal })
+    .catch((error: unknown) => {
+      if (!isDryRunUnsupported(error)) throw error;
+    });
+  await execution.writeTemplateChildren();
+  return patch(execution, statefulSetRef(now), operations);
+}
+
+/** Returns whether the API server rejected the dry run itself, which it does when a webhook has side effects. */
+function isDryRunUnsupported(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 400 && /dry ?run/i.test(error.said);
+}
+
+/** Gracefully deletes the object with this UID. An object that is already gone counts as deleted. */
+async function deleteObject(
+  { client, signal }: ExecutionContext,
+  now: Observation,
+  resource: Resource,
+  { name, uid }: { readonly name: string; readonly uid: string },
+  propagationPolicy?: "Foreground",
+): Promise<ExecutionResult> {
+  const { namespace } = now.cluster.metadata;
+  try {
+    await client.delete(
+      { resource, namespace, name },
+      { uid, ...(propagationPolicy && { propagationPolicy }) },
+      { signal },
+    );
+  } catch (error) {
+    if (!(error instanceof NotFoundError)) throw error;
+  }
+  return { deleted: { kind: resource.kind, metadata: { name, namespace, uid } } };
+}
+
+function finalizerPatch({ cluster }: Observation, change: (current: string[]) => string[]): JsonPatchOperation[] {
+  const current = cluster.metadata.finalizers;
+  return [
+    { op: "test", path: "/metadata/uid", value: cluster.metadata.uid },
+    ...(current ? [{ op: "test" as const, path: "/metadata/finalizers", value: current }] : []),
+    { op: "add", path: "/metadata/finalizers", value: change(current ?? []) },
+  ];
+}
+
+/**
+ * Returns JSON patch tests on the UID, the old ledger and the old replicas. The resourceVersion is not tested, because
+ * the StatefulSet's own status updates change it.
+ */
+function statefulSetPatchTests(now: Observation, replicas: number | undefined): JsonPatchOperation[] {
+  const found = now.statefulSet;
+  return [
+    { op: "test", path: "/metadata/uid", value: found?.uid ?? "" },
+    // Null tests that there is no ledger. A second operator may be recreating it at this moment.
+    { op: "test", path: annotationPath(annotation.ledger), value: found?.ledgerText ?? null },
+    ...(replicas === undefined ? [] : [{ op: "test" as const, path: "/spec/replicas", value: replicas }]),
+  ];
+}
+
+function replaceLedger(now: Observation, ledger: Ledger): JsonPatchOperation {
+  return { op: "add", path: annotationPath(annotation.ledger), value: serializeClusterLedger(now, ledger) };
+}
+
+function serializeClusterLedger({ cluster }: Observation, ledger: Ledger): string {
+  return writeLedger(ledger, usesFieldsAfterFirstReleases(cluster.spec) ? rollbackGuardVersion : ledgerVersion);
+}
+
+/**
+ * Requests strict field validation when `podTemplate` is set, so that a typo in it is not silently dropped. Other specs
+ * are not validated strictly, because they may have long had a typo in `affinity`.
+ */
+function templateWriteOptions({ cluster }: Observation) {
+  return { fieldManager, ...(cluster.spec.podTemplate && { fieldValidation: "Strict" as const }) };
+}
+
+/**
+ * `kubectl delete -f` and `helm uninstall` delete the members' ServiceAccount together with the JetCluster. Kubernetes
+ * rejects new pods that refer to it, so the last save falls back to the namespace's default ServiceAccount.
+ */
+async function withoutMissingServiceAccount(job: V1Job, { client, signal }: ExecutionContext): Promise<V1Job> {
+  if (!job.spec?.template.spec) return job;
+  const { serviceAccountName: name, ...spec } = job.spec.template.spec;
+  if (name === undefined) return job;
+  const ref = { resource: resources.serviceAccounts, namespace: job.metadata?.namespace ?? "", name };
+  if (await getUncached(client, ref, signal)) return job;
+  return { ...job, spec: { ...job.spec, template: { ...job.spec.template, spec } } };
+}

@@ -1,0 +1,33 @@
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../../api/jetcluster/names.ts";
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "../../core/model/archive/archive.ts";
+import { archiveClaimFacts, archiveJobFacts, backupFacts } from "../../core/model/archive/kubernetes-objects.ts";
+import { belongsTo } from "../../core/model/pods/ownership.ts";
+import type { Caches } from "../caches.ts";
+
+/**
+ * Reads the archive PVC and the Jobs that use it from the caches. Returns undefined if neither the PVC nor the archive
+ * Job exists and the cluster's mode does not use an archive.
+ */
+export function archiveFacts(caches: Caches, cluster: JetCluster, withoutImage = false): ArchiveFacts | undefined {
+  const { metadata } = cluster;
+  const names = childNames(metadata.name);
+  const claim = caches.persistentVolumeClaims.get(metadata.namespace, names.archiveClaim);
+  const job = caches.jobs.get(metadata.namespace, names.archiveJob);
+  if (!claim && !job && !usesArchive({ cluster })) return undefined;
+  return {
+    withoutImage,
+    claim: claim && archiveClaimFacts(claim, metadata.uid),
+    work:
+      job && belongsTo(metadata, job) ? archiveJobFacts(job, caches.pods.ownedBy(job.metadata?.uid ?? "")) : undefined,
+    backups: observeBackupJobs(caches, cluster),
+  };
+}
+
+function observeBackupJobs(caches: Caches, { metadata }: JetCluster): ArchiveJobFacts[] {
+  const cronJob = caches.cronJobs.get(metadata.namespace, childNames(metadata.name).backupCronJob);
+  if (!cronJob || !belongsTo(metadata, cronJob)) return [];
+  const jobs = caches.jobs.ownedBy(cronJob.metadata?.uid ?? "");
+  return jobs.map((job) => backupFacts(job, caches.pods.ownedBy(job.metadata?.uid ?? "")));
+}

@@ -1,0 +1,116 @@
+import { port } from "../../../api/jetcluster/names.ts";
+import { type AddressPolicy, podAddressPolicy } from "../../../engine/addresses.ts";
+import { exchange, type HttpLimits } from "../../../engine/rest/http-exchange.ts";
+import type { ArchiveJobFacts } from "../../core/model/archive/archive.ts";
+import { type ProgressFacts, readProgress } from "../../core/model/archive/progress.ts";
+
+/**
+ * Polls the pod of the save or restore Job for its progress. A response is cached for ten seconds, which also limits
+ * how often progress is written to status. Without such a Job, no request is sent and no connection stays open.
+ */
+export interface ProgressSource {
+  /**
+   * Returns the current progress. Never throws.
+   * @returns undefined if there is no Job to poll, or if a Job that has just started does not respond yet.
+   */
+  observe(key: string, work: ArchiveJobFacts | undefined, signal: AbortSignal): Promise<ProgressFacts | undefined>;
+  forget(key: string): void;
+}
+
+export interface ProgressOptions {
+  /** Returns monotonic time in milliseconds. */
+  readonly now: () => number;
+  /** The addresses that may be polled. The default allows pod addresses and rejects loopback. */
+  readonly addresses?: AddressPolicy;
+  readonly limits?: Partial<HttpLimits>;
+  readonly port?: number;
+}
+
+const cacheTtlMillis = 10_000;
+/**
+ * The cache lifetime while the Job reports no progress yet. It can be short, because such a response does not change
+ * status.
+ */
+const notStartedTtlMillis = 1_000;
+/**
+ * How long a pod may be unresponsive before that is reported. It may not be up yet, or may have exited before its
+ * status shows it.
+ */
+const unresponsiveGraceMillis = 30_000;
+
+const defaultLimits: HttpLimits = {
+  connectMillis: 2_000,
+  totalMillis: 4_000,
+  bodyBytes: 4 * 1024,
+  headerBytes: 4 * 1024,
+};
+
+interface CachedProgress {
+  readonly uid: string;
+  readonly phase: ArchiveJobFacts["phase"];
+  readonly at: number;
+  /** The progress to report. During a short outage, this is the previous response. */
+  readonly facts: ProgressFacts | undefined;
+  readonly silentSince: number | undefined;
+}
+
+export function createProgressSource(options: ProgressOptions): ProgressSource {
+  const cache = new Map<string, CachedProgress>();
+  const fetchProgress = createProgressFetcher(options);
+  return {
+    async observe(key, work, signal) {
+      const host = work && hostToPoll(work);
+      if (!work || host === undefined) {
+        cache.delete(key);
+        return undefined;
+      }
+      const at = options.now();
+      const last = cache.get(key);
+      const before = last?.uid === work.uid ? last : undefined;
+      // A phase change bypasses the cache, because a pod that has become ready responds even if it did not before.
+      if (before?.phase === work.phase && at - before.at < cacheTtl(before)) return before.facts;
+      const entry = newCacheEntry(work, at, await fetchProgress(host, signal), before);
+      cache.set(key, entry);
+      return entry.facts;
+    },
+    forget: (key) => void cache.delete(key),
+  };
+}
+
+function newCacheEntry(
+  { uid, phase }: ArchiveJobFacts,
+  at: number,
+  response: ProgressFacts,
+  before: CachedProgress | undefined,
+): CachedProgress {
+  const silentSince = response.known ? undefined : (before?.silentSince ?? at);
+  const isWithinGrace = silentSince !== undefined && at - silentSince < unresponsiveGraceMillis;
+  return { uid, phase, at, silentSince, facts: isWithinGrace ? before?.facts : response };
+}
+
+function cacheTtl({ facts, silentSince }: CachedProgress): number {
+  return silentSince === undefined && facts?.known && !facts.progress ? notStartedTtlMillis : cacheTtlMillis;
+}
+
+/** Returns the address to poll. A finished Job is not polled, because its termination message has the full result. */
+function hostToPoll({ address, phase, deleting }: ArchiveJobFacts): string | undefined {
+  return deleting || phase === "Succeeded" || phase === "Failed" ? undefined : address;
+}
+
+function createProgressFetcher({
+  addresses = podAddressPolicy(),
+  limits,
+  port: progressPort = port.archiveHealth,
+}: ProgressOptions) {
+  const bounds = { ...defaultLimits, ...limits };
+  return async (host: string, signal: AbortSignal): Promise<ProgressFacts> => {
+    const address = { host, port: progressPort };
+    const refusal = addresses.refusal(address);
+    if (refusal) return { known: false, reason: `Refused: ${refusal} is never asked` };
+    const reply = await exchange(address, { method: "GET", path: "/progress" }, bounds, signal);
+    if (!reply.known) return reply;
+    const { status, body } = reply.value;
+    if (status !== 200) return { known: false, reason: `Malformed: status ${status}` };
+    return readProgress(Buffer.from(body).toString("utf8"));
+  };
+}

@@ -1,0 +1,232 @@
+import type { Answer } from "../../../engine/answer.ts";
+import type { EngineJobs, MemberTarget } from "../../../engine/jobs/client.ts";
+import type { ExecutionRecord } from "../../../engine/jobs/job-data.ts";
+import type { JobId } from "../../../engine/jobs/job-id.ts";
+import { comparedSnapshotCount } from "../../../engine/jobs/snapshot-check.ts";
+import {
+  addComparison,
+  addFinalSnapshot,
+  completenessFromTally,
+  isSmallSnapshot,
+  newTally,
+  requiredCompleteSnapshots,
+  type SnapshotTally,
+  tallyApplies,
+} from "../../core/model/jobs/snapshot-completeness.ts";
+import type { Millis, SnapshotCompleteness } from "../../core/model/observation.ts";
+
+/**
+ * Checks in the background whether the large snapshots of running jobs are complete. A reconcile reads the latest
+ * results and starts the checks that are due. Most jobs have small snapshots, which need no check (see
+ * docs/decisions/0013-snapshot-completeness.md).
+ */
+export interface SnapshotSource {
+  /** Returns the current result for each job without waiting. `jobs` must list all of the cluster's jobs. */
+  look(
+    key: string,
+    cluster: SnapshotCluster,
+    jobs: readonly SnapshotCheckRequest[],
+  ): ReadonlyMap<JobId, SnapshotCompleteness>;
+  /** Like `look`, for one job whose record has not been reread. Returns undefined if the job is not tracked. */
+  latest(key: string, id: string): SnapshotCompleteness | undefined;
+  /** Aborts the running checks of this cluster and discards its results. */
+  forget(key: string): void;
+  /** Aborts all checks, leaving no connection or timer behind. */
+  stop(): void;
+}
+
+interface SnapshotCluster {
+  readonly asked: MemberTarget;
+  readonly members: number;
+}
+
+export interface SnapshotCheckRequest {
+  readonly id: JobId;
+  readonly running: boolean;
+  readonly keepsState: boolean | undefined;
+  readonly intervalMillis: number | undefined;
+  readonly record: Answer<ExecutionRecord | undefined>;
+}
+
+interface TrackedJob {
+  tally: SnapshotTally;
+  /** The earliest time of the next check. */
+  dueAt: Millis;
+  /** Aborts the check that is in progress, if any. */
+  going: AbortController | undefined;
+}
+
+/**
+ * The maximum number of concurrent checks across all clusters. Each holds one connection and sends a few small requests
+ * per second.
+ */
+const maxConcurrentChecks = 8;
+/**
+ * The slots that a cluster with two running checks must leave to other clusters. A check of slow snapshots takes most
+ * of an hour.
+ */
+const slotsReservedForOthers = 4;
+/** The delay before a job with complete snapshots is checked again, since its state changes over time. */
+const recheckCompleteMillis: Millis = 300_000;
+/** The delay after a check that found missing entries or had no result. */
+const recheckIncompleteMillis: Millis = 30_000;
+/** Jobs with a longer snapshot interval are not checked. */
+const maxSnapshotIntervalMillis: Millis = 600_000;
+/** Time to read the members' metrics before and after the snapshots, with a margin for a busy cluster. */
+const metricsReadMillis: Millis = 45_000;
+const defaultSnapshotIntervalMillis: Millis = 10_000;
+
+/**
+ * @param now returns milliseconds since the epoch.
+ * @param onChange called when a cluster's verdict changes, so that its status is updated soon.
+ */
+export function createSnapshotSource(
+  jobs: Pick<EngineJobs, "checkSnapshot">,
+  now: () => Millis,
+  onChange: (key: string) => void,
+): SnapshotSource {
+  const clusters = new Map<string, Map<string, TrackedJob>>();
+  let runningChecks = 0;
+
+  const runCheck = async (key: string, request: SnapshotCheckRequest, asked: MemberTarget, tracked: TrackedJob) => {
+    const controller = new AbortController();
+    tracked.going = controller;
+    runningChecks += 1;
+    const before = completenessFromTally(tracked.tally, now()).kind;
+    try {
+      await compareUntilKnown(request, asked, tracked, controller.signal);
+    } finally {
+      runningChecks -= 1;
+      tracked.going = undefined;
+    }
+    if (controller.signal.aborted) return;
+    const after = completenessFromTally(tracked.tally, now()).kind;
+    tracked.dueAt = now() + (after === "Complete" ? recheckCompleteMillis : recheckIncompleteMillis);
+    if (after !== before) onChange(key);
+  };
+
+  /** Checks consecutive snapshots until there is a verdict or a comparison fails. */
+  const compareUntilKnown = async (
+    request: SnapshotCheckRequest,
+    asked: MemberTarget,
+    tracked: TrackedJob,
+    signal: AbortSignal,
+  ) => {
+    const intervals = (requiredCompleteSnapshots + 2) * (request.intervalMillis ?? defaultSnapshotIntervalMillis);
+    const watch = { snapshots: requiredCompleteSnapshots, watchMillis: intervals + metricsReadMillis };
+    do {
+      const response = await jobs.checkSnapshot(asked, request.id, watch, signal);
+      if (signal.aborted) return;
+      const trouble = comparisonProblem(response);
+      if (!response.known || trouble !== undefined) {
+        tracked.tally = { ...tracked.tally, trouble };
+        return;
+      }
+      const { emitted, stored } = response.value;
+      tracked.tally = addComparison(
+        tracked.tally,
+        { emitted, stored, snapshots: comparedSnapshotCount(response.value) },
+        now(),
+      );
+    } while (completenessFromTally(tracked.tally, now()).kind === "Unchecked");
+  };
+
+  const evaluateJob = (
+    key: string,
+    { asked, members }: SnapshotCluster,
+    request: SnapshotCheckRequest,
+  ): SnapshotCompleteness => {
+    const trackedJobs = clusters.get(key) ?? new Map<string, TrackedJob>();
+    clusters.set(key, trackedJobs);
+    const found = trackedJobs.get(request.id);
+    const { record } = request;
+    if (!record.known) {
+      const tracked = found ?? trackUnreadableJob(`its record could not be read (${record.reason})`, members);
+      trackedJobs.set(request.id, tracked);
+      return completenessFromTally(tracked.tally, now());
+    }
+    const before = found && isUnread(found) ? undefined : found;
+    if (!before) trackedJobs.delete(request.id);
+    const stats = record.value?.snapshot?.stats;
+    if (request.keepsState === false || !stats) return { kind: "Small", chunks: 0 };
+    const size = { chunks: stats.chunks, members };
+    if (before && !request.running) {
+      before.tally = addFinalSnapshot(before.tally, stats.keys);
+      const verdict = completenessFromTally(before.tally, now());
+      if (verdict.kind !== "Complete" || tallyApplies(before.tally, size)) return verdict;
+      return { kind: "Unchecked", chunks: size.chunks, why: "its members have changed", since: now() };
+    }
+    if (isSmallSnapshot(size)) {
+      stopTracking(trackedJobs, request.id);
+      return { kind: "Small", chunks: size.chunks };
+    }
+    const same = before && tallyApplies(before.tally, size);
+    if (before && !same) stopTracking(trackedJobs, request.id);
+    const tracked = same ? before : { tally: newTally(size, now()), dueAt: now(), going: undefined };
+    trackedJobs.set(request.id, tracked);
+    if (request.running) startCheckIfDue(key, request, asked, tracked);
+    return completenessFromTally(tracked.tally, now());
+  };
+
+  /**
+   * Tracks a job whose record could not be read. Its unchecked time starts now, so that the operator does not wait for
+   * it forever.
+   */
+  const trackUnreadableJob = (trouble: string, members: number): TrackedJob => ({
+    ...{ dueAt: now(), going: undefined },
+    tally: { ...newTally({ chunks: 0, members }, now()), trouble },
+  });
+
+  const startCheckIfDue = (key: string, request: SnapshotCheckRequest, asked: MemberTarget, tracked: TrackedJob) => {
+    const { intervalMillis } = request;
+    if (intervalMillis !== undefined && intervalMillis > maxSnapshotIntervalMillis) {
+      tracked.tally = { ...tracked.tally, trouble: `its snapshots are ${intervalMillis / 1_000} s apart` };
+      return;
+    }
+    const clusterChecks = [...(clusters.get(key)?.values() ?? [])].filter((each) => each.going).length;
+    const hasFreeSlot =
+      runningChecks < (clusterChecks < 2 ? maxConcurrentChecks : maxConcurrentChecks - slotsReservedForOthers);
+    if (hasFreeSlot && !tracked.going && now() >= tracked.dueAt) void runCheck(key, request, asked, tracked);
+  };
+
+  return {
+    look(key, cluster, requests) {
+      const ids = new Set<string>(requests.map((request) => request.id));
+      const trackedJobs = clusters.get(key);
+      for (const id of trackedJobs?.keys() ?? []) if (trackedJobs && !ids.has(id)) stopTracking(trackedJobs, id);
+      return new Map(requests.map((request) => [request.id, evaluateJob(key, cluster, request)]));
+    },
+    latest(key, id) {
+      const tracked = clusters.get(key)?.get(id);
+      return tracked && completenessFromTally(tracked.tally, now());
+    },
+    forget(key) {
+      for (const tracked of clusters.get(key)?.values() ?? []) tracked.going?.abort();
+      clusters.delete(key);
+    },
+    stop() {
+      for (const trackedJobs of clusters.values()) for (const tracked of trackedJobs.values()) tracked.going?.abort();
+      clusters.clear();
+    },
+  };
+}
+
+/** Returns whether nothing has ever been read about the job's state. */
+function isUnread({ tally }: TrackedJob): boolean {
+  return tally.chunks === 0;
+}
+
+function stopTracking(trackedJobs: Map<string, TrackedJob>, id: string): void {
+  trackedJobs.get(id)?.going?.abort();
+  trackedJobs.delete(id);
+}
+
+/**
+ * Returns why a comparison is unusable, if it is. More entries stored than emitted means that a member did not count,
+ * so the comparison proves nothing.
+ */
+function comparisonProblem(response: Awaited<ReturnType<EngineJobs["checkSnapshot"]>>): string | undefined {
+  if (!response.known) return `nothing could be compared (${response.reason})`;
+  const { emitted, stored } = response.value;
+  return stored > emitted ? "its members' metrics count less than was stored" : undefined;
+}

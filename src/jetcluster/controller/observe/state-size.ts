@@ -1,0 +1,154 @@
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { port } from "../../../api/jetcluster/names.ts";
+import type { MapStatsSource } from "../../../engine/metrics/map-stats.ts";
+import { estimateStateSize, hasStateSizeChanged, type StateSizeFacts } from "../../core/model/archive/state-size.ts";
+import { sqlObjectCount, unsavedStructures } from "../../core/model/archive/unsaved-state.ts";
+import { underReplicatedStructures } from "../../core/model/membership/under-replicated.ts";
+import { memberIp } from "../../core/model/membership/views.ts";
+import type { ConfigFacts, KnownMember } from "../../core/model/observation.ts";
+import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
+
+/**
+ * Measures how much state a stop would have to save. Members are queried rarely, and only while the cluster is complete
+ * and in steady state. The result is updated only after a significant change, so that status does not change with every
+ * entry. A reconcile never waits for a measurement.
+ */
+export interface StateSizeSource {
+  /**
+   * Starts a measurement if one is due.
+   * @returns the last result, or undefined before the first one.
+   */
+  observe(key: string, request: StateSizeRequest): StateSizeFacts | undefined;
+  forget(key: string): void;
+  /** Aborts all measurements in progress. */
+  stop(): void;
+}
+
+export interface StateSizeRequest {
+  readonly cluster: JetCluster;
+  /** The cluster name that the members currently use. */
+  readonly clusterName: string;
+  /** The configuration and the version that the members run with. */
+  readonly config?: ConfigFacts | undefined;
+  readonly engine?: Engine;
+  /** All members of a complete cluster in steady state. If the list is empty, no measurement starts. */
+  readonly members: readonly KnownMember[];
+}
+
+/**
+ * The first interval between measurements, which then doubles up to the maximum. It starts short while there is little
+ * data, and grows because each request writes three lines to every member's log.
+ */
+const initialIntervalMillis = 60_000;
+const maxIntervalMillis = 600_000;
+
+interface CachedMeasurement {
+  readonly at: number;
+  /** How long the result is valid, in milliseconds. */
+  readonly stands: number;
+  /**
+   * The generation and members that the result applies to. A new spec may count other maps or be about to stop the
+   * cluster, and other members may hold other data.
+   */
+  readonly about: string;
+  readonly facts: StateSizeFacts;
+}
+
+/**
+ * @param now returns monotonic time in milliseconds.
+ * @param onChange called when the result changes.
+ */
+export function createStateSizeSource(
+  mapStats: MapStatsSource,
+  now: () => number,
+  onChange: (key: string) => void,
+): StateSizeSource {
+  const measurements = new Map<string, CachedMeasurement>();
+  const inFlight = new Map<string, AbortController>();
+  const forget = (key: string) => {
+    measurements.delete(key);
+    inFlight.get(key)?.abort();
+    inFlight.delete(key);
+  };
+  const refresh = async (key: string, request: StateSizeRequest) => {
+    const controller = new AbortController();
+    inFlight.set(key, controller);
+    const found = await measureStateSize(mapStats, request, controller.signal);
+    if (inFlight.get(key) !== controller) return;
+    inFlight.delete(key);
+    const before = measurements.get(key);
+    const about = requestKey(request);
+    const facts = chooseResult(before?.facts, found, before?.about === about);
+    const stands = before && found.known ? Math.min(maxIntervalMillis, 2 * before.stands) : initialIntervalMillis;
+    measurements.set(key, { at: now(), stands, about, facts });
+    if (facts !== before?.facts || about !== before.about) onChange(key);
+  };
+  return {
+    observe(key, request) {
+      const { members } = request;
+      const last = measurements.get(key);
+      const due = members.length > 0 && !inFlight.has(key) && !(last && isFresh(last, request, now()));
+      if (due) void refresh(key, request);
+      const isOutdated = last !== undefined && inFlight.has(key) && last.about !== requestKey(request);
+      return isOutdated ? { ...last.facts, outdated: true } : last?.facts;
+    },
+    forget,
+    stop() {
+      for (const key of [...inFlight.keys()]) forget(key);
+    },
+  };
+}
+
+/**
+ * Chooses the result to report. A failed measurement keeps the previous result. After a spec edit, which is how a stop
+ * begins, the newest statistics are always reported.
+ */
+function chooseResult(last: StateSizeFacts | undefined, found: StateSizeFacts, isSameRequest: boolean): StateSizeFacts {
+  if (!last?.known) return found;
+  if (!found.known) return last;
+  // The members may report their maps but fail to respond to the other requests.
+  const merged = found.notKept ? found : { ...last, ...found };
+  return isSameRequest && !hasStateSizeChanged(last, merged) ? last : merged;
+}
+
+/** Caches the key of each request, because an idle cluster is polled repeatedly with the same request object. */
+const requestKeys = new WeakMap<StateSizeRequest, string>();
+
+function requestKey(request: StateSizeRequest): string {
+  const { cluster, members } = request;
+  const about =
+    requestKeys.get(request) ?? [cluster.metadata.generation, ...members.map(({ uuid }) => uuid).sort()].join(" ");
+  requestKeys.set(request, about);
+  return about;
+}
+
+function isFresh({ at, stands, about }: CachedMeasurement, request: StateSizeRequest, now: number): boolean {
+  return about === requestKey(request) && now - at < stands;
+}
+
+async function measureStateSize(
+  mapStats: MapStatsSource,
+  { cluster, clusterName, members, config, engine }: StateSizeRequest,
+  signal: AbortSignal,
+): Promise<StateSizeFacts> {
+  const targets = members.flatMap(({ uuid, view }) => {
+    const own = view.find((member) => member.uuid === uuid);
+    return own ? [{ address: { host: memberIp(own.address), port: port.member }, clusterName }] : [];
+  });
+  const response = await mapStats.read(targets, signal);
+  if (!response.known) return response;
+  const { maps, others } = response.value;
+  const size = { known: true, ...estimateStateSize(maps, cluster.spec) } as const;
+  if (!others.known) return size;
+  const inventory = { maps, ...others.value };
+  const [fewBackups, sqlObjects] = [
+    underReplicatedStructures(inventory, cluster.spec.backupCount),
+    sqlObjectCount(inventory),
+  ];
+  return {
+    ...size,
+    notKept: unsavedStructures(inventory, cluster.spec, { config, line: engine?.line }),
+    ...(fewBackups.length > 0 && { fewBackups }),
+    ...(sqlObjects > 0 && { sqlObjects }),
+  };
+}

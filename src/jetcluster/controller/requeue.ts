@@ -1,0 +1,74 @@
+import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import type { Observation } from "../core/model/observation.ts";
+import { observedLedger } from "../core/plan/step/effect.ts";
+import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
+import type { Step } from "../core/plan/step/step.ts";
+import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
+import type { Observer } from "./observe/observer.ts";
+import type { RejectedWrites } from "./rejected-writes.ts";
+import { computeResyncInterval } from "./resync-interval.ts";
+
+/** The requeue delay while an operation is in progress. */
+export const progressRequeueMillis = 1_500;
+
+interface RequeueDependencies {
+  readonly observer: Pick<Observer, "untilEvents">;
+  readonly refusals: Pick<RejectedWrites, "of">;
+}
+
+interface FinishedReconcile {
+  readonly key: string;
+  readonly observation: Observation;
+  readonly step: Step;
+  /** The status computed from the observation. */
+  readonly status: JetClusterStatus;
+  /** The status that the API server currently has. */
+  readonly shown: JetClusterStatus | undefined;
+}
+
+/** Computes when to requeue after a reconcile that changed nothing except status. */
+export function computeRequeue(
+  parts: RequeueDependencies,
+  finished: FinishedReconcile,
+): ClusterReconcileResult & { readonly requeueAfterMillis: number } {
+  const { key, observation, shown, step, status } = finished;
+  if (withRejectedWrites(observation, step).step.kind === "wait") {
+    return {
+      requeueAfterMillis: waitsForFirstPod(observation)
+        ? Math.max(progressRequeueMillis, parts.observer.untilEvents(key))
+        : progressRequeueMillis,
+    };
+  }
+  if (isJobListUnconfirmed(finished)) return { requeueAfterMillis: progressRequeueMillis };
+  const windowOpensInMillis = millisUntilWindow(finished);
+  const isDone = step.kind === "done" && parts.refusals.of(key).length === 0;
+  const cluster = { ...observation.cluster, ...(shown && { status: shown }) };
+  const resyncMillis = isDone ? computeResyncInterval({ ...observation, cluster }, status) : undefined;
+  return {
+    requeueAfterMillis: Math.min(idlePollMillis, windowOpensInMillis),
+    ...(resyncMillis !== undefined && { quietMillis: Math.min(resyncMillis, windowOpensInMillis) }),
+  };
+}
+
+/**
+ * Returns whether a new cluster has no member to poll yet. A pod update triggers a reconcile when there is one, so
+ * until then only Kubernetes events can provide new information.
+ */
+function waitsForFirstPod(observation: Observation): boolean {
+  const { pods, refused } = observation;
+  const isForming = observedLedger(observation)?.operation?.kind === "Form";
+  return isForming && refused.length === 0 && pods.every(({ address }) => address === undefined);
+}
+
+/** Returns the time until the maintenance window opens, which is when a postponed change begins. */
+function millisUntilWindow({ observation, step }: FinishedReconcile): number {
+  const opensAt = step.kind === "done" ? step.postponed?.window.opensAt : undefined;
+  return opensAt === undefined ? Number.POSITIVE_INFINITY : opensAt - observation.now;
+}
+
+/**
+ * Returns whether the job list still needs confirmation. Status reports the jobs as unknown until the next reconcile.
+ */
+function isJobListUnconfirmed({ observation: { jobs } }: FinishedReconcile): boolean {
+  return jobs?.known === false && jobs.unconfirmed !== undefined;
+}

@@ -1,0 +1,44 @@
+import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import { sameJson } from "../../lib/same-json.ts";
+import { snapshotsStalledSince, unfinishedJobs } from "../core/model/jobs/jobs.ts";
+import type { Observation } from "../core/model/observation.ts";
+import { plan } from "../core/plan/plan.ts";
+import { assess } from "../core/status/assessment.ts";
+import { buildStatus } from "../core/status/status.ts";
+import { isAnyPending, pendingObjects } from "./observe/pending-objects.ts";
+
+const shortResyncMillis = 30_000;
+const longResyncMillis = 600_000;
+
+/**
+ * Returns how long an idle cluster can go without a reconcile, provided that its objects, members and jobs do not
+ * change. It runs the planner and the status computation on the same facts at a later time, so it does not need to know
+ * which rules have deadlines.
+ * @param observation the observation, with the status that the API server currently has.
+ * @param status the status computed from this observation.
+ * @returns undefined if health polls are not enough and every check must be a full reconcile.
+ */
+export function computeResyncInterval(observation: Observation, status: JetClusterStatus): number | undefined {
+  if (!isFullyObserved(observation)) return undefined;
+  // The status write may have been rejected.
+  if (!sameJson(observation.cluster.status, status)) return shortResyncMillis;
+  const later = { ...observation, now: observation.now + longResyncMillis };
+  // The next snapshot of such a job changes status, but a snapshot does not trigger a reconcile.
+  if (unfinishedJobs(later).some((job) => snapshotsStalledSince(job, later.now) !== undefined))
+    return shortResyncMillis;
+  // Only a reconcile queries the progress of an archive Job and the sides of a split.
+  if (observation.archive?.work || (observation.pods.length > 0 && !observation.jobs)) return shortResyncMillis;
+  const step = plan(later);
+  return step.kind === "done" && sameJson(status, buildStatus(assess(later, step)))
+    ? longResyncMillis
+    : shortResyncMillis;
+}
+
+/**
+ * Returns whether nothing is outstanding that only a reconcile would learn more about, whether from events, from
+ * elapsed time or from a member that did not report its jobs.
+ */
+function isFullyObserved(observation: Observation): boolean {
+  const { pods, jobs } = observation;
+  return pods.every(({ ready }) => ready) && jobs?.known !== false && !isAnyPending(pendingObjects(observation));
+}

@@ -1,0 +1,82 @@
+import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import { sameJson } from "../../lib/same-json.ts";
+import type { Observation } from "../core/model/observation.ts";
+import { observedLedger } from "../core/plan/step/effect.ts";
+import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
+import type { Step } from "../core/plan/step/step.ts";
+
+/**
+ * Effects that only write to the API server, so the next reconcile follows as soon as the cache sees the write. Effects
+ * that involve members can take much longer.
+ */
+const quickEffects: readonly string[] = ["AddFinalizer", "CreateStatefulSet", "WriteLedger"];
+/** The longest time that status may lag, however many quick effects follow each other. */
+const maxStatusDelayMillis = 10_000;
+
+/** When a reconcile writes the status that it has computed. */
+export type StatusTiming =
+  | { readonly write: "Now" }
+  /**
+   * Write after the children are reconciled. If a child was written, skip the status, because the next reconcile
+   * follows immediately.
+   */
+  | { readonly write: "AfterChildren" }
+  /** Do not write in this reconcile. Another reconcile must follow within `withinMillis`. */
+  | { readonly write: "Later"; readonly withinMillis: number };
+
+export interface StatusDebouncer {
+  timingOf(key: string, observation: Observation, step: Step, status: JetClusterStatus): StatusTiming;
+  /** Resets the delay. Call it when status has been written or the cluster is deleted. */
+  forget(key: string): void;
+}
+
+/**
+ * Delays status writes, because a starting cluster would otherwise write its status at each of a dozen steps. The first
+ * status of a new cluster is written immediately, since a webhook may hold up the writes that follow. Anything that
+ * happens to a Ready cluster is also reported immediately.
+ */
+export function createStatusDebouncer(): StatusDebouncer {
+  const delayedSince = new Map<string, number>();
+  return {
+    timingOf(key, observation, step, status) {
+      const { cluster, now } = observation;
+      const write = sameJson(cluster.status, status) ? "Now" : chooseWriteTiming(observation, step, status);
+      if (write === "Now") {
+        delayedSince.delete(key);
+        return { write };
+      }
+      const began = delayedSince.get(key) ?? now;
+      delayedSince.set(key, began);
+      const withinMillis = maxStatusDelayMillis - Math.abs(now - began);
+      if (withinMillis > 0) return write === "Later" ? { write, withinMillis } : { write };
+      return { write: "Now" };
+    },
+    forget: (key) => void delayedSince.delete(key),
+  };
+}
+
+function chooseWriteTiming(observation: Observation, step: Step, status: JetClusterStatus): StatusTiming["write"] {
+  const publishedReady = findReadyCondition(observation.cluster.status);
+  if (!publishedReady || withRejectedWrites(observation, step).step !== step) return "Now";
+  if (publishedReady.status === "True") return isChildOnlyEdit(observation, step, status) ? "AfterChildren" : "Now";
+  if (step.kind === "effect") return quickEffects.includes(step.effect.kind) ? "Later" : "Now";
+  if (publishedReady.reason !== "Forming" || observation.refused.length > 0) return "Now";
+  // A client that waits for Ready connects next, so the Service must admit clients before Ready is published.
+  if (findReadyCondition(status)?.status === "True") return "AfterChildren";
+  const ledger = observedLedger(observation);
+  const isNew = ledger !== undefined && ledger.formedSize === undefined;
+  return isNew && step.kind === "wait" && !hasWarningsOrPodFailures(observation) ? "Later" : "Now";
+}
+
+/** Returns whether a spec edit affects only the children. The new status would claim that they are already updated. */
+function isChildOnlyEdit({ cluster }: Observation, step: Step, status: JetClusterStatus): boolean {
+  const isEdited = cluster.status?.observedGeneration !== status.observedGeneration;
+  return isEdited && step.kind === "done" && findReadyCondition(status)?.status === "True";
+}
+
+const findReadyCondition = (status: JetClusterStatus | undefined) =>
+  status?.conditions?.find(({ type }) => type === "Ready");
+
+function hasWarningsOrPodFailures({ pods, troubles }: Observation): boolean {
+  return troubles.length > 0 || pods.some(({ trouble, ended }) => trouble !== undefined || ended !== undefined);
+}

@@ -1,0 +1,154 @@
+import type { V1Job } from "@kubernetes/client-node";
+import type { MapStores } from "../../../../api/jetcluster/maps/map-stores.ts";
+import { annotation, archiveContainerName, childNames, port } from "../../../../api/jetcluster/names.ts";
+import type { DeclaredNames } from "../../../../hazelcast/structure-config.ts";
+import { type ArchiveJobKind, archiveRunId } from "../../model/archive/archive.ts";
+import type { RestoreRequest } from "../../model/archive/restore-request.ts";
+import type { DesiredContext } from "../context.ts";
+import { childMetadata } from "../metadata.ts";
+import { podAdmission, podAdmissionHash } from "../pod/pod-admission.ts";
+import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
+import { storageArguments } from "./object-storage.ts";
+import { downloadStep, pinArguments } from "./requested-restore.ts";
+
+export interface ArchiveTask {
+  readonly does: ArchiveJobKind;
+  readonly nonce: string;
+  /** The Hazelcast cluster name that the members use. */
+  readonly clusterName: string;
+  /** The MapStores in the running members' configuration. The spec may have changed since they started. */
+  readonly mapStores: MapStores;
+  /** The number of members in the cluster. */
+  readonly size: number;
+  /** The host addresses of the members. All of them listen on the member port. */
+  readonly members: readonly string[];
+  /** Identifies the archive to restore or check, together with `digest`, the SHA-256 digest of its manifest. */
+  readonly generation?: number;
+  readonly digest?: string;
+  /** The maximum quorum size of the restored jobs. It is set only if the user has accepted a lower quorum. */
+  readonly mostQuorum?: number;
+  /** Jobs are restored only as exported snapshots, because they were saved by another minor version of the engine. */
+  readonly asSnapshots?: true;
+  /** For a save: the nonce of the archive that the ledger refers to. That archive is retained regardless of `keep`. */
+  readonly noted?: string;
+  /** For a save: the IDs of jobs that do not suspend. They are saved with their last complete snapshot. */
+  readonly busy?: readonly string[];
+  /**
+   * For a save with busy jobs: proceed even if a client cannot be disconnected, because there is no other chance to
+   * save anything.
+   */
+  readonly clients?: "Any";
+  /** For a save: proceed even if a job's snapshot is damaged, because there is no other chance to save anything. */
+  readonly snapshots?: "Any";
+  /**
+   * For a save: the data structure configurations in the members' configuration file. All others were added at run
+   * time.
+   */
+  readonly declared?: DeclaredNames;
+  /** For a save: drop the entries that write-behind MapStores cannot write. */
+  readonly dropsUnwritten?: true;
+  /** For a restore: skip the data structures that the members reject. */
+  readonly skipsUnrestorable?: true;
+  /** For `select`: the backup that is verified on the volume or downloaded from the bucket. */
+  readonly requested?: RestoreRequest;
+}
+
+/**
+ * Added to the deadline of a save Job, which waits until the jobs are suspended. That may take hours. The planner
+ * separately limits how long the cluster stays quiesced.
+ */
+const suspendWaitSeconds = 86_400;
+
+/**
+ * Builds the Kubernetes Job that saves to the archive volume or restores from it. The Job runs the operator's own image
+ * and has no Kubernetes permissions. It is not retried, because the planner decides what happens after a failure.
+ */
+export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
+  const { cluster } = context;
+  const { archive } = cluster.spec.losslessRestart;
+  const names = childNames(cluster.metadata.name);
+  const metadata = childMetadata(context, names.archiveJob);
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: {
+      ...metadata,
+      // Include the user's labels, because a Job queueing system selects its Jobs by label.
+      labels: { ...podAdmission(cluster.spec).labels, ...metadata.labels },
+      annotations: {
+        [annotation.archiveRun]: archiveRunId(task.does, task.nonce),
+        [annotation.admissionHash]: podAdmissionHash(cluster.spec),
+      },
+    },
+    spec: {
+      backoffLimit: 0,
+      completions: 1,
+      parallelism: 1,
+      activeDeadlineSeconds: archive.deadlineSeconds + (task.does === "save" ? suspendWaitSeconds : 0),
+      template: archivePod(context, buildStep(context, task)),
+    },
+  };
+}
+
+function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
+  if (task.requested) {
+    const { number: generation, nonce, digest } = task.requested;
+    const args = taskArguments(context, { ...task, does: "check", generation, nonce, digest });
+    return downloadStep(context, task.requested) ?? { name: archiveContainerName, args };
+  }
+  const { restoreFrom } = context.cluster.spec;
+  if (task.does !== "fetch" || !restoreFrom) return { name: archiveContainerName, args: taskArguments(context, task) };
+  const { namespace, name } = context.cluster.metadata;
+  const args = [
+    "download",
+    ...storageArguments(context, restoreFrom.s3, "spec.restoreFrom.s3"),
+    `--directory=${backupDirectory}`,
+    `--owner=${namespace}/${name}`,
+    ...(restoreFrom.name === undefined ? [] : [`--name=${restoreFrom.name}`]),
+    ...(restoreFrom.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
+  ];
+  return { name: archiveContainerName, args, storage: restoreFrom.s3 };
+}
+
+function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
+  const { archive } = context.cluster.spec.losslessRestart;
+  const common = [
+    `--directory=${archiveDirectory}`,
+    `--nonce=${task.nonce}`,
+    `--cluster-name=${task.clusterName}`,
+    `--namespace=${context.cluster.metadata.namespace}`,
+    `--name=${context.cluster.metadata.name}`,
+    `--health-port=${port.archiveHealth}`,
+    `--map-stores=${JSON.stringify(task.mapStores)}`,
+    ...(archive.maps.include ?? []).map((name) => `--include=${name}`),
+    ...task.members.map((host) => `--member=${host.includes(":") ? `[${host}]` : host}:${port.member}`),
+  ];
+  if (task.does !== "save") {
+    const quorumArguments = task.mostQuorum === undefined ? [] : [`--most-quorum=${task.mostQuorum}`];
+    const archiveArguments = [`--generation=${task.generation}`, `--digest=${task.digest}`];
+    const skipArguments = task.skipsUnrestorable ? ["--unrestorable=Skip"] : [];
+    return [
+      task.does,
+      ...common,
+      ...archiveArguments,
+      ...quorumArguments,
+      ...skipArguments,
+      ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : []),
+    ];
+  }
+  return [
+    "save",
+    ...common,
+    `--uid=${context.cluster.metadata.uid}`,
+    `--size=${task.size}`,
+    `--keep=${archive.keep}`,
+    ...(task.noted === undefined ? [] : [`--noted=${task.noted}`]),
+    ...pinArguments(context),
+    ...archive.maps.exclude.map((name) => `--exclude=${name}`),
+    ...(task.busy ?? []).map((id) => `--busy=${id}`),
+    ...(task.clients === undefined ? [] : [`--clients=${task.clients}`]),
+    ...(task.snapshots === undefined ? [] : [`--snapshots=${task.snapshots}`]),
+    ...(task.declared ? [`--declared=${JSON.stringify(task.declared)}`] : []),
+    ...(task.dropsUnwritten ? ["--unwritten=Drop"] : []),
+  ];
+}

@@ -1,0 +1,167 @@
+import type { V1Container, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/client-node";
+import { childNames, label, managedBy, port } from "../../../../api/jetcluster/names.ts";
+import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
+import type { DesiredContext } from "../context.ts";
+import { type PodIdentity, podAdmission } from "../pod/pod-admission.ts";
+import { storageFiles, withStorageEnv } from "./object-storage.ts";
+
+/** The mount path of the archive volume. */
+export const archiveDirectory = "/archive";
+/** Holds the backups that are uploaded to or downloaded from a bucket. See `openBackups` in src/archive/volume/volume.ts. */
+export const backupDirectory = `${archiveDirectory}/backups`;
+/**
+ * The malloc mmap and trim threshold, which is larger than any buffer. With the image's small defaults, each buffer is
+ * fetched from the kernel page by page, which halves the throughput.
+ */
+const mallocThreshold = `${32 * 2 ** 20}`;
+
+/** One invocation of the archive program, which runs as one container. */
+export interface ArchiveStep {
+  readonly name: string;
+  readonly args: readonly string[];
+  /** The bucket that the step accesses, if any. */
+  readonly storage?: ObjectStorage;
+}
+
+/**
+ * Builds a pod that runs the steps in order on the archive volume. It uses the operator's own image and has no
+ * Kubernetes permissions.
+ */
+export function archivePod(
+  context: DesiredContext,
+  ...steps: readonly [...ArchiveStep[], ArchiveStep]
+): V1PodTemplateSpec {
+  const { cluster } = context;
+  const { labels, annotations } = podAdmission(cluster.spec);
+  return {
+    metadata: {
+      annotations: { ...withoutContainerAnnotations(annotations), ...doNotDisruptAnnotations },
+      // Omit the cluster label, because every selector treats a pod with that label as a member.
+      labels: {
+        ...labels,
+        [label.name]: "hazelcast-jet",
+        [label.component]: "archive",
+        [label.managedBy]: managedBy,
+        [label.archiveOf]: cluster.metadata.name,
+      },
+    },
+    spec: podSpec(context, steps),
+  };
+}
+
+/**
+ * These annotations make Karpenter and Cluster Autoscaler wait until the pod has finished. An evicted save must start
+ * over, and a deletion may not have time for that.
+ */
+const doNotDisruptAnnotations = {
+  "karpenter.sh/do-not-disrupt": "true",
+  "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
+};
+
+/** These annotations name containers of member pods. Kubernetes rejects an AppArmor profile for a container that does not exist. */
+const containerAnnotationPattern =
+  /^(container\.apparmor\.security\.beta\.kubernetes\.io\/|kubectl\.kubernetes\.io\/default-container$)/;
+
+function withoutContainerAnnotations(annotations: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(annotations).filter(([key]) => !containerAnnotationPattern.test(key)));
+}
+
+/**
+ * Returns the identity of archive pods. They run with the members' identity, unless the PVC holds archives that were
+ * written with the legacy identity. The legacy identity is known to be admitted, and another user could not read its
+ * files on volumes that ignore `fsGroup`, such as NFS.
+ */
+function archivePodIdentity({ cluster: { spec }, archiveHasLegacyOwner }: DesiredContext): PodIdentity {
+  if (!archiveHasLegacyOwner) return podAdmission(spec).identity;
+  return { podSecurityContext: { ...spec.podSecurityContext }, containerSecurityContext: {} };
+}
+
+/** Without a credentials Secret, the ServiceAccount is the bucket's credential, even if that is the namespace's default one. */
+function chooseServiceAccount(identity: PodIdentity, storage: ObjectStorage | undefined): string | undefined {
+  if (storage && !storage.credentialsSecretRef) return storage.serviceAccountName;
+  return storage?.serviceAccountName ?? identity.serviceAccountName;
+}
+
+function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodSpec {
+  const { spec, metadata } = context.cluster;
+  const storage = steps.find((step) => step.storage)?.storage;
+  const identity = archivePodIdentity(context);
+  const serviceAccountName = chooseServiceAccount(identity, storage);
+  const earlierSteps = steps.slice(0, -1).map((step) => container(context, step));
+  return {
+    restartPolicy: "Never",
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    // A long grace period gains nothing, because an interrupted generation is discarded with all of its entries.
+    terminationGracePeriodSeconds: 10,
+    ...podAdmission(spec).podSpec,
+    ...(serviceAccountName !== undefined && { serviceAccountName }),
+    ...(identity.hostUsers !== undefined && { hostUsers: identity.hostUsers }),
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: 65_532,
+      runAsGroup: 65_532,
+      fsGroup: 65_532,
+      fsGroupChangePolicy: "OnRootMismatch",
+      seccompProfile: { type: "RuntimeDefault" },
+      ...identity.podSecurityContext,
+    },
+    ...(earlierSteps.length > 0 && { initContainers: earlierSteps }),
+    containers: steps.slice(-1).map((step) => ({ ...container(context, step), ...(!step.storage && readiness) })),
+    volumes: [
+      { name: "archive", persistentVolumeClaim: { claimName: childNames(metadata.name).archiveClaim } },
+      { name: "tmp", emptyDir: {} },
+      ...(storage ? storageFiles(storage).volumes : []),
+    ],
+  };
+}
+
+/** Uploads and downloads do not listen on the health port, and Kubernetes warns if two containers of a pod declare it. */
+const readiness = {
+  ports: [{ name: "health", containerPort: port.archiveHealth, protocol: "TCP" }],
+  readinessProbe: {
+    httpGet: { path: "/readyz", port: port.archiveHealth },
+    periodSeconds: 2,
+    failureThreshold: 1,
+  },
+};
+
+function container(context: DesiredContext, { name, args, storage }: ArchiveStep): V1Container {
+  const { archive } = context.cluster.spec.losslessRestart;
+  return {
+    name,
+    ...(context.archiveImage !== undefined && { image: context.archiveImage }),
+    imagePullPolicy: context.archiveImagePullPolicy,
+    // Limit the heap explicitly. When the copied values are small, the heap would otherwise grow with the amount
+    // copied. While the heap is small, V8 would run a full garbage collection for every few megabytes of buffers
+    // (docs/decisions/0021).
+    command: [
+      "node",
+      "--max-semi-space-size=2",
+      "--max-old-space-size=96",
+      "--initial-old-space-size=90",
+      "/app/archive.mjs",
+    ],
+    // Escape `$` as `$$`, because Kubernetes expands variable references in arguments.
+    args: args.map((argument) => argument.replaceAll("$", () => "$$")),
+    env: withStorageEnv(
+      [
+        { name: "MALLOC_MMAP_THRESHOLD_", value: mallocThreshold },
+        { name: "MALLOC_TRIM_THRESHOLD_", value: mallocThreshold },
+      ],
+      storage,
+    ),
+    resources: { ...archive.resources } as NonNullable<V1Container["resources"]>,
+    securityContext: {
+      ...archivePodIdentity(context).containerSecurityContext,
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: true,
+      capabilities: { drop: ["ALL"] },
+    },
+    volumeMounts: [
+      { name: "archive", mountPath: archiveDirectory },
+      { name: "tmp", mountPath: "/tmp" },
+      ...(storage ? storageFiles(storage).volumeMounts : []),
+    ],
+  };
+}

@@ -1,0 +1,31 @@
+import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
+import { childNames } from "../../../../api/jetcluster/names.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { DesiredContext } from "../context.ts";
+import { pvcLabels } from "../metadata.ts";
+
+/**
+ * Builds the PVC that stores archives, or returns undefined if the mode does not need one. The PVC has no owner, so it
+ * outlives the JetCluster unless `whenDeleted: Delete` adds an owner later. Only one pod uses it at a time, so any
+ * storage class works.
+ */
+export function archivePvc(context: DesiredContext): V1PersistentVolumeClaim | undefined {
+  if (!usesArchive(context)) return undefined;
+  const { metadata, spec } = context.cluster;
+  const { size, storageClassName } = spec.losslessRestart.archive.storage;
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: {
+      name: childNames(metadata.name).archiveClaim,
+      namespace: metadata.namespace,
+      labels: pvcLabels(context),
+    },
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      volumeMode: "Filesystem",
+      ...(storageClassName !== undefined && { storageClassName }),
+      resources: { requests: { storage: String(size) } },
+    },
+  };
+}

@@ -1,0 +1,140 @@
+import type { V1CronJob, V1CronJobSpec, V1PodFailurePolicyRule } from "@kubernetes/client-node";
+import {
+  annotation,
+  archiveContainerName,
+  childNames,
+  port,
+  uploadContainerName,
+} from "../../../../api/jetcluster/names.ts";
+import { kubernetesSchedule } from "../../../../lib/cron.ts";
+import { parseQuantity } from "../../../../lib/quantity.ts";
+import type { BackupSource, DesiredContext } from "../context.ts";
+import { discoveryDnsName } from "../engine-config/join.ts";
+import { contentHash } from "../hash.ts";
+import { childMetadata } from "../metadata.ts";
+import { podAdmission } from "../pod/pod-admission.ts";
+import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
+import { storageArguments } from "./object-storage.ts";
+import { pinArguments } from "./requested-restore.ts";
+
+/** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */
+const neverSchedule = "0 0 30 2 *";
+/** A backup fails when members join or leave. Kubernetes then retries it after 10 s, 20 s and so on. */
+const retries = 5;
+
+/** The highest rate limit that the archive program accepts. No backup copies this much in a second. */
+const maxBytesPerSecond = 999_999_999;
+
+/**
+ * Builds the CronJob that backs up the running cluster. Kubernetes handles the schedule and the retries. Users can
+ * start an additional backup with `kubectl create job --from=cronjob/NAME-backup`.
+ */
+export function backupCronJob(context: DesiredContext, source: BackupSource): V1CronJob {
+  const { metadata, spec } = context.cluster;
+  const baseMetadata = childMetadata(context, childNames(metadata.name).backupCronJob);
+  // Include the user's labels, because a Job queueing system selects its Jobs by label.
+  const labels = { ...podAdmission(spec).labels, ...baseMetadata.labels };
+  const cronJob = cronJobSpec(context, source, labels);
+  return {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    // Drift detection compares only the fields that the operator sets, so without the hash a removed node selector
+    // would stay.
+    metadata: { ...baseMetadata, labels, annotations: { [annotation.backupHash]: contentHash(cronJob) } },
+    spec: cronJob,
+  };
+}
+
+function cronJobSpec(context: DesiredContext, source: BackupSource, labels: Record<string, string>): V1CronJobSpec {
+  const { spec } = context.cluster;
+  const { schedule, timeZone = "UTC" } = spec.backup ?? {};
+  const steps = backupSteps(context, source);
+  return {
+    schedule: schedule === undefined ? neverSchedule : kubernetesSchedule(schedule),
+    timeZone,
+    suspend: schedule === undefined || source.clusterId === undefined,
+    concurrencyPolicy: "Forbid",
+    successfulJobsHistoryLimit: 3,
+    failedJobsHistoryLimit: 1,
+    jobTemplate: {
+      metadata: { labels },
+      spec: {
+        backoffLimit: retries,
+        podFailurePolicy: { rules: [retryAfterDisruption, ...permanentFailureRules(steps)] },
+        activeDeadlineSeconds: spec.losslessRestart.archive.deadlineSeconds,
+        template: archivePod(context, ...steps),
+      },
+    },
+  };
+}
+
+/**
+ * A drain or preemption is not a fault of the backup, so it neither fails the Job nor counts as an attempt. This rule
+ * must come first, because the first matching rule wins.
+ */
+const retryAfterDisruption: V1PodFailurePolicyRule = {
+  action: "Ignore",
+  onPodConditions: [{ type: "DisruptionTarget", status: "True" }],
+};
+
+/**
+ * Fails the Job at once for errors that a retry cannot fix: invalid arguments, and a bucket that rejects requests. The
+ * archive program itself retries when the bucket is temporarily unavailable.
+ */
+function permanentFailureRules(steps: readonly ArchiveStep[]): V1PodFailurePolicyRule[] {
+  return steps.map(({ name, storage }) => ({
+    action: "FailJob",
+    onExitCodes: { containerName: name, operator: "In", values: storage ? [1, 2] : [2] },
+  }));
+}
+
+function backupSteps(context: DesiredContext, source: BackupSource): [...ArchiveStep[], ArchiveStep] {
+  const copy = { name: archiveContainerName, args: backupArguments(context, source) };
+  const { to } = context.cluster.spec.backup ?? {};
+  // Without a cluster ID, the cluster may be empty or partly restored, so skip the upload. A manual backup of it would
+  // become the newest one in the bucket, and a new cluster would start from it.
+  if (!to || source.clusterId === undefined) return [copy];
+  const args = [
+    "upload",
+    ...storageArguments(context, to.s3, "spec.backup.to.s3"),
+    `--directory=${backupDirectory}`,
+    ...retentionArguments(context, source),
+  ];
+  return [copy, { name: uploadContainerName, args, storage: to.s3 }];
+}
+
+/** Returns the retention arguments, which are the same for the volume and the bucket. */
+function retentionArguments(context: DesiredContext, { noted }: BackupSource): string[] {
+  const { keep = 1, keepDays } = context.cluster.spec.backup ?? {};
+  return [
+    `--keep=${keep}`,
+    ...(keepDays === undefined ? [] : [`--keep-days=${keepDays}`]),
+    ...(noted === undefined ? [] : [`--noted=${noted}`]),
+    ...pinArguments(context),
+  ];
+}
+
+function backupArguments(context: DesiredContext, source: BackupSource): string[] {
+  const { clusterName, mapStores, clusterId } = source;
+  const { metadata, spec } = context.cluster;
+  const { bytesPerSecond } = spec.backup ?? {};
+  const bytes = parseQuantity(String(bytesPerSecond ?? ""));
+  return [
+    "backup",
+    `--directory=${archiveDirectory}`,
+    `--namespace=${metadata.namespace}`,
+    `--name=${metadata.name}`,
+    `--uid=${metadata.uid}`,
+    `--health-port=${port.archiveHealth}`,
+    `--cluster-name=${clusterName}`,
+    `--map-stores=${JSON.stringify(mapStores)}`,
+    // Resolve the members when the backup runs, because they may have been replaced since the CronJob was written.
+    `--members-of=${discoveryDnsName(context)}:${port.member}`,
+    ...retentionArguments(context, source),
+    ...(clusterId === undefined ? [] : [`--cluster-id=${clusterId}`]),
+    ...(bytes === undefined ? [] : [`--bytes-per-second=${Math.min(maxBytesPerSecond, Math.round(bytes))}`]),
+    ...spec.losslessRestart.archive.maps.exclude.map((name) => `--exclude=${name}`),
+    ...(spec.losslessRestart.archive.maps.include ?? []).map((name) => `--include=${name}`),
+    ...(source.declared ? [`--declared=${JSON.stringify(source.declared)}`] : []),
+  ];
+}

@@ -1,0 +1,32 @@
+import { archiveContainerName } from "../../../../api/jetcluster/names.ts";
+import { currentRestoreRequest, type RestoreRequest } from "../../model/archive/restore-request.ts";
+import type { DesiredContext } from "../context.ts";
+import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
+import { storageArguments } from "./object-storage.ts";
+
+/**
+ * Protects the requested backup from retention until the ledger refers to it. Without this, the stop before a restore
+ * could delete it.
+ */
+export function pinArguments({ cluster }: DesiredContext): string[] {
+  const request = currentRestoreRequest(cluster.metadata);
+  return request ? [`--pinned=${request.nonce}`] : [];
+}
+
+/**
+ * Returns the step that downloads and verifies the requested backup, or undefined if the backup is read from the
+ * volume.
+ */
+export function downloadStep(context: DesiredContext, request: RestoreRequest): ArchiveStep | undefined {
+  const { metadata, spec } = context.cluster;
+  const storage = spec.backup?.to?.s3;
+  if (request.source !== "bucket" || !storage) return undefined;
+  const args = [
+    "download",
+    ...storageArguments(context, storage, "spec.backup.to.s3"),
+    `--directory=${backupDirectory}`,
+    `--owner=${metadata.namespace}/${metadata.name}`,
+    `--name=${request.number}-${request.nonce}`,
+  ];
+  return { name: archiveContainerName, args, storage };
+}

@@ -1,0 +1,21 @@
+import type { V1ConfigMap } from "@kubernetes/client-node";
+import { childNames } from "../../../api/jetcluster/names.ts";
+import type { DesiredContext } from "./context.ts";
+import { engineFiles } from "./engine-config/engine-config.ts";
+import { childMetadata } from "./metadata.ts";
+import { memberClassData } from "./pod/member-classes.ts";
+
+/**
+ * Builds the ConfigMap with the engine's configuration. It contains no secrets, because the kubelet supplies the
+ * license key and `config.secrets` directly to the pod.
+ */
+export function configMap(context: DesiredContext): V1ConfigMap {
+  const binaryData = memberClassData(context.cluster.spec);
+  return {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: childMetadata(context, childNames(context.cluster.metadata.name).config),
+    data: { ...engineFiles(context) },
+    ...(binaryData && { binaryData }),
+  };
+}

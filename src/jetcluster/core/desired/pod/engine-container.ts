@@ -1,0 +1,162 @@
+import type { V1Container, V1EnvVar, V1Probe, V1ResourceRequirements } from "@kubernetes/client-node";
+import { engineContainerName, port } from "../../../../api/jetcluster/names.ts";
+import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { parseQuantity } from "../../../../lib/quantity.ts";
+import type { DesiredContext } from "../context.ts";
+import { ipFamilyJvmOptions } from "../engine-config/ip-family.ts";
+import { isOwnedEnv, isOwnedJvmOption } from "../engine-config/owned-config.ts";
+import { memberTimeouts } from "../timeouts.ts";
+import { heapPercentOption, memoryLimitVariable } from "./heap.ts";
+import type { PodPart } from "./pod-part.ts";
+import { startCommand } from "./start-command.ts";
+import { configDirectory, volumeMounts } from "./volumes.ts";
+
+export function engineContainer(context: DesiredContext, parts: readonly PodPart[]): V1Container {
+  const { spec } = context.cluster;
+  return {
+    name: engineContainerName,
+    image: engineImageReference(context),
+    imagePullPolicy: spec.image?.pullPolicy ?? "IfNotPresent",
+    command: startCommand(
+      context,
+      parts.flatMap((part) => part.classPath ?? []),
+    ),
+    env: environment(context),
+    ports: [
+      { name: "member", containerPort: port.member, protocol: "TCP" },
+      { name: "metrics", containerPort: spec.monitoring.engineMetricsPort, protocol: "TCP" },
+    ],
+    ...probes(context),
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    ...(spec.resources && { resources: resourceRequirements(spec.resources) }),
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: true,
+      capabilities: { drop: ["ALL"] },
+      ...spec.containerSecurityContext,
+    },
+    volumeMounts: [...volumeMounts(context), ...parts.flatMap((part) => part.mounts ?? [])],
+  };
+}
+
+/** Returns the public image for the engine version, unless the spec names another image. */
+function engineImageReference({ cluster, engine, images }: DesiredContext): string {
+  const { repository, tag, digest } = cluster.spec.image ?? {};
+  const publicImages = {
+    platform: { OpenSource: images.platform, Enterprise: images.platformEnterprise },
+    jet: { OpenSource: images.jet, Enterprise: images.jetEnterprise },
+  };
+  const name = repository ?? publicImages[engine.line][engine.edition];
+  const tagged = digest && !tag ? name : `${name}:${tag ?? engine.version}`;
+  return digest ? `${tagged}@${digest}` : tagged;
+}
+
+/** The operator's variables come first, so that `$(NAME)` cannot expand a user's variable into them. */
+function environment(context: DesiredContext): V1EnvVar[] {
+  const { spec } = context.cluster;
+  const platform = context.engine.line === "platform";
+  const license = spec.licenseKeySecretRef;
+  return [
+    { name: "JAVA_OPTS", value: [...javaOptions(context), ...ipFamilyJvmOptions(context)].join(" ") },
+    { name: "PROMETHEUS_PORT", value: String(spec.monitoring.engineMetricsPort) },
+    memoryLimitVariable(),
+    ...(platform ? [{ name: "HAZELCAST_CONFIG", value: `${configDirectory}/hazelcast.yaml` }] : []),
+    ...(license
+      ? [{ name: platform ? "HZ_LICENSEKEY" : "JET_LICENSE_KEY", valueFrom: { secretKeyRef: { ...license } } }]
+      : []),
+    // The cast is safe, because the API server has validated the value, and absent and undefined are the same in JSON.
+    ...((spec.env ?? []) as V1EnvVar[]).filter(({ name }) => !isOwnedEnv(name)),
+  ];
+}
+
+/** The heap option is first, where `setMaxHeap` expects it. The paths of the 4.x files are last, so that nothing overrides them. */
+function javaOptions(context: DesiredContext): string[] {
+  const { cluster, engine } = context;
+  const { options } = cluster.spec.jvm;
+  // The start scripts split options at whitespace, so one entry may hold several options.
+  const userOptions = options
+    .flatMap((option) => option.split(/\s+/))
+    .filter((option) => option && !isOwnedJvmOption(option));
+  const jetOptions = [
+    // The 4.x image adds its default options in its own command, which the operator does not use.
+    "-Djava.net.preferIPv4Stack=true",
+    `-Dhazelcast.config=${configDirectory}/hazelcast.yaml`,
+    `-Dhazelcast.jet.config=${configDirectory}/hazelcast-jet.yaml`,
+  ];
+  return [
+    heapPercentOption(context),
+    ...commonPoolOptions(cluster),
+    ...userOptions,
+    ...(engine.line === "jet" ? jetOptions : []),
+  ];
+}
+
+/**
+ * Sets the size of Java's common pool to two threads if the CPU limit is two or less. By default, the pool then has one
+ * thread, and the engine starts a new thread for each response that it waits for, hundreds per second
+ * (docs/decisions/0031). The operator does not know a node's processor count, so it relies on the limit.
+ */
+function commonPoolOptions({ spec }: DesiredContext["cluster"]): string[] {
+  const processors = parseQuantity(String(spec.resources?.limits?.["cpu"] ?? ""));
+  return processors !== undefined && processors <= 2
+    ? ["-Djava.util.concurrent.ForkJoinPool.common.parallelism=2"]
+    : [];
+}
+
+const startupPeriodSeconds = 5;
+
+/**
+ * Builds the probes of the engine container.
+ * - The startup probe checks that the member has joined a cluster, even one that consists only of itself. The port
+ * opens much earlier. A probe of the port alone would expose a starting member to the liveness probe, which would kill
+ * it when CPU is scarce. With persistence, a member joins only when all members are present.
+ * - The liveness probe checks that the member responds. It never checks the cluster state, because one long migration
+ * would then get the members killed one after another.
+ * - The readiness probe checks that the member has joined.
+ */
+function probes(context: DesiredContext): Record<"startupProbe" | "livenessProbe" | "readinessProbe", V1Probe> {
+  const startupSeconds = keepsStateOnMemberVolumes(context)
+    ? memberTimeouts.validation + memberTimeouts.dataLoad + memberTimeouts.startup
+    : memberTimeouts.startup;
+  const shortGracePeriod = { terminationGracePeriodSeconds: memberTimeouts.killGrace };
+  const get = (path: string) => ({ httpGet: { path: `/hazelcast/health/${path}`, port: "member", scheme: "HTTP" } });
+  return {
+    startupProbe: {
+      ...get("ready"),
+      periodSeconds: startupPeriodSeconds,
+      timeoutSeconds: 10,
+      failureThreshold: Math.ceil(startupSeconds / startupPeriodSeconds),
+      ...shortGracePeriod,
+    },
+    livenessProbe: {
+      ...get("node-state"),
+      periodSeconds: 10,
+      timeoutSeconds: 10,
+      failureThreshold: 10,
+      ...shortGracePeriod,
+    },
+    readinessProbe: {
+      ...get(context.engine.readyEndpoint ? "ready" : "node-state"),
+      periodSeconds: 5,
+      timeoutSeconds: 5,
+      failureThreshold: 3,
+    },
+  };
+}
+
+type Quantities = Readonly<Record<string, string | number>>;
+
+function resourceRequirements(given: {
+  requests?: Quantities | undefined;
+  limits?: Quantities | undefined;
+}): V1ResourceRequirements {
+  return {
+    ...(given.requests && { requests: stringifyQuantities(given.requests) }),
+    ...(given.limits && { limits: stringifyQuantities(given.limits) }),
+  };
+}
+
+/** Converts quantities to strings. Kubernetes treats `1` and `"1"` as equal, but their hashes differ. */
+function stringifyQuantities(quantities: Quantities): Record<string, string> {
+  return Object.fromEntries(Object.entries(quantities).map(([name, quantity]) => [name, String(quantity)]));
+}

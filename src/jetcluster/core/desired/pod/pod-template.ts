@@ -1,0 +1,170 @@
+import type { V1Affinity, V1PodSpec, V1PodTemplateSpec, V1TopologySpreadConstraint } from "@kubernetes/client-node";
+import { annotation, childNames, label } from "../../../../api/jetcluster/names.ts";
+import type { DesiredContext } from "../context.ts";
+import { secretsPart } from "../engine-config/config-secrets.ts";
+import { engineFiles } from "../engine-config/engine-config.ts";
+import { ipFamilyAnnotations } from "../engine-config/ip-family.ts";
+import { contentHash } from "../hash.ts";
+import { podAnnotations, podLabels, selectorLabels } from "../metadata.ts";
+import { identityPart } from "../service-account.ts";
+import { terminationGraceSeconds } from "../timeouts.ts";
+import { classPathParts } from "./class-path.ts";
+import { engineContainer } from "./engine-container.ts";
+import { memberClassesPart } from "./member-classes.ts";
+import { defaultMemberId, passwdPart } from "./passwd.ts";
+import { placementPart } from "./placement.ts";
+import { podAdmission } from "./pod-admission.ts";
+import { podOverrides, userContainers, withEngineOverrides } from "./pod-overrides.ts";
+import type { PodPart } from "./pod-part.ts";
+import { volumes } from "./volumes.ts";
+
+/**
+ * Builds the template of the member pods. It is annotated with its own hash, so that each pod shows which template it
+ * was created from.
+ */
+export function podTemplate(context: DesiredContext): V1PodTemplateSpec {
+  const template = templateWithoutHash(context);
+  return {
+    ...template,
+    metadata: {
+      ...template.metadata,
+      annotations: { ...template.metadata?.annotations, [annotation.templateHash]: hashWithFiles(template, context) },
+    },
+  };
+}
+
+/**
+ * Returns the hash of the pod template and the configuration files. The files are included because members read them
+ * only at startup. If the hash differs from the one on the StatefulSet, the template is pending.
+ */
+export function templateHash(context: DesiredContext): string {
+  return hashWithFiles(templateWithoutHash(context), context);
+}
+
+function hashWithFiles(template: V1PodTemplateSpec, context: DesiredContext): string {
+  return contentHash({ template, files: engineFiles(context) });
+}
+
+function templateWithoutHash(context: DesiredContext): V1PodTemplateSpec {
+  const parts = [
+    memberClassesPart(context),
+    ...classPathParts(context),
+    secretsPart(context),
+    placementPart(context),
+    identityPart(context),
+    passwdPart(context),
+  ].filter((part) => part !== undefined);
+  const spec = podSpec(context, parts);
+  const partAnnotations = Object.assign({}, ...parts.map((part) => part.annotations));
+  const annotations = {
+    ...safeToEvictAnnotation(spec),
+    ...podAnnotations(context),
+    ...partAnnotations,
+    ...ipFamilyAnnotations(context),
+  };
+  return { metadata: { labels: podLabels(context), annotations }, spec };
+}
+
+/**
+ * Marks the scratch volumes as safe to lose. Otherwise Cluster Autoscaler does not remove a node that runs a pod with
+ * local volumes.
+ */
+function safeToEvictAnnotation({ volumes: all = [] }: V1PodSpec) {
+  const scratch = all.filter(({ emptyDir }) => emptyDir).map(({ name }) => name);
+  return { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": scratch.join(",") };
+}
+
+/**
+ * Merges three layers, in order of increasing precedence: the operator's defaults, `spec.podTemplate`, and the other
+ * fields of the spec.
+ */
+function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec {
+  const { spec, metadata } = context.cluster;
+  const names = childNames(metadata.name);
+  const overrides = podOverrides(spec);
+  return {
+    serviceAccountName: names.serviceAccount,
+    automountServiceAccountToken: false,
+    ...overrides,
+    // Otherwise a Service named `hz` would add environment variables that the engine reads as configuration.
+    enableServiceLinks: false,
+    terminationGracePeriodSeconds: terminationGraceSeconds(spec),
+    ...podAdmission(spec).podSpec,
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: defaultMemberId,
+      runAsGroup: defaultMemberId,
+      fsGroup: defaultMemberId,
+      fsGroupChangePolicy: "OnRootMismatch",
+      seccompProfile: { type: "RuntimeDefault" },
+      ...overrides.securityContext,
+      ...spec.podSecurityContext,
+    },
+    ...scheduling(context),
+    ...containers(context, parts),
+    volumes: [
+      ...volumes(names.config, Object.keys(engineFiles(context))),
+      ...parts.flatMap((part) => part.volumes ?? []),
+      ...(overrides.volumes ?? []),
+    ],
+  };
+}
+
+/**
+ * The engine container comes first, so that kubectl uses it by default. The user's init containers run before the
+ * operator's, because one of them may be a proxy that a download needs.
+ */
+function containers(
+  context: DesiredContext,
+  parts: readonly PodPart[],
+): Pick<V1PodSpec, "containers" | "initContainers"> {
+  const { spec } = context.cluster;
+  const overrides = podOverrides(spec);
+  const engine = engineContainer(context, parts);
+  const inherited = ["image", "imagePullPolicy", "resources", "securityContext", "terminationMessagePolicy"];
+  const engineDefaults = Object.fromEntries(Object.entries(engine).filter(([field]) => inherited.includes(field)));
+  const partContainers = (kind: "initContainers" | "sidecars") =>
+    parts.flatMap((part) => part[kind] ?? []).map((container) => ({ ...engineDefaults, ...container }));
+  const initContainers = [...userContainers(overrides.initContainers), ...partContainers("initContainers")];
+  return {
+    ...(initContainers.length > 0 && { initContainers }),
+    containers: [
+      withEngineOverrides(engine, spec),
+      ...partContainers("sidecars"),
+      ...userContainers(overrides.containers),
+    ],
+  };
+}
+
+/** Spreads members across the available nodes and zones, unless the spec overrides this. */
+function scheduling(context: DesiredContext): Partial<V1PodSpec> {
+  const { spec } = context.cluster;
+  const overrides = podOverrides(spec);
+  const { affinity, topologySpreadConstraints } = spec.scheduling ?? {};
+  const spread = topologySpreadConstraints ??
+    overrides.topologySpreadConstraints ?? [spec.zoneAware ? requiredZoneSpread : preferredZoneSpread];
+  return {
+    // Merge the affinities, so that setting a node affinity keeps the default pod anti-affinity.
+    affinity: { ...defaultAntiAffinity(context), ...overrides.affinity, ...affinity },
+    topologySpreadConstraints: spread.map((constraint) => ({
+      labelSelector: { matchLabels: selectorLabels(context) },
+      ...constraint,
+    })) as V1TopologySpreadConstraint[],
+  };
+}
+
+function defaultAntiAffinity(context: DesiredContext): V1Affinity {
+  const podAffinityTerm = {
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels: selectorLabels(context) },
+  };
+  return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
+}
+
+const preferredZoneSpread = { maxSkew: 1, topologyKey: label.zone, whenUnsatisfiable: "ScheduleAnyway" };
+
+/**
+ * With `zoneAware`, an even spread is required, because each zone holds the same share of the data. Taints are honored,
+ * so that the members of a failed zone, whose nodes are tainted, can be scheduled elsewhere.
+ */
+const requiredZoneSpread = { ...preferredZoneSpread, whenUnsatisfiable: "DoNotSchedule", nodeTaintsPolicy: "Honor" };

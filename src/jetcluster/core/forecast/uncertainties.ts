@@ -1,0 +1,35 @@
+import { statusLimit } from "../../../api/common/limits.ts";
+import { requiredPlacements } from "../desired/pod/placement.ts";
+import { nameAndId, unfinishedJobs } from "../model/jobs/jobs.ts";
+import type { Observation } from "../model/observation.ts";
+import type { ForecastStep } from "./describe-step.ts";
+
+/** Lists, as clauses, what cannot be predicted about these steps without running them. */
+export function listUncertainties(present: Observation, steps: readonly ForecastStep[]): string[] {
+  const members = new Set(steps.flatMap((step) => step.members));
+  if (members.size === 0) return [];
+  const existingPods = new Set(present.pods.map(({ name }) => name));
+  const isStarted = steps.some(({ reason }) => podStartingReasons.includes(reason));
+  const large = unfinishedJobs(present).filter(({ completeness }) => completeness.kind !== "Small");
+  const membersLeave = [...members].some((name) => existingPods.has(name));
+  const unlisted = (present.cluster.status?.jobs?.length ?? 0) >= statusLimit.jobs;
+  return [
+    ...(isStarted
+      ? ["whether new pods start: room on the nodes, the image, what the engine makes of its configuration"]
+      : []),
+    ...(isStarted
+      ? requiredPlacements(present.cluster.spec).map((what) => `whether each member gets its ${what.replace("-", " ")}`)
+      : []),
+    ...(membersLeave && large.length > 0
+      ? [`whether the members that stay have room for the large snapshots of ${large.map(nameAndId).join(", ")}`]
+      : []),
+    ...(unlisted ? [`what becomes of more than ${statusLimit.jobs} jobs: status names no others`] : []),
+  ];
+}
+
+const podStartingReasons: readonly ForecastStep["reason"][] = [
+  "CreateStatefulSet",
+  "ScalingUp",
+  "MemberReplaced",
+  "Starting",
+];

@@ -1,0 +1,61 @@
+import type { Ledger, LedgerOperation, MembershipChange, OperationRecord, WrittenLedger } from "./ledger.ts";
+
+/**
+ * Returns the running operation, or the equivalent record of a membership change. The first release (f63df2d) treats a
+ * scale-up, a scale-down and a rolling update as operations with steps, and continues from that record after a
+ * rollback. The ledger therefore stores such a record, derived from `changing`. In this version, only the status and
+ * events read it, for its kind.
+ * - Grow: Joining, Withdrawing.
+ * - Shrink and Roll: SuspendingJobs, then Leaving or Replacing, then RefreshingQuorum and ResumingJobs.
+ */
+export function currentOperation(ledger: Ledger): OperationRecord | undefined {
+  const { changing, operation } = ledger;
+  return changing ? toLegacyOperation(ledger, changing) : operation;
+}
+
+export function withLegacyOperation(ledger: Ledger): WrittenLedger {
+  return ledger.changing ? { ...ledger, operation: toLegacyOperation(ledger, ledger.changing) } : ledger;
+}
+
+/** Removes the legacy record. If an earlier release wrote only the record, `changing` is derived from it. */
+export function withoutLegacyOperation({ operation, ...ledger }: WrittenLedger): Ledger {
+  if (!operation || ledger.changing) return ledger;
+  return isOperation(operation) ? { ...ledger, operation } : { ...ledger, changing: fromLegacyOperation(operation) };
+}
+
+function isOperation(record: OperationRecord): record is LedgerOperation {
+  return !["Grow", "Shrink", "Roll"].includes(record.kind);
+}
+
+function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: MembershipChange): OperationRecord {
+  const { since, at, replicas, to, suspended, lossAccepted, rollout } = changing;
+  const commonFields = {
+    ...{ replicas, startedAt: at, begunAt: since },
+    ...(suspended && { jobs: suspended }),
+    ...(lossAccepted !== undefined && to >= lossAccepted && { lossAccepted: true }),
+  };
+  const rolloutFields = rollout && { retemplated: rollout };
+  if (to < replicas || replicas < formedSize) {
+    const step = suspended && replicas >= formedSize ? "SuspendingJobs" : "Leaving";
+    return { kind: "Shrink", from: Math.max(formedSize, replicas), to, step, ...commonFields, ...rolloutFields };
+  }
+  // The first release's Grow operation forgets suspended jobs, so Roll is recorded instead.
+  if (suspended || (rollout && replicas === formedSize)) {
+    const step = !rollout ? "RefreshingQuorum" : suspended ? "SuspendingJobs" : "Replacing";
+    return { kind: "Roll", from: Math.max(replicas, quorumBase), to, step, ...commonFields };
+  }
+  const step = quorumBase > replicas ? "Withdrawing" : "Joining";
+  return { kind: "Grow", from: Math.min(formedSize, replicas), to, step, ...commonFields, ...rolloutFields };
+}
+
+function fromLegacyOperation(record: OperationRecord): MembershipChange {
+  const { kind, step, startedAt, begunAt, replicas, to, jobs, lossAccepted, retemplated } = record;
+  const isOver = step === "RefreshingQuorum" || step === "ResumingJobs";
+  const left = isOver ? replicas : to;
+  return {
+    ...{ since: begunAt ?? startedAt, at: startedAt, replicas, to: left },
+    ...(jobs?.length && { suspended: jobs }),
+    ...(lossAccepted && { lossAccepted: left }),
+    ...((retemplated || (kind === "Roll" && !isOver)) && { rollout: true }),
+  };
+}

@@ -1,0 +1,41 @@
+import type { Ledger, LedgerOperation, OperationRecord } from "./ledger.ts";
+
+/** Returns the ledger field that marks an acceptance as used, if there is one. Each acceptance is valid only once. */
+export function usedAcceptance(accepted: string | undefined): Pick<Ledger, "accepted"> {
+  return accepted === undefined ? {} : { accepted };
+}
+
+/**
+ * Returns an operation that starts all its members at once.
+ * @param startedAt ISO 8601.
+ */
+export function joiningOperation(kind: "Form" | "Start", to: number, startedAt: string): LedgerOperation {
+  return { kind, from: 0, to, replicas: to, step: "Joining", startedAt };
+}
+
+/** Returns when the whole operation began, regardless of its current step, in ISO 8601. */
+export function operationStartTime({ begunAt, startedAt }: OperationRecord): string {
+  return begunAt ?? startedAt;
+}
+
+/**
+ * Returns the operation with the start time of its step set to `at`.
+ * @param at ISO 8601.
+ */
+export function withStepStartedAt(operation: LedgerOperation, at: string): LedgerOperation {
+  return { ...operation, begunAt: operationStartTime(operation), startedAt: at };
+}
+
+/**
+ * Returns the running operation, which must be of the given kind.
+ * @throws Error if another operation or none is running, which is a bug in the planner.
+ */
+export function requireOperation(ledger: Ledger, kind: LedgerOperation["kind"]): LedgerOperation {
+  if (ledger.operation?.kind !== kind) throw new Error(`no ${kind} is under way`);
+  return ledger.operation;
+}
+
+/** Returns the ledger with its epoch incremented, as every write requires. */
+export function withNextEpoch(ledger: Ledger): Ledger {
+  return { ...ledger, epoch: ledger.epoch + 1 };
+}

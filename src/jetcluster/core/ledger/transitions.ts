@@ -1,0 +1,342 @@
+import {
+  type Archive,
+  expectedReplicas,
+  type Ledger,
+  type LedgerJobRecords,
+  type LedgerOperation,
+  ledgerVersion,
+  type MembershipChange,
+  type SuspendedJob,
+  suspendedJobs,
+  type WaitingJob,
+} from "./ledger.ts";
+import { currentOperation } from "./legacy-operation.ts";
+import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } from "./transition-helpers.ts";
+
+/**
+ * The valid transitions of the ledger, in the order of a cluster's lifecycle. Those for stopping and restarting are in
+ * src/jetcluster/core/ledger/stop-transitions.ts. Each function returns a new ledger with the next epoch, and the caller decides
+ * when to apply it. Times are in ISO 8601.
+ */
+
+/**
+ * Creates the first ledger of a cluster that bootstraps `size` members. `quorumBase` starts at that size, so that half
+ * of the members cannot pass as the whole cluster.
+ */
+export function openLedger(start: { uid: string; version: string; size: number; at: string }): Ledger {
+  return {
+    v: ledgerVersion,
+    epoch: 1,
+    uid: start.uid,
+    version: start.version,
+    quorumBase: start.size,
+    operation: joiningOperation("Form", start.size, start.at),
+  };
+}
+
+/**
+ * Changes the size of a cluster that has not formed yet. No job can have run, so the size may change in either
+ * direction in one step. `quorumBase` only rises here, because surplus members may still be alive. `finishOperation`
+ * lowers it.
+ */
+export function resizeBootstrap(ledger: Ledger, size: number, at: string): Ledger {
+  return {
+    ...withNextEpoch(ledger),
+    quorumBase: Math.max(ledger.quorumBase, size),
+    operation: joiningOperation("Form", size, at),
+  };
+}
+
+interface RecoveredFields {
+  readonly size: number;
+  readonly quorumBase: number;
+  readonly epoch: number;
+  readonly version: string;
+  readonly clusterId?: string | undefined;
+  readonly archive?: Archive | undefined;
+  readonly unsaved?: Ledger["unsaved"];
+  readonly suspended?: readonly SuspendedJob[];
+  readonly waiting?: readonly WaitingJob[];
+}
+
+export interface ReopenOptions {
+  readonly uid: string;
+  readonly at: string;
+  /** An acceptance that already exists. It is marked as used, because its purpose is no longer known. */
+  readonly accepted?: string;
+}
+
+/**
+ * Rebuilds a ledger that was lost, alone or with its StatefulSet. The size and `quorumBase` are never lower than the
+ * recovered values. The cluster counts as formed, because its members may be running jobs, so its size changes only
+ * step by step.
+ */
+export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): Ledger {
+  return {
+    v: ledgerVersion,
+    epoch: recovered.epoch + 1,
+    uid: start.uid,
+    version: recovered.version,
+    quorumBase: Math.max(recovered.quorumBase, recovered.size),
+    formedSize: recovered.size,
+    ...usedAcceptance(start.accepted),
+    // All pods may have been deleted with the StatefulSet. Only the cluster ID shows whether this is still the same
+    // cluster.
+    ...(recovered.clusterId !== undefined && { clusterId: recovered.clusterId }),
+    ...(recovered.unsaved && { unsaved: recovered.unsaved }),
+    // If it is not the same cluster, the user can restore this archive.
+    ...(recovered.archive && { archive: recovered.archive }),
+    ...(recovered.waiting?.length && { jobs: { waiting: [...recovered.waiting], vanished: [] } }),
+    operation: joiningOperation("Form", recovered.size, start.at),
+  };
+}
+
+/**
+ * Like `reopenLedger`, but everything since the archive counts as lost. The user decides how to continue, as after any
+ * loss.
+ */
+export function reopenLost(recovered: RecoveredFields, start: ReopenOptions): Ledger {
+  return { ...reopenLedger(recovered, start), stateLost: { at: start.at, jobs: [] } };
+}
+
+/**
+ * Like `reopenLedger`, for a cluster with no running members. If its state is lost and an older archive exists, the old
+ * cluster ID is kept. The next start is then detected as another cluster, and the user decides how to continue.
+ */
+export function reopenStopped(recovered: RecoveredFields, lossless: boolean, start: ReopenOptions): Ledger {
+  const { operation: _, clusterId, ...ledger } = reopenLedger(recovered, start);
+  const keepsOldClusterId = !lossless && recovered.archive !== undefined && clusterId !== undefined;
+  return { ...ledger, ...(keepsOldClusterId && { clusterId }), stopped: { lossless, at: start.at } };
+}
+
+/**
+ * Like `reopenLedger`, for a cluster whose members keep their state on volumes. All members start together, and then
+ * the jobs that were suspended for a stop resume.
+ * @param start.alive True if members may be running. The start can then no longer be aborted.
+ */
+export function reopenFromVolumes(
+  recovered: RecoveredFields,
+  start: ReopenOptions & { readonly alive: boolean },
+): Ledger {
+  const { suspended = [] } = recovered;
+  const jobs = suspended.length > 0 ? { jobs: [...suspended] } : {};
+  const reopened = reopenLedger(recovered, start);
+  // The jobs' split-brain protection may be switched off, so they resume as they would after the scale-down that
+  // suspended them.
+  if (start.alive && suspended.some((job) => job.refresh)) {
+    return { ...recordMembershipChange(reopened, { suspended: [...suspended] }, start.at), epoch: reopened.epoch };
+  }
+  const operation = { ...joiningOperation("Start", recovered.size, start.at), lossless: true, ...jobs };
+  return { ...reopened, operation: start.alive ? { ...operation, step: "Activating" } : operation };
+}
+
+/**
+ * Adopts the replicas of a StatefulSet that was scaled up manually. Members that may join count toward `quorumBase`
+ * immediately.
+ */
+export function adoptReplicas(ledger: Ledger, replicas: number, at: string): Ledger {
+  const { operation: running } = ledger;
+  if (!running) return recordMembershipChange(ledger, { replicas, to: replicas }, at);
+  const sizes = running.kind === "Stop" ? { from: replicas } : { to: replicas };
+  return {
+    ...withNextEpoch(ledger),
+    quorumBase: Math.max(ledger.quorumBase, replicas),
+    operation: { ...withStepStartedAt(running, at), ...sizes, replicas },
+  };
+}
+
+/**
+ * Records the current facts of a membership change, and ends any operation that the change replaces. `quorumBase` rises
+ * in the same write as the replicas, before a new member can join, so it is never below the number of live members. It
+ * falls only in `finishOperation`.
+ * @param accepted The acceptance of the jobs' state loss, which this write marks as used.
+ */
+export function recordMembershipChange(
+  ledger: Ledger,
+  facts: Partial<MembershipChange>,
+  at: string,
+  accepted?: string,
+): Ledger {
+  const { operation: _, ...rest } = withNextEpoch(ledger);
+  const replicas = facts.replicas ?? expectedReplicas(ledger) ?? ledger.quorumBase;
+  const suspended = suspendedJobs(ledger);
+  const before = ledger.changing ?? {
+    since: at,
+    to: replicas,
+    ...(suspended.length > 0 && { suspended: [...suspended] }),
+  };
+  const now = { ...before, ...facts, replicas, at };
+  return {
+    ...rest,
+    ...usedAcceptance(accepted),
+    quorumBase: Math.max(ledger.quorumBase, replicas),
+    changing: accepted === undefined ? now : { ...now, lossAccepted: now.to },
+  };
+}
+
+/** Moves the running operation to the given step. */
+export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: string): Ledger {
+  if (!ledger.operation) throw new Error(`no operation that could enter ${step}`);
+  return { ...withNextEpoch(ledger), operation: { ...withStepStartedAt(ledger.operation, at), step } };
+}
+
+/**
+ * Finishes the operation after a single view of exactly the ordinals 0…size−1 was seen, with all members safe. Only
+ * here may `quorumBase` fall, because no other member is left that could count. The exact set of members matters for
+ * that, not just their number. After an aborted stop, members may be missing, so it does not fall then.
+ */
+export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
+  const { operation, changing: _, submitAgain, ...rest } = withNextEpoch(ledger);
+  const ended = currentOperation(ledger);
+  const abandoned = ended?.step === "Withdrawing" || ended?.kind === "Stop";
+  return {
+    ...rest,
+    ...(submitAgain !== undefined && operation?.kind !== "Start" && { submitAgain }),
+    quorumBase: operation?.kind === "Stop" ? Math.max(ledger.quorumBase, size) : size,
+    formedSize: size,
+    ...(ended && {
+      lastOperation: {
+        kind: ended.kind,
+        result: abandoned ? "Abandoned" : "Succeeded",
+        finishedAt: at,
+        ...(message !== undefined && { message }),
+        ...(abandoned && ended.failure !== undefined && { message: ended.failure }),
+        ...(abandoned && ended.refusal !== undefined && { refusal: ended.refusal }),
+        ...(abandoned && ended.refusedJob !== undefined && { refusedJob: ended.refusedJob }),
+        ...(ended.askedPassive && { askedPassive: true }),
+        // Keep the flag, because another failed attempt, for example for lack of free space, does not bring the lost
+        // entries back.
+        ...(ended.kind === "Stop" && (ended.lacking || ledger.lastOperation?.lacking) && { lacking: true }),
+      },
+    }),
+  };
+}
+
+/** The identity of the cluster when it was last seen complete and in steady state. */
+export interface ClusterIdentity {
+  readonly members: readonly string[];
+  /** The partition group of each member, if the user has configured groups that are in effect. */
+  readonly groups?: readonly number[] | undefined;
+  /** Undefined if the engine did not report it. */
+  readonly clusterId: string | undefined;
+}
+
+export function recordClusterIdentity(ledger: Ledger, identity: ClusterIdentity): Ledger {
+  const { unsaved, ...next } = withNextEpoch(ledger);
+  // Only the cluster ID shows whether these are the members whose state was not saved.
+  const unsavedFields = identity.clusterId === undefined && unsaved ? { unsaved } : {};
+  return { ...withIdentity(next, identity), ...unsavedFields };
+}
+
+/** Returns the ledger with its recorded identity replaced. */
+export function withIdentity(ledger: Ledger, { members, groups, clusterId }: ClusterIdentity): Ledger {
+  const { groups: _, ...rest } = ledger;
+  return {
+    ...rest,
+    members: [...members],
+    ...(groups && { groups: [...groups] }),
+    ...(clusterId !== undefined && { clusterId }),
+  };
+}
+
+/**
+ * Records that the JetCluster is being deleted and its state can no longer be saved. The record is for a later
+ * JetCluster of the same name.
+ */
+export function recordUnsaved(ledger: Ledger, jobs: readonly string[], at: string): Ledger {
+  return { ...withNextEpoch(ledger), unsaved: { at, jobs: jobs.slice(0, 100) } };
+}
+
+/**
+ * Records a total loss: no member of the last complete view is left, the cluster ID has changed, and no stop was
+ * requested.
+ */
+export function recordTotalLoss(
+  ledger: Ledger,
+  loss: ClusterIdentity & { jobs: readonly string[] },
+  at: string,
+): Ledger {
+  const { jobs: _, partLost: __, unsaved: ___, toSubmit: ____, ...rest } = recordClusterIdentity(ledger, loss);
+  const { unsaved } = ledger;
+  const { toSubmit } = ledger.stateLost ?? ledger;
+  const jobs = [...(unsaved?.jobs ?? loss.jobs), ...(ledger.toSubmit ?? [])].slice(0, 100);
+  const clusterId = lostClusterId(ledger);
+  const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
+  const known = { ...(unsaved && { deletedAt: unsaved.at }), ...(clusterId !== undefined && { clusterId }) };
+  const inBackups = { ...(waiting?.length && { waiting }), ...(toSubmit && { toSubmit }) };
+  return { ...rest, stateLost: { at, jobs, ...known, ...inBackups } };
+}
+
+/**
+ * Returns the ID of the cluster whose backups the user would want to restore. After an earlier total loss, this is
+ * still the original cluster, because its replacement had no state. After a partial loss there is none if an archive
+ * exists, because newer backups would be worse.
+ */
+function lostClusterId({ stateLost, archive, partLost, jobs, clusterId }: Ledger): string | undefined {
+  if (stateLost) return stateLost.clusterId;
+  const hadPartialLoss = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0;
+  return archive && hadPartialLoss ? undefined : clusterId;
+}
+
+/** Updates the job records. This is written before the operator asks the engine to suspend any of the jobs. */
+export function withJobRecords(ledger: Ledger, jobs: LedgerJobRecords | undefined): Ledger {
+  const { jobs: _, ...rest } = withNextEpoch(ledger);
+  return { ...rest, ...(jobs && { jobs }) };
+}
+
+/**
+ * Records the user's acknowledgment of a partial loss, of vanished jobs, and of jobs that were suspended for an unknown
+ * reason.
+ */
+export function acknowledgeLostJobs(ledger: Ledger, accepted: string): Ledger {
+  const { jobs } = ledger;
+  const waiting = jobs?.waiting.filter((job) => job.snapshots.length > 0) ?? [];
+  const { partLost: _, earlierLoss: __, ...rest } = withJobRecords(ledger, jobs && { ...jobs, waiting, vanished: [] });
+  return { ...rest, accepted };
+}
+
+/**
+ * Records the user's acceptance that jobs must be resubmitted with this engine version. An undefined version means that
+ * the upgrade is no longer requested.
+ */
+export function acceptSubmitAgain(ledger: Ledger, version: string | undefined, accepted?: string): Ledger {
+  const { submitAgain: _, ...rest } = withNextEpoch(ledger);
+  return { ...rest, ...usedAcceptance(accepted), ...(version !== undefined && { submitAgain: version }) };
+}
+
+/**
+ * Records that some jobs whose state was kept have been resubmitted, or that the user has accepted dropping them.
+ * @param left The jobs that still await resubmission.
+ */
+export function recordResubmitted(ledger: Ledger, left: readonly string[], accepted?: string): Ledger {
+  const { toSubmit: _, statements, ...rest } = { ...withNextEpoch(ledger), ...usedAcceptance(accepted) };
+  return left.length > 0 ? { ...rest, toSubmit: [...left], ...(statements && { statements }) } : rest;
+}
+
+/**
+ * Records a certain or possible partial loss of state. The archive is not overwritten until the user has decided how to
+ * continue.
+ */
+export function withPartialLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
+  return { ...withNextEpoch(ledger), partLost };
+}
+
+/** Records the user's acknowledgment of a loss. */
+export function recordLossAcknowledged(ledger: Ledger, accepted: string): Ledger {
+  const { stateLost: _, earlierLoss: __, ...rest } = withNextEpoch(ledger);
+  return { ...rest, accepted };
+}
+
+/**
+ * Records that, during a stop or a membership change, the user accepted losing the entries that are missing from job
+ * snapshots.
+ */
+export function acceptSnapshotLoss(ledger: Ledger, accepted: string, at: string): Ledger {
+  if (!ledger.operation) return recordMembershipChange(ledger, {}, at, accepted);
+  return { ...withNextEpoch(ledger), accepted, operation: { ...ledger.operation, lossAccepted: true } };
+}
+
+/** Marks an acceptance as used because it is no longer needed. */
+export function markAcceptanceUsed(ledger: Ledger, accepted: string): Ledger {
+  return { ...withNextEpoch(ledger), accepted };
+}

@@ -1,0 +1,77 @@
+/** Builds the kubectl commands that status messages suggest to the user. */
+
+import { annotation, childNames, engineContainerName } from "../../../api/jetcluster/names.ts";
+
+interface Ref {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Identifies a pod in a command. */
+export interface PodRef extends Ref {
+  /** The name of the JetCluster that the pod belongs to. */
+  readonly cluster: string;
+  /** The PVC that the pod waits for. Defaults to the member's own data PVC. */
+  readonly claim?: string;
+}
+
+export function describeCommand(
+  kind: "job" | "pod" | "pvc" | "service" | "statefulset",
+  { namespace, name }: Ref,
+): string {
+  return `kubectl describe ${kind} -n ${namespace} ${name}`;
+}
+
+/** The command reads one KEY=VALUE line per key from the terminal, which keeps the values out of the shell history. */
+export function createCommand(kind: "secret generic" | "configmap", { namespace, name }: Ref): string {
+  return `kubectl create ${kind} -n ${namespace} ${name} --from-env-file=/dev/stdin`;
+}
+
+export function editCommand(kind: "jetcluster" | "resourcequota", { namespace, name }: Ref): string {
+  return `kubectl edit ${kind} -n ${namespace} ${name}`;
+}
+
+/** @param spec The fields to merge into the JetCluster's spec. */
+export function patchCommand({ namespace, name }: Ref, spec: object): string {
+  return `kubectl patch jetcluster -n ${namespace} ${name} --type=merge --patch='${JSON.stringify({ spec })}'`;
+}
+
+/** The command triggers a rolling restart of the members. */
+export function restartCommand({ namespace, name }: Ref): string {
+  return `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.restartAt}="$(date +%s)"`;
+}
+
+export function describeClaimCommand({ namespace, name, claim }: PodRef): string {
+  return describeCommand("pvc", { namespace, name: claim ?? `${childNames(name).dataClaimTemplate}-${name}` });
+}
+
+/**
+ * The grace period lets the member migrate its data, but is shorter than the eleven minutes that a hung member would
+ * otherwise take.
+ */
+export function deletePodCommand({ namespace, name }: Ref): string {
+  return `kubectl delete pod -n ${namespace} ${name} --grace-period=120`;
+}
+
+/** The command prints the log of the container's previous run. */
+export function previousLogCommand({ namespace, name }: PodRef): string {
+  return `kubectl logs -n ${namespace} ${name} --previous`;
+}
+
+export function logCommand({ namespace, name }: Ref, container: string): string {
+  return `kubectl logs -n ${namespace} ${name} -c ${container}`;
+}
+
+/** The command runs one of the engine's tools in the member's container. */
+export function execCommand({ namespace, name }: Ref, command: string): string {
+  return `kubectl exec -n ${namespace} ${name} -c ${engineContainerName} -- ${command}`;
+}
+
+/**
+ * The command is safe only for a node that is powered off, because Kubernetes then removes the node's pods without
+ * confirming that they have stopped.
+ */
+export function outOfServiceCommand({ namespace, name }: Ref): string {
+  const node = `$(kubectl get pod -n ${namespace} ${name} -o 'jsonpath={.spec.nodeName}')`;
+  return `kubectl taint node "${node}" node.kubernetes.io/out-of-service=:NoExecute`;
+}

@@ -1,0 +1,130 @@
+import {
+  createCommand,
+  describeClaimCommand,
+  describeCommand,
+  editCommand,
+  type PodRef,
+  previousLogCommand,
+} from "./kubectl-commands.ts";
+
+type CommandBuilder = (pod: PodRef, reported: string) => string | undefined;
+
+const editSpec: CommandBuilder = ({ namespace, cluster }) => editCommand("jetcluster", { namespace, name: cluster });
+
+const editQuota: CommandBuilder = ({ namespace }, reported) => {
+  const [, name] = /(?:exceeded|failed) quota: ([a-z0-9.-]+)/.exec(reported) ?? [];
+  return name === undefined ? undefined : editCommand("resourcequota", { namespace, name });
+};
+
+const createMissing: CommandBuilder = ({ namespace }, reported) => {
+  const [, kind, name] = /(secret|configmap) "([a-z0-9.-]+)" not found/.exec(reported) ?? [];
+  if (name === undefined) return undefined;
+  return createCommand(kind === "secret" ? "secret generic" : "configmap", { namespace, name });
+};
+
+/** Remedies for Kubernetes error messages, as worded in 1.30 to 1.34. The first match wins. */
+const remedies: readonly (readonly [said: RegExp, remedy: string, command?: CommandBuilder])[] = [
+  [/being terminated/, "wait: the namespace is being deleted"],
+  [
+    /exceeded quota|failed quota/,
+    "raise the ResourceQuota that it names, free some of it, or set smaller spec.resources (of the Job that saves: spec.losslessRestart.archive.resources)",
+    editQuota,
+  ],
+  [
+    /security context constraint/,
+    "set spec.podSecurityContext.runAsUser, runAsGroup and fsGroup to the first id of the namespace's annotation openshift.io/sa.scc.uid-range",
+    editSpec,
+  ],
+  [
+    /violates PodSecurity/,
+    "raise the namespace's label pod-security.kubernetes.io/enforce, or take out of the spec what it names",
+  ],
+  [
+    /(maximum|minimum) .* usage per|max limit to request ratio/,
+    "set spec.resources (of the Job that saves: spec.losslessRestart.archive.resources) within the namespace's LimitRange, or change that",
+    editSpec,
+  ],
+  [
+    /admission webhook|calling webhook|ValidatingAdmissionPolicy/,
+    "change what the policy or webhook objects to, make an exception in it, or repair it if it does not answer",
+  ],
+  [
+    /cannot set an ownerRef on a resource you can't delete/,
+    "set persistentVolumeClaims.allowDelete to true in the operator's Helm values, or persistentVolumeClaimRetentionPolicy.whenDeleted to Retain",
+  ],
+  [
+    /cannot delete resource "services"/,
+    "set rbac.externalAccess to true in the operator's Helm values, or delete the Service yourself",
+  ],
+  [/strict decoding error|cannot unmarshal/, "correct the field of spec.podTemplate that it names", editSpec],
+  [
+    /references non-existent secret key/,
+    "add the key that it names to its Secret, or correct it in the spec",
+    editSpec,
+  ],
+  [/cannot [a-z]+ resource/, "give the operator this right: upgrade its Helm release, or add it to its role"],
+  [
+    /unbound immediate PersistentVolumeClaims|ProvisioningFailed|FailedBinding|storageclass\S* "[^"]*" not found/,
+    "make the storage class, provisioner or volume that is wanting: kubectl describe persistentvolumeclaim",
+    describeClaimCommand,
+  ],
+  [
+    /Multi-Attach error/,
+    "wait until the node that has the volume lets it go; if that node is off for good: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute",
+  ],
+  [
+    /(secret|configmap) "[^"]*" not found/,
+    "make the Secret or ConfigMap that it names (the command reads a line KEY=VALUE for each key, until Ctrl-D), or correct its name in the spec",
+    createMissing,
+  ],
+  [
+    /FailedMount|FailedAttachVolume|FailedMapVolume/,
+    "repair the volume, its storage, or the node that cannot mount it: kubectl describe pod",
+    (pod) => describeCommand("pod", pod),
+  ],
+  [
+    /^(?=.*(Insufficient |Too many pods)).*topology spread/,
+    "make room in the zone that has the fewest members, set smaller spec.resources, or allow an uneven spread by spec.scheduling.topologySpreadConstraints",
+    editSpec,
+  ],
+  [/Insufficient |Too many pods/, "add nodes, or set smaller spec.resources", editSpec],
+  [
+    /didn't match Pod's node affinity|didn't match pod (anti-)?affinity|untolerated taint|topology spread|unschedulable/,
+    "add, label or uncordon nodes, or change spec.scheduling",
+    editSpec,
+  ],
+  [
+    /ErrImagePull|ImagePullBackOff|InvalidImageName|ErrImageNeverPull/,
+    "correct spec.version or spec.image, add spec.imagePullSecrets, or push the image",
+    editSpec,
+  ],
+  [/^OOMKilled$/, "give it more memory: spec.losslessRestart.archive.resources.limits"],
+  [/CrashLoopBackOff/, "read why the engine ended: kubectl logs --previous", previousLogCommand],
+  [
+    /already exists/,
+    "if this cluster may use it, label it app.kubernetes.io/managed-by=jet-operator; else remove it, or choose another name",
+  ],
+  [/"IPv4": not configured on this cluster/, "set spec.network.ipFamily to IPv6: Kubernetes has no IPv4", editSpec],
+  [/"IPv6": not configured on this cluster/, "remove spec.network.ipFamily: Kubernetes has no IPv6", editSpec],
+  [/is invalid/, "correct the field of the spec that it names", editSpec],
+];
+
+/**
+ * Returns the command that goes with `remedyFor` for this pod, or undefined if the remedy has none.
+ * @param otherwise The command for an unrecognized message.
+ */
+export function remedyCommandFor(reported: string, pod: PodRef, otherwise?: string): string | undefined {
+  const known = remedies.find(([pattern]) => pattern.test(reported));
+  return known ? known[2]?.(pod, reported) : otherwise;
+}
+
+/** Returns the remedy for a Kubernetes error message, or undefined if the message is not recognized. */
+export function remedyFor(reported: string): string | undefined {
+  return remedies.find(([pattern]) => pattern.test(reported))?.[1];
+}
+
+/** Joins the distinct remedies for several error messages. */
+export function remediesFor(reported: readonly string[], otherwise: string): string {
+  const all = reported.map((each) => remedyFor(each) ?? otherwise);
+  return [...new Set(all)].join("; ");
+}

@@ -1,0 +1,111 @@
+import { memoize } from "../../../../lib/memoize.ts";
+import { majorityOf } from "../membership/quorum.ts";
+import type { JobFacts, Millis, Observation } from "../observation.ts";
+
+/**
+ * Returns the jobs that have not ended. COMPLETING jobs are included, because a job that is being suspended also has
+ * that status.
+ */
+export function unfinishedJobs({ jobs }: Pick<Observation, "jobs">): JobFacts[] {
+  if (!jobs?.known) return [];
+  return jobs.jobs.filter((job) => job.status !== "COMPLETED" && job.status !== "FAILED");
+}
+
+/**
+ * Returns whether the job may hold state that is newer than its last snapshot. A suspended job has taken its final
+ * snapshot.
+ */
+export function isRunningOrStarting({ status }: JobFacts): boolean {
+  return status === "RUNNING" || status === "STARTING";
+}
+
+/**
+ * How long a job may take to start. A member can take eleven minutes to leave. A job that has not started a few minutes
+ * after that, or after it was resumed, may never start.
+ */
+const jobStartTimeoutMillis: Millis = 15 * 60_000;
+
+/**
+ * Returns the jobs with snapshots that are waiting to start after a membership change or after an operation resumed
+ * them. Jobs whose quorum exceeds the cluster size are excluded, because they cannot start.
+ */
+export function startingJobs(observation: Observation): JobFacts[] {
+  const { now, pods, statefulSet } = observation;
+  const ledger = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
+  const { operation, changing, lastOperation } = ledger ?? {};
+  const operations = [operation?.startedAt, changing?.at, lastOperation?.finishedAt].map(
+    (at = "") => Date.parse(at) || 0,
+  );
+  // Ignore times far in the future. They come from a clock that has since been corrected.
+  const plausibleTimes = operations.filter((at) => at - now <= jobStartTimeoutMillis);
+  if (now - Math.max(...pods.map((pod) => pod.createdAt), ...plausibleTimes) > jobStartTimeoutMillis) return [];
+  return unfinishedJobs(observation).filter(
+    ({ status, keepsState, quorum = 0 }) =>
+      status === "NOT_RUNNING" && keepsState !== false && quorum <= (statefulSet?.replicas ?? 0),
+  );
+}
+
+/**
+ * A job is suspected of hanging after twenty snapshot intervals or half an hour, whichever is longer. Storing a large
+ * state can take minutes.
+ */
+const snapshotStallLimit = { intervals: 20, leastMillis: 30 * 60_000 } as const;
+
+/**
+ * Detects a job that is reported as running but has not stored a snapshot for a long time. The engine's bookkeeping may
+ * have failed, which the engine reports only in its log.
+ * @returns The time since which the job has stored nothing, in milliseconds.
+ */
+export function snapshotsStalledSince(job: JobFacts, now: Millis): Millis | undefined {
+  const { status, keepsState, snapshotInterval, snapshot, recordedAt } = job;
+  const isExecuting = status === "RUNNING" || status === "COMPLETING";
+  if (!isExecuting || !keepsState || snapshotInterval === undefined || recordedAt === undefined) return undefined;
+  const last = Math.max(recordedAt, snapshot?.endedAt ?? 0);
+  return now - last > Math.max(snapshotStallLimit.leastMillis, snapshotStallLimit.intervals * snapshotInterval)
+    ? last
+    : undefined;
+}
+
+/**
+ * Returns whether the engine found the job's snapshot incomplete when starting from it. The engine's message begins
+ * with "State for job 'x'" or "snapshot "x" … is damaged" (observed on real engines).
+ */
+export function hasDamagedSnapshot({ status, suspension, failure }: JobFacts): boolean {
+  const engineMessage = status === "SUSPENDED" ? suspension : status === "FAILED" ? failure : undefined;
+  return engineMessage !== undefined && /State for job|is corrupted|is damaged/.test(engineMessage);
+}
+
+const jobsById = memoize(({ jobs }: Observation) => new Map(jobs?.known ? jobs.jobs.map((job) => [job.id, job]) : []));
+
+export function jobById(observation: Observation, id: string): JobFacts | undefined {
+  return jobsById(observation).get(id);
+}
+
+/**
+ * Returns the protected jobs that could not restart with `size` members. The engine never lowers a job's quorum, which
+ * follows the largest cluster that the job has seen. Scaling down slowly does not help (observed on real engines).
+ */
+export function jobsStrandedAtSize(observation: Observation, size: number): JobFacts[] {
+  return unfinishedJobs(observation).filter((job) => (job.quorum ?? 0) > size);
+}
+
+/**
+ * Returns the protected jobs whose quorum would exceed a majority after a scale-down to `size`. They would tolerate
+ * fewer failures.
+ */
+export function jobsNeedingMoreThanMajority(observation: Observation, size: number): JobFacts[] {
+  return unfinishedJobs(observation).filter((job) => (job.quorum ?? 0) > majorityOf(size));
+}
+
+/**
+ * Returns the jobs that may be protected but whose quorum is unknown, because their record cannot be read. An unknown
+ * quorum must not be treated as zero.
+ */
+export function jobsWithUnknownQuorum(observation: Pick<Observation, "jobs">): JobFacts[] {
+  return unfinishedJobs(observation).filter((job) => job.quorum === undefined && job.protected !== false);
+}
+
+/** Formats a job as `orders (0123-4567)`, or as its ID if it has no name. */
+export function nameAndId(job: { readonly id: string; readonly name?: string | undefined }): string {
+  return job.name ? `${job.name} (${job.id})` : job.id;
+}

@@ -1,0 +1,39 @@
+import { hasUnresolvablePartitionGroups } from "../../../../api/jetcluster/engine-keys/unsupported-settings.ts";
+import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
+import { formatCount } from "../../../../lib/format.ts";
+import { memoize } from "../../../../lib/memoize.ts";
+import type { Observation } from "../observation.ts";
+import { currentClusterSize } from "../spec/replicas.ts";
+import { backupsAllowedByGroups, partitionGroupIndexes } from "./partition-groups.ts";
+import { zoneGroupIndexes } from "./zones.ts";
+
+/**
+ * Returns the number of partition backups that the engine actually keeps of job state. It is lower than `backupCount`
+ * if there are too few partition groups.
+ * @param groups The group of each member, if known.
+ */
+export function effectiveBackupCount(spec: JetClusterSpec, groups?: readonly number[]): number {
+  if (hasUnresolvablePartitionGroups(spec)) return Math.min(1, spec.backupCount);
+  return Math.min(spec.backupCount, backupsAllowedByGroups(spec, groups) ?? spec.backupCount);
+}
+
+/**
+ * Returns `effectiveBackupCount` for the current members. While a member has no pod, it uses the groups that the ledger
+ * recorded when all members were present.
+ */
+export const currentBackupCount = memoize((observation: Observation) => {
+  const { cluster, statefulSet } = observation;
+  const hosts = observation.pods.flatMap(({ address, terminating }) => (terminating ? [] : (address ?? [])));
+  const allPodsPresent = hosts.length > 0 && hosts.length >= currentClusterSize(observation);
+  const reading = statefulSet?.ledger;
+  const before = reading?.kind === "ledger" ? reading.ledger.groups : undefined;
+  return effectiveBackupCount(
+    cluster.spec,
+    allPodsPresent ? (zoneGroupIndexes(observation, hosts) ?? partitionGroupIndexes(cluster.spec, hosts)) : before,
+  );
+});
+
+/** Returns a phrase such as `with only 1 backup` or `without backups`. */
+export function formatFewBackups(count: number): string {
+  return count === 0 ? "without backups" : `with only ${formatCount(count, "backup")}`;
+}

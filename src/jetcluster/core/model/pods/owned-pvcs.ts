@@ -1,0 +1,45 @@
+import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import type { ArchiveFacts } from "../archive/archive.ts";
+import { isStampedByThisCluster } from "../membership/recovered-state.ts";
+import type { ClaimFacts, Observation } from "../observation.ts";
+
+export type AnyPvc = ClaimFacts | NonNullable<ArchiveFacts["claim"]>;
+
+/**
+ * Returns whether the archive PVC holds an archive that this cluster was not restored from, such as one with another
+ * cluster name or from an earlier JetCluster. Only the PVC records that archive, and new archives would displace it. A
+ * PVC without an archive may be used by whichever JetCluster has its name.
+ */
+export function isForeignArchive(observation: Observation): boolean {
+  const claim = observation.archive?.claim;
+  const { archive, uid } = claim?.stamp ?? {};
+  if (!claim || !archive || uid === observation.cluster.metadata.uid) return false;
+  if (!isStampedByThisCluster(claim, observation)) return true;
+  const ledger = readableLedger(observation);
+  // A cluster that was restored from the archive continues its generation numbers.
+  return ledger !== undefined && (ledger.archive?.generation ?? 0) < archive.generation;
+}
+
+/**
+ * Returns the PVCs whose stamp, owner and size this JetCluster may write. Without a ledger, these are only the PVCs
+ * that it has stamped itself. An archive PVC that it stamped is included even after the mode has changed, so that the
+ * stamp does not go stale.
+ */
+export function ownedPvcs(observation: Observation): readonly AnyPvc[] {
+  const { cluster, archive, claims, statefulSet } = observation;
+  // A newer operator's stamps may have fields that this version cannot read and would drop.
+  if (statefulSet?.ledger.kind === "tooNew") return [];
+  const hasLedger = readableLedger(observation) !== undefined;
+  const isStamped = ({ stamp }: AnyPvc) => stamp?.uid === cluster.metadata.uid;
+  const usesMemberVolumes = hasLedger && keepsStateOnMemberVolumes(observation);
+  const isFree = (claim: AnyPvc) => usesMemberVolumes && (!claim.stamp || isStampedByThisCluster(claim, observation));
+  const memberPvcs = claims.filter((claim) => isStamped(claim) || isFree(claim));
+  const takesArchives = hasLedger && usesArchive(observation) && !isForeignArchive(observation);
+  const archivePvcs = archive?.claim && (isStamped(archive.claim) || takesArchives) ? [archive.claim] : [];
+  return [...memberPvcs, ...archivePvcs].filter((claim) => !claim.deleting);
+}
+
+function readableLedger({ statefulSet }: Observation): Ledger | undefined {
+  return statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
+}

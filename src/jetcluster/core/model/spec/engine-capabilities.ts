@@ -1,0 +1,52 @@
+import { versionPattern } from "../../../../api/common/limits.ts";
+
+/** The capabilities of an engine version and edition. Other code checks these flags instead of comparing versions. */
+export interface Engine {
+  /** A version such as `5.7.0`. It is also the tag of the public image. */
+  readonly version: string;
+  /** Hazelcast Platform 5.x with the Jet engine enabled, or standalone Jet 4.x. */
+  readonly line: "platform" | "jet";
+  readonly edition: "OpenSource" | "Enterprise";
+  /**
+   * From 5.2, `/hazelcast/health/ready` reports whether a member has joined. Before that, only the member's own view
+   * shows it.
+   */
+  readonly readyEndpoint: boolean;
+  /** From 5.2, a single message lists the jobs with their names and statuses. */
+  readonly jobSummaryList: boolean;
+  /** From 5.3, the split-brain protection of a suspended job can be switched off and on, which refreshes its quorum. */
+  readonly jobConfigUpdate: boolean;
+}
+
+/** The default for `spec.version`. It is resolved once and then kept in the ledger. */
+export const newestVersion = "5.7.0";
+
+const supportedVersion = new RegExp(versionPattern);
+
+/**
+ * Returns the capabilities of an engine version and edition.
+ * @throws RangeError if the schema would reject the version.
+ */
+export function engineCapabilities(version: string, edition: Engine["edition"]): Engine {
+  if (!supportedVersion.test(version)) {
+    throw new RangeError(`engine version "${version}": 4.5.x, or 5.2.x and newer are accepted`);
+  }
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  const platform = major >= 5;
+  return {
+    version,
+    line: platform ? "platform" : "jet",
+    edition,
+    readyEndpoint: platform && minor >= 2,
+    jobSummaryList: platform && minor >= 2,
+    jobConfigUpdate: platform && minor >= 3,
+  };
+}
+
+/**
+ * Returns whether the engine can read data written by the given version. Standalone Jet cannot read anything written by
+ * 5.x. All other combinations work, although only the state of a job may be readable.
+ */
+export function canReadVersion({ line }: Engine, writtenBy: string): boolean {
+  return line === "platform" || writtenBy.startsWith("4.");
+}

@@ -1,0 +1,203 @@
+/**
+ * Creates, finds and deletes the Kubernetes Job that works on the archive volume. Only one such Job may use the volume
+ * at a time.
+ */
+
+import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/map-stores.ts";
+import { childNames } from "../../../../api/jetcluster/names.ts";
+import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
+import { podAdmissionHash } from "../../desired/pod/pod-admission.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import { describeCommand } from "../../messages/kubectl-commands.ts";
+import { remediesFor, remedyCommandFor } from "../../messages/remedies.ts";
+import { type ArchiveJobFacts, archiveRunId } from "../../model/archive/archive.ts";
+import { formatProgress } from "../../model/archive/progress.ts";
+import { memberIp } from "../../model/membership/views.ts";
+import type { KnownMember, Millis, Observation } from "../../model/observation.ts";
+import { findWarningEvent } from "../../model/pods/warning-events.ts";
+import { userAccepted } from "../../model/spec/acceptance.ts";
+import { runningClusterName } from "../../model/spec/spec-diff.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor } from "../step/step.ts";
+
+/** One attempt to save or restore, as defined by the operation that it belongs to. */
+export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapStores">;
+
+/**
+ * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
+ * cluster is deleted and recreated.
+ */
+export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): string {
+  return (uid.replaceAll("-", "") + epoch.toString(16).padStart(8, "0")).slice(-16).padStart(16, "0");
+}
+
+/** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
+export function findArchiveJob({ archive }: Observation, { does, nonce }: ArchiveAttempt): ArchiveJobFacts | undefined {
+  const { work } = archive ?? {};
+  return work && !work.deleting && work.run === archiveRunId(does, nonce) ? work : undefined;
+}
+
+/**
+ * Creates the Job for this attempt. The Job of an earlier attempt and its pod are deleted first, because only one pod
+ * may use the volume at a time.
+ */
+export function startArchiveJob(observation: Observation, work: ArchiveAttempt, message: string): Step {
+  const backupDeletion = deleteBackupJob(observation);
+  if (backupDeletion) return backupDeletion;
+  const existing = observation.archive?.work;
+  if (!existing) {
+    const members = observation.members.flatMap((member) => (member.known ? [ownHost(member)] : [])).sort();
+    const declared = observation.config?.running?.declared;
+    const running = {
+      clusterName: runningClusterName(observation),
+      mapStores: observation.statefulSet?.mapStores ?? mapStoresFromSpec(observation.cluster.spec),
+      ...(work.does === "save" && declared && { declared }),
+    };
+    return planEffect(observation, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, message);
+  }
+  return deleteArchiveJob(observation, "releasing the archive's volume") ?? waitFor(archiveJobStillExists(existing));
+}
+
+/**
+ * Returns the address at which the other members reach this one. The caller has checked that all members form one view.
+ */
+function ownHost({ uuid, view }: KnownMember): string {
+  return memberIp(view.find((seen) => seen.uuid === uuid)?.address ?? "");
+}
+
+/** Deletes the archive Job. Returns undefined if there is none, or if it is already being deleted. */
+export function deleteArchiveJob(observation: Observation, message: string): Step | undefined {
+  const existing = observation.archive?.work;
+  if (!existing || existing.deleting) return undefined;
+  return planEffect(observation, { kind: "DeleteArchiveJob", name: existing.name, uid: existing.uid }, message);
+}
+
+/**
+ * Deletes a backup Job that is using the volume. The pending task matters more than what the backup has copied so far.
+ */
+function deleteBackupJob(observation: Observation): Step | undefined {
+  const [existing] = (observation.archive?.backups ?? []).filter(
+    ({ phase }) => phase === "Starting" || phase === "Ready",
+  );
+  if (!existing) return undefined;
+  if (existing.deleting) return waitFor(archiveJobStillExists(existing));
+  const { name, uid } = existing;
+  const message = `ending the backup ${name}: the archive's volume is needed`;
+  return planEffect(observation, { kind: "DeleteArchiveJob", name, uid }, message);
+}
+
+/**
+ * Deletes archive Jobs that are no longer wanted. A request to create a restore Job can be delayed until long after
+ * clients were admitted, and the Job would then overwrite their data with older entries. An archive check is valid only
+ * as long as the user still wants to restore that archive.
+ */
+export function deleteUnwantedArchiveJob(observation: Observation, { operation, stopped }: Ledger): Step | undefined {
+  const { run, phase } = observation.archive?.work ?? {};
+  // The user can start a backup at any time, even after the volume was freed for this Job.
+  const late = phase === "Starting" || phase === "Ready" ? deleteBackupJob(observation) : undefined;
+  if (late?.kind === "effect") return late;
+  const outdated = deleteOutdatedArchiveJob(observation);
+  if (outdated) return outdated;
+  if (isArchiveBeingChecked(observation)) {
+    const stillWanted = userAccepted(observation, "restore-archive");
+    return stillWanted
+      ? undefined
+      : deleteArchiveJob(observation, "ending the check of the archive: the user no longer asks for it");
+  }
+  // After an empty start no restore follows that would delete the download Job.
+  if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {
+    return deleteArchiveJob(observation, "deleting the Job that looked for a backup in the bucket");
+  }
+  const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
+  if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;
+  return deleteArchiveJob(observation, "ending a restore that the spec no longer asks for");
+}
+
+/**
+ * Deletes a Job whose pod has not started after the user changed the admission or scheduling settings, for example to
+ * add a missing toleration. A Job's pod template is immutable, so only a new Job can pick up the correction.
+ */
+export function deleteOutdatedArchiveJob(observation: Observation): Step | undefined {
+  const { phase, address, admissionHash } = observation.archive?.work ?? {};
+  if (phase !== "Starting" || address !== undefined || admissionHash === undefined) return undefined;
+  if (admissionHash === podAdmissionHash(observation.cluster.spec)) return undefined;
+  return deleteArchiveJob(
+    observation,
+    "recreating the archive Job, because the pod settings changed before its pod started",
+  );
+}
+
+/**
+ * Whether the user has accepted restoring the archive, and the Job that first reads all of it is running or has
+ * finished.
+ */
+export function isArchiveBeingChecked({ archive }: Observation): boolean {
+  return archive?.work?.run?.startsWith("check/") ?? false;
+}
+
+/** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */
+export function volumeFree({ archive }: Observation): Blocker | undefined {
+  return archive?.work ? archiveJobStillExists(archive.work) : undefined;
+}
+
+function archiveJobStillExists({ name }: ArchiveJobFacts): Blocker {
+  return {
+    check: "ArchiveBusy",
+    observed: `${name} or its pod is still there`,
+    needed: "no other pod on the archive's volume",
+    remedy: "wait: it is being ended; if its node does not answer, bring the node back",
+  };
+}
+
+const inspectPodRemedy = "look at the pod's events and log: kubectl describe job, kubectl logs";
+
+/**
+ * Reports that the archive Job is not ready yet, and why. A restore Job reads the whole archive before it becomes
+ * ready.
+ */
+export function archiveJobNotReady(observation: Observation): Blocker {
+  const { archive, archiveProgress } = observation;
+  const { trouble, pod, name, uid } = archive?.work ?? {};
+  const warning = pod
+    ? findWarningEvent(observation, `Pod/${pod.name}`, pod.uid)
+    : findWarningEvent(observation, `Job/${name}`, uid);
+  const obstacle = trouble ?? warning;
+  const reading = archiveProgress?.known ? formatProgress(archiveProgress) : undefined;
+  if (!obstacle && reading) {
+    const needed = "all of the archive read back, and nothing of it damaged";
+    return {
+      check: "Restoring",
+      observed: reading,
+      needed,
+      remedy: "wait: how long it takes depends on the volume's speed",
+    };
+  }
+  const remedy = warning === undefined ? inspectPodRemedy : remediesFor([warning], inspectPodRemedy);
+  return {
+    check: "ArchiveNotReady",
+    observed: obstacle ?? "the Job that saves or restores is being started",
+    needed: "its pod has mounted the volume, found room on it and reached every member",
+    remedy: obstacle ? `${remedy}; nothing of the cluster has been touched` : "wait: it ends by itself",
+    command: obstacle && diagnosticCommand(observation, warning),
+  };
+}
+
+/** @param warning the reason that Kubernetes reports for the pod not starting */
+function diagnosticCommand({ cluster, archive }: Observation, warning: string | undefined): string | undefined {
+  const { namespace, name } = cluster.metadata;
+  const work = archive?.work;
+  if (!work) return undefined;
+  const pod = { namespace, name: work.pod?.name ?? work.name, cluster: name, claim: childNames(name).archiveClaim };
+  const fallbackCommand = describeCommand(work.pod ? "pod" : "job", pod);
+  return warning === undefined ? fallbackCommand : remedyCommandFor(warning, pod, fallbackCommand);
+}
+
+/**
+ * The delay before a failed attempt is retried. An end time far in the future means that the clock has been reset
+ * since.
+ */
+const retryMillis: Millis = 60_000;
+
+export function mayRetry({ now }: Observation, { endedAt }: ArchiveJobFacts): boolean {
+  return endedAt === undefined || Math.abs(now - endedAt) > retryMillis;
+}

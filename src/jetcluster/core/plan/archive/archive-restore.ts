@@ -1,0 +1,406 @@
+import { formatCount } from "../../../../lib/format.ts";
+import type { Archive, Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import {
+  abandonRestoreAsLost,
+  beginReleasing,
+  beginRestore,
+  enterLoading,
+  finishLoading,
+  finishLoadingSnapshots,
+  withSkipped,
+} from "../../ledger/stop-transitions.ts";
+import { finishOperation } from "../../ledger/transitions.ts";
+import { type ArchiveJobFacts, archivedJobs } from "../../model/archive/archive.ts";
+import { formatProgress } from "../../model/archive/progress.ts";
+import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import type { Observation } from "../../model/observation.ts";
+import {
+  acceptCommand,
+  consumeExistingAcceptance,
+  requiredAcceptValue,
+  userAccepted,
+} from "../../model/spec/acceptance.ts";
+import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
+import { desiredReplicas } from "../../model/spec/replicas.ts";
+import { enoughMembersForArchive, loweredQuorum } from "../checks/archive-quorum.ts";
+import { archiveVolumeExists, lostArchiveRemedy } from "../checks/archive-volume.ts";
+import { firstBlocker, type Gate, healthy, jobsKnown } from "../checks/gates.ts";
+import { desiredProtectionMet } from "../checks/split-brain-protection.ts";
+import { lostSqlObjects } from "../checks/sql-catalog.ts";
+import { resumeJobs } from "../jobs/suspend-jobs.ts";
+import { currentIdentity } from "../loss/total-loss.ts";
+import { observationTime, planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import {
+  type ArchiveAttempt,
+  archiveJobNotReady,
+  deleteArchiveJob,
+  findArchiveJob,
+  mayRetry,
+  startArchiveJob,
+  volumeFree,
+} from "./archive-job.ts";
+import { handleRejectedData } from "./unrestorable-data.ts";
+
+/**
+ * Starts a stopped cluster whose state is in an archive. The members start empty, at any size that the jobs can run
+ * with, and the archive is then restored into them.
+ */
+export function startFromArchive(observation: Observation, ledger: Ledger, archive: Archive): Step {
+  const size = desiredReplicas(observation.cluster.spec);
+  const busy = deleteArchiveJob(observation, "releasing the archive's volume");
+  if (busy) return busy;
+  const asSnapshots = isOtherMinorVersion(observation, archive);
+  const fits = asSnapshots ? [] : [enoughMembersForArchive(archive, size)];
+  // A cluster that could be saved at this size uses no data structure that needs more members.
+  const usable = size === ledger.formedSize ? [] : [desiredProtectionMet(size)];
+  const blocker = firstBlocker(observation, [archiveVolumeExists, volumeFree, ...fits, ...usable]);
+  if (blocker) return waitOrBlocked(blocker);
+  const lowered = asSnapshots ? undefined : loweredQuorum(observation, archive, size);
+  const accepted = asSnapshots ? { asSnapshots, accepted: resubmitAcceptance(observation) } : lowered;
+  // A recreated StatefulSet has the template of the spec, but its ledger has the version that is recorded on the PVC.
+  const { version } = observation.engine;
+  const known = { ...ledger, version, ...(asSnapshots && { submitAgain: version }) };
+  const next = beginRestore(known, size, { archive, ...accepted }, observationTime(observation));
+  const fewer = lowered ? `; no job of it needs more than ${lowered.mostQuorum} any more, as accepted` : "";
+  const without =
+    asSnapshots && archivedJobCount(archive) > 0 ? "; its jobs are to be submitted again, each from its state" : "";
+  const message = `starting ${size} members, to restore archive ${archive.generation} into them${fewer}${without}`;
+  return planEffect(observation, { kind: "Scale", from: 0, to: size, ledger: next }, message);
+}
+
+/** Returns `major.minor` of an engine version. Job records are bound to it. */
+export const minorVersion = (version: string): string => version.split(".").slice(0, 2).join(".");
+
+/**
+ * Requires the minor version that wrote the archive. Job records are bound to it, and any other version fails with "the
+ * cluster was upgraded since the job was submitted".
+ */
+export function archiveVersionMatches({ version, generation }: Archive): Gate {
+  return ({ engine }) =>
+    minorVersion(engine.version) === minorVersion(version)
+      ? undefined
+      : {
+          check: "ArchiveOfOtherVersion",
+          observed: `archive ${generation} was written by ${version}; the spec asks for ${engine.version}`,
+          needed: `an engine of the ${minorVersion(version)} line: in no other the jobs of this archive go on by themselves`,
+          remedy: `set spec.version to ${version}`,
+        };
+}
+
+export function isOtherMinorVersion({ engine }: Observation, { version }: Pick<Archive, "version">): boolean {
+  return minorVersion(engine.version) !== minorVersion(version);
+}
+
+const archivedJobCount = ({ jobs, live }: Archive) => live?.jobs ?? jobs.length;
+
+const resubmitAcceptance = (observation: Observation) =>
+  userAccepted(observation, "submit-again") ? requiredAcceptValue(observation, "submit-again") : undefined;
+
+/**
+ * Whether the user has accepted resubmitting the jobs, either in the current annotation or earlier, as recorded in the
+ * ledger.
+ */
+export function isResubmitAccepted(observation: Observation, { submitAgain: version }: Ledger): boolean {
+  return (
+    userAccepted(observation, "submit-again") ||
+    (version !== undefined && !isOtherMinorVersion(observation, { version }))
+  );
+}
+
+/**
+ * Requires the minor version of the archive, unless the user has accepted resubmitting the jobs. Any version can
+ * restore maps. For jobs, another version restores only their state, from which the user must submit them again.
+ */
+export function versionAccepted(archive: Archive, ledger: Ledger): Gate {
+  return (observation) => {
+    const other = archiveVersionMatches(archive)(observation);
+    if (!canReadVersion(observation.engine, archive.version)) return other;
+    const catalog = lostSqlObjects(observation, archive.version, archive.sqlObjects);
+    if (!other || (archivedJobCount(archive) === 0 && !catalog) || isResubmitAccepted(observation, ledger))
+      return undefined;
+    return {
+      ...other,
+      observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
+      needed: `an engine of the ${minorVersion(archive.version)} line, in which its jobs go on by themselves, or your word that you submit them again`,
+      remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(observation, "submit-again")}`,
+      accepts: ["submit-again"],
+    };
+  };
+}
+
+const restoreTask = (
+  { generation, nonce, digest }: Archive,
+  { to, mostQuorum, asSnapshots, skipsUnrestorable }: LedgerOperation,
+): ArchiveAttempt => ({
+  does: "restore",
+  size: to,
+  ...{ generation, nonce, digest },
+  ...(mostQuorum !== undefined && { mostQuorum }),
+  ...(asSnapshots && { asSnapshots }),
+  ...(skipsUnrestorable && { skipsUnrestorable }),
+});
+
+/**
+ * Plans the next step of a restore. The caller has checked that all members form one view.
+ * @param archive the archive that the ledger names
+ */
+export function continueRestore(
+  observation: Observation,
+  ledger: Ledger,
+  operation: LedgerOperation,
+  archive: Archive,
+): Step {
+  const blocker = firstBlocker(observation, [healthy, jobsKnown]);
+  if (blocker) return waitOrBlocked(blocker);
+  switch (operation.step) {
+    case "Loading":
+      return runRestoreJob(observation, ledger, operation, archive);
+    case "Loaded":
+      return beginResumingJobs(observation, ledger, operation, archive);
+    case "Releasing":
+      if (haveMembersChanged(observation, ledger) && noJobResumedYet(observation, ledger, operation))
+        return restoreIntoMembers(observation, ledger);
+      if (isAnotherCluster(observation, ledger)) return recordLossAfterRestore(observation, ledger, archive);
+      return resumeJobs(observation, ledger, () => finishRestore(observation, ledger, operation, archive));
+    default:
+      return beginLoading(observation, ledger, archive);
+  }
+}
+
+function beginLoading(observation: Observation, ledger: Ledger, archive: Archive): Step {
+  const foreign = firstBlocker(observation, [noJobs]);
+  if (foreign) return waitOrBlocked(foreign);
+  return restoreIntoMembers(
+    observation,
+    ledger,
+    `all members are connected and empty: restoring archive ${archive.generation}`,
+  );
+}
+
+/**
+ * Records the members that the archive is restored into. A member that joins later is empty, and it may replace one
+ * that held the only copy of some data.
+ */
+function restoreIntoMembers(
+  observation: Observation,
+  ledger: Ledger,
+  message = "restoring again: members were replaced",
+): Step {
+  const next = enterLoading(ledger, currentIdentity(observation), observationTime(observation));
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+}
+
+function haveMembersChanged(observation: Observation, { members = [] }: Ledger): boolean {
+  return currentIdentity(observation).members.join() !== [...members].sort().join();
+}
+
+/**
+ * Whether no job has been resumed yet, so that restoring again rolls nothing back. Jobs are resumed in order, so
+ * checking the first one is enough. A job without auto-scaling proves nothing, because the engine suspends it when
+ * members are lost.
+ */
+function noJobResumedYet(observation: Observation, ledger: Ledger, { jobs = [] }: LedgerOperation): boolean {
+  const [first] = jobs;
+  // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
+  if (!first) return unfinishedJobs(observation).length === 0;
+  const facts = jobById(observation, first.id);
+  // The first job's record was lost with members. The restored state of the other jobs may be lost too, and none of
+  // them was resumed before the first.
+  if (!facts) {
+    // If the cluster ID has changed, no trace of the earlier jobs is left to decide by.
+    if (isAnotherCluster(observation, ledger)) return false;
+    return jobs.every(({ id }) => (jobById(observation, id)?.status ?? "SUSPENDED") === "SUSPENDED");
+  }
+  return facts.status === "SUSPENDED" && !facts.suspension && facts.autoScaling === true;
+}
+
+function isAnotherCluster(observation: Observation, { clusterId: filled }: Ledger): boolean {
+  const { clusterId } = currentIdentity(observation);
+  return clusterId !== undefined && filled !== undefined && clusterId !== filled;
+}
+
+/**
+ * Records the loss of all members. Restoring the archive again would repeat what the jobs have done since, so the user
+ * must accept that.
+ */
+function recordLossAfterRestore(observation: Observation, ledger: Ledger, { generation, jobs }: Archive): Step {
+  const loss = { ...currentIdentity(observation), jobs: jobs.map(nameAndId) };
+  const next = {
+    ...abandonRestoreAsLost(ledger, loss, observationTime(observation)),
+    ...consumeExistingAcceptance(observation),
+  };
+  const message = `every member is new: what archive ${generation} had brought back is lost, and jobs may have gone on from it`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/** Requires a cluster without jobs, because existing jobs would be confused with the restored ones. */
+export const noJobs: Gate = (observation) => {
+  const existingJobs = unfinishedJobs(observation).map(nameAndId);
+  if (existingJobs.length === 0) return undefined;
+  return {
+    check: "ForeignJobs",
+    observed: `the cluster to restore into already has jobs: ${existingJobs.join(", ")}`,
+    needed: "a cluster without jobs, to restore into",
+    remedy: "cancel these jobs, which were submitted since the restore began; the archive stays as it is",
+  };
+};
+
+/**
+ * Runs the restore Job. This is idempotent: after any crash the Job writes the same entries again, even if the cluster
+ * has restarted in the meantime.
+ */
+function runRestoreJob(observation: Observation, ledger: Ledger, operation: LedgerOperation, archive: Archive): Step {
+  if (haveMembersChanged(observation, ledger))
+    return (
+      deleteArchiveJob(observation, "restoring again: members were replaced") ?? restoreIntoMembers(observation, ledger)
+    );
+  const task = restoreTask(archive, operation);
+  const work = findArchiveJob(observation, task);
+  if (!work) return startArchiveJob(observation, task, "starting the Job that restores the archive");
+  if (work.phase === "Failed") {
+    if (work.refusal === "DataNotRestorable") return handleRejectedData(observation, ledger, { operation, work });
+    if (mayRetry(observation, work))
+      return deleteArchiveJob(observation, "the restore is tried again") ?? waitFor(archiveJobNotReady(observation));
+    return waitOrBlocked(restoreFailed(work.trouble, archive));
+  }
+  if (work.phase !== "Succeeded")
+    return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(observation) : archiveJobNotReady(observation));
+  const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(observation, work, archive);
+  // Only the Job's result lists what it skipped.
+  const lacksResult = !work.result && (operation.asSnapshots || operation.skipsUnrestorable);
+  const mismatch = restored && !lacksResult ? checkRestoredJobs(observation, restored) : restoreResultLost;
+  if (mismatch) return deleteArchiveJob(observation, `restoring again: ${mismatch.observed}`) ?? waitFor(mismatch);
+  const next = operation.asSnapshots
+    ? finishLoadingSnapshots(ledger, work.result?.withoutState ?? [], observationTime(observation))
+    : finishLoading(ledger, restored ?? archive, observationTime(observation));
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: withSkipped(next, work.result?.dropped) },
+    `${work.result?.dropped ? "the archive is restored in part" : "all of the archive is restored"}; jobs are still suspended`,
+  );
+}
+
+function withoutJobs({ live: _, ...archive }: Archive): Archive {
+  return { ...archive, jobs: [] };
+}
+
+/**
+ * Completes the archive record of a backup with the jobs that the members now list. Before the restore only their
+ * number was known.
+ * @returns undefined if the restore pod was lost with its node before it reported which jobs had been running. All jobs
+ * would otherwise count as suspended by the user, and none would be resumed.
+ */
+function withJobs(observation: Observation, { result }: ArchiveJobFacts, archive: Archive): Archive | undefined {
+  // After a rollback, an earlier operator release may have written the ledger without the fields that it does not know.
+  const reported = result?.since === undefined ? undefined : { jobs: result.jobs, quorum: result.quorum ?? 0 };
+  const live: Archive["live"] = archive.live ?? reported;
+  if (!live) return archive;
+  if (!result) return undefined;
+  // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a job without auto-scaling
+  // proves nothing.
+  const listed = unfinishedJobs(observation)
+    .map((job) => ({ ...job, quorum: job.quorum ?? 0 }))
+    .sort((a, b) => Number(b.autoScaling === true) - Number(a.autoScaling === true));
+  const { rested } = result;
+  const ran = rested ? listed.map(({ id }) => id).filter((id) => !rested.includes(id)) : (result.ran ?? []);
+  return { ...archive, live, jobs: archivedJobs(listed, { ran, waiting: live.waiting }) };
+}
+
+const restoreResultLost: Blocker = {
+  check: "RestoreIncomplete",
+  observed: "the restore pod is gone, and its result with it",
+  needed: "the result of the restore",
+  remedy: "wait: the operator restores the archive again",
+};
+
+function restoreInProgress({ archiveProgress }: Observation): Blocker {
+  const progress = formatProgress(archiveProgress);
+  return {
+    check: "Restoring",
+    observed: `restoring jobs and maps${progress === undefined ? "" : `: ${progress}`}`,
+    needed: "all of the archive in the cluster",
+    remedy: "wait: it takes as long as the volume and the members need for the state of all jobs and maps",
+  };
+}
+
+function restoreFailed(message: string | undefined, archive: Archive): Blocker {
+  return {
+    check: "RestoreFailed",
+    observed: message ?? "the Job that restores failed",
+    needed: `archive ${archive.generation} in the cluster`,
+    remedy: `it is tried again every minute and the archive stays as it is; look at the Job's log and repair what it names (a corrected spec applies at once); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
+  };
+}
+
+/**
+ * Checks that the cluster lists exactly the jobs of the archive, all suspended. A list from before a crash of the
+ * members would differ.
+ */
+function checkRestoredJobs(
+  observation: Observation,
+  { jobs, live }: Pick<Archive, "jobs" | "live">,
+): Blocker | undefined {
+  const existingJobs = unfinishedJobs(observation);
+  const wrong = [
+    ...(live && live.jobs !== existingJobs.length
+      ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} are there`]
+      : []),
+    ...jobs
+      .filter(({ id }) => !existingJobs.some((job) => job.id === id))
+      .map((job) => `${nameAndId(job)} is not there`),
+    ...existingJobs
+      .filter(({ id }) => !jobs.some((job) => job.id === id))
+      .map((job) => `${nameAndId(job)} is not the archive's`),
+    ...existingJobs.filter(({ status }) => status !== "SUSPENDED").map((job) => `${nameAndId(job)} is ${job.status}`),
+  ];
+  if (wrong.length === 0) return undefined;
+  return {
+    check: "RestoreIncomplete",
+    observed: wrong.join("; "),
+    needed: "exactly the archive's jobs, all suspended",
+    remedy: "wait: the operator restores the archive again",
+  };
+}
+
+/**
+ * Begins to resume the restored jobs. Jobs may be resumed only in a cluster that has more than half of its former
+ * members.
+ */
+function beginResumingJobs(
+  observation: Observation,
+  ledger: Ledger,
+  operation: LedgerOperation,
+  archive: Archive,
+): Step {
+  const jobDeletion = deleteArchiveJob(observation, "releasing the archive's volume");
+  if (jobDeletion) return jobDeletion;
+  const mismatch = checkRestoredJobs(observation, operation.asSnapshots ? withoutJobs(archive) : archive);
+  if (mismatch) return restoreIntoMembers(observation, ledger, `restoring again: ${mismatch.observed}`);
+  if (haveMembersChanged(observation, ledger)) return restoreIntoMembers(observation, ledger);
+  const busy = firstBlocker(observation, [volumeFree]);
+  if (busy) return waitFor(busy);
+  const next = beginReleasing(ledger, currentIdentity(observation), observationTime(observation));
+  const ran = operation.jobs?.length ?? 0;
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: next },
+    `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
+  );
+}
+
+function finishRestore(
+  observation: Observation,
+  ledger: Ledger,
+  { to, dropped: skipped }: LedgerOperation,
+  archive: Archive,
+): Step {
+  const notRestored = skipped && `not restored, but still in archive ${archive.generation}: ${skipped.join(", ")}`;
+  const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
+  const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
+  const next = finishOperation(ledger, to, observationTime(observation), missing === "" ? undefined : missing);
+  const effect = { kind: "WriteLedger", ledger: next } as const;
+  if (notRestored)
+    return planEffect(observation, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
+  return planEffect(observation, effect, `started: ${to} members with all of archive ${archive.generation}`);
+}

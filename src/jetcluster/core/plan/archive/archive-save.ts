@@ -1,0 +1,511 @@
+/**
+ * Plans the steps of a stop that saves the cluster to an archive: preparing the save Job, waiting for the verified
+ * archive, and undoing an aborted stop.
+ */
+
+import { formatAllMembers, formatCount } from "../../../../lib/format.ts";
+import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
+import type { Archive, Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import {
+  beginArchiveStop,
+  beginSaving,
+  beginStopAbort,
+  enterHalting,
+  recordArchive,
+  suspendForArchive,
+} from "../../ledger/stop-transitions.ts";
+import { enterStep, finishOperation } from "../../ledger/transitions.ts";
+import {
+  type ArchivedJobFacts,
+  type ArchiveJobFacts,
+  archivedJobs,
+  readRefusal,
+  toArchiveRecord,
+} from "../../model/archive/archive.ts";
+import { formatProgress } from "../../model/archive/progress.ts";
+import { droppedByStop } from "../../model/archive/unsaved-state.ts";
+import {
+  hasDamagedSnapshot,
+  jobById,
+  jobsWithUnknownQuorum,
+  nameAndId,
+  unfinishedJobs,
+} from "../../model/jobs/jobs.ts";
+import { majorityOf } from "../../model/membership/quorum.ts";
+import type { JobFacts, Millis, Observation } from "../../model/observation.ts";
+import { archiveVolumeExists } from "../checks/archive-volume.ts";
+import {
+  checkMajorityActive,
+  evictionsBlocked,
+  firstBlocker,
+  type Gate,
+  healthy,
+  jobsKnown,
+  quorumsKnown,
+} from "../checks/gates.ts";
+import {
+  lostBySuspension,
+  noUnacceptedSnapshotLoss,
+  recordSnapshotLossAcceptance,
+  snapshotLossAcceptance,
+} from "../checks/snapshots.ts";
+import { runningProtectionMet } from "../checks/split-brain-protection.ts";
+import { withoutMemberRecords } from "../jobs/job-records.ts";
+import { resumeNextJob } from "../jobs/suspend-jobs.ts";
+import { noJobLost, noLossSinceArchive } from "../loss/partial-loss.ts";
+import { readyToSave, readyToSaveQuiesced } from "../loss/save-checks.ts";
+import { noTotalLoss } from "../loss/total-loss-gate.ts";
+import { observationTime, observedLedger, planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import {
+  type ArchiveAttempt,
+  archiveJobNotReady,
+  attemptNonce,
+  deleteArchiveJob,
+  findArchiveJob,
+  startArchiveJob,
+} from "./archive-job.ts";
+import { noJobs } from "./archive-restore.ts";
+import { ledgerFitsAnnotation } from "./ledger-size.ts";
+import {
+  describeSkippedJobs,
+  isJobStuck,
+  isMeantToRun,
+  isSkippedAsStuck,
+  quiescedState,
+  recordPendingSuspensions,
+  staysSuspended,
+  stuckJobs,
+  toStuckJobRecord,
+  updateStuckJobs,
+} from "./stuck-jobs.ts";
+import { entriesWritten, unwrittenEntriesAcceptance } from "./unwritten-entries.ts";
+
+type StopReason = NonNullable<LedgerOperation["because"]>;
+
+/** The gates that must pass before a stop begins. The save Job checks the free space on the volume itself. */
+function readyToArchive(because: StopReason | undefined): readonly Gate[] {
+  // A restart needs every member to come back. If one of them cannot run, none of them would work afterward.
+  const members = because === "Restart" ? [healthy] : [readyToSave];
+  return [...members, jobsKnown, ledgerFitsAnnotation, archiveVolumeExists, evictionsBlocked];
+}
+
+const retryMillis: Millis = 60_000;
+
+/**
+ * Enforces a pause after an aborted stop, because jobs make no progress if they are suspended and resumed repeatedly.
+ */
+const retryDelayElapsed: Gate = (observation) => {
+  const last = observedLedger(observation)?.lastOperation;
+  if (last?.kind !== "Stop" || last.result !== "Abandoned") return undefined;
+  // A timestamp far in the future means that the clock has been reset since.
+  if (Math.abs(observation.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
+  const unreadable = runningProtectionMet(observation.statefulSet?.replicas ?? 0)(observation);
+  if (unreadable) return { ...unreadable, remedy: `set spec.suspend to false and ${unreadable.remedy}; then stop it` };
+  return {
+    check: "SaveFailed",
+    observed: `the last attempt failed${last.message === undefined ? "" : `: ${last.message}`}`,
+    needed: "a pause of a minute between two attempts",
+    remedy: "wait: the stop is tried again; if it fails again, do what the message says",
+  };
+};
+
+/** After this time, a newly submitted job is either running or prevented from running. */
+const jobStartupMillis: Millis = 60_000;
+
+/**
+ * Waits for jobs to start, because the engine suspends only running jobs (`JobCoordinationService.terminateJob`, 4.5
+ * and 5.7). The wait applies to jobs that were not just submitted, and it is limited by `isBusy`.
+ */
+const jobsSuspendable: Gate = (observation) => {
+  const moving = unfinishedJobs(observation).filter(
+    (job) =>
+      job.status !== "RUNNING" &&
+      job.status !== "SUSPENDED" &&
+      observation.now - job.submittedAt > jobStartupMillis &&
+      !isJobStuck(observation, job),
+  );
+  return moving.length > 0 ? notSuspended(moving) : undefined;
+};
+
+/**
+ * Prevents saving a cluster that has lost all its state. The new archive would displace the one that can restore that
+ * state.
+ */
+const noTotalLossSinceArchive: Gate = (observation) =>
+  observedLedger(observation)?.archive ? noTotalLoss(observation) : undefined;
+
+/**
+ * Whether a deletion should keep the existing archive instead of saving. The user can no longer choose between the two,
+ * so the archive stays unless the cluster has something newer. Members that are partitioned or unresponsive may have
+ * newer state.
+ */
+function prefersExistingArchive(observation: Observation): boolean {
+  return (
+    noTotalLossSinceArchive(observation) !== undefined &&
+    firstBlocker(observation, [readyToSaveQuiesced, jobsKnown, noJobs]) === undefined
+  );
+}
+
+/**
+ * Whether the archive PVC can never be bound, as the LosslessReady condition has reported all along. A deletion would
+ * then save nothing, however long it waited.
+ */
+function isArchiveClaimUnbindable({ archive }: Observation): boolean {
+  return archive?.claim?.withoutClass === true && !archive.claim.bound;
+}
+
+function stopWithoutSaving(observation: Observation, ledger: Ledger, size: number, why: string): Step {
+  const blocker = firstBlocker(observation, [evictionsBlocked]);
+  if (blocker) return waitOrBlocked(blocker);
+  const next = enterHalting(ledger, { size, lossless: false, because: "Remove" }, observationTime(observation));
+  const message = `stopping ${formatAllMembers(size)} without saving: ${why}`;
+  return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, message);
+}
+
+export function stopToArchive(observation: Observation, ledger: Ledger, because: StopReason): Step {
+  const size = observation.statefulSet?.replicas ?? 0;
+  const reliance = { size, snapshots: "OneByOne", archived: true } as const;
+  if (because === "Remove" && prefersExistingArchive(observation)) {
+    return stopWithoutSaving(observation, ledger, size, "they have lost all state, and the earlier archive is kept");
+  }
+  if (because === "Remove" && isArchiveClaimUnbindable(observation)) {
+    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to make the archive's volume from");
+  }
+  // A deletion has a deadline, so an archive that lacks some entries is better than none.
+  const kept =
+    because === "Remove"
+      ? []
+      : [noTotalLossSinceArchive, noLossSinceArchive, quorumsKnown, noUnacceptedSnapshotLoss(reliance)];
+  const unwrittenAcceptance = because === "Remove" ? undefined : unwrittenEntriesAcceptance(observation);
+  const retry =
+    because === "Remove" ? [retryDelayElapsed] : [entriesWritten, ...(unwrittenAcceptance ? [] : [retryDelayElapsed])];
+  const blocker = firstBlocker(observation, [...readyToArchive(because), ...kept, ...retry, jobsSuspendable]);
+  if (blocker) return waitOrBlocked(blocker);
+  const accepted =
+    because === "Remove" ? undefined : (unwrittenAcceptance ?? snapshotLossAcceptance(observation, reliance));
+  // For the other stuck jobs, the engine is queried for their target state after the stop has been recorded.
+  const busy = stuckJobs(observation).filter((job) => isMeantToRun(observation, ledger, job));
+  const begun = { size, because, nonce: attemptNonce(ledger), accepted, busy: busy.map(toStuckJobRecord) };
+  const next = beginArchiveStop(
+    ledger,
+    { ...begun, dropsUnwritten: unwrittenAcceptance !== undefined },
+    observationTime(observation),
+  );
+  const left = describeSkippedJobs(begun.busy);
+  const message = `stopping ${formatAllMembers(size)} with an archive${left === undefined ? "" : `: ${left}`}`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message, left ? "JobLeftBehind" : undefined);
+}
+
+const saveTask = ({ archive = "", from }: LedgerOperation): ArchiveAttempt => ({
+  does: "save",
+  nonce: archive,
+  size: from,
+});
+
+/** Returns the save Job of this attempt, or undefined if it does not exist yet. */
+export function findSaveJob(observation: Observation, operation: LedgerOperation): ArchiveJobFacts | undefined {
+  return findArchiveJob(observation, saveTask(operation));
+}
+
+export function startSaveJob(observation: Observation, { archive }: Ledger, operation: LedgerOperation): Step {
+  // The Job receives the list of members, and it cannot begin unless that list is complete.
+  const blocker = readyToSave(observation);
+  if (blocker) return waitOrBlocked(blocker);
+  const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
+  // The Job must keep the recorded archive. The user can go back to it until the stop has finished, and a deletion
+  // saves what is left after a loss next to it.
+  const task = { ...saveTask(operation), ...(archive && { noted: archive.nonce }), ...(busy && { busy }) };
+  const dropsUnwritten = operation.dropsUnwritten === true || isBeingDeleted(observation);
+  return startArchiveJob(
+    observation,
+    { ...task, ...deletionWaivers(observation, Boolean(busy)), ...(dropsUnwritten && { dropsUnwritten }) },
+    "starting the Job that saves the archive; jobs and members keep running until it is ready",
+  );
+}
+
+/**
+ * Returns the checks that a deletion waives, because otherwise nothing would be saved. Each waiver is requested only if
+ * it is needed.
+ */
+function deletionWaivers(observation: Observation, isBusy: boolean): Pick<ArchiveTask, "clients" | "snapshots"> {
+  if (!isBeingDeleted(observation)) return {};
+  const { partLost, lastOperation } = observedLedger(observation) ?? {};
+  const isLossReported = partLost !== undefined || unfinishedJobs(observation).some(hasDamagedSnapshot);
+  // Earlier releases stored the refusal reason only at the beginning of the message.
+  const refusal = lastOperation?.refusal ?? readRefusal(lastOperation?.message).refusal;
+  const damaged = isLossReported || refusal === "SnapshotIncomplete";
+  return { ...(isBusy && { clients: "Any" as const }), ...(damaged && { snapshots: "Any" as const }) };
+}
+
+/**
+ * Waits until the save Job has mounted the volume, found enough free space and reached all members. Nothing is quiesced
+ * before that. If the Job fails, the status reports its error and the cluster keeps running as if no stop had been
+ * requested.
+ */
+export function prepareArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+  const size = operation.from;
+  if (isBeingDeleted(observation) && isArchiveClaimUnbindable(observation)) {
+    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to make the archive's volume from");
+  }
+  const work = findSaveJob(observation, operation);
+  if (!work) return startSaveJob(observation, ledger, operation);
+  if (work.phase === "Failed" || work.phase === "Succeeded") {
+    return abortStop(observation, ledger, work.trouble ?? "the Job that saves ended before it was asked to");
+  }
+  if (work.phase !== "Ready") return waitOrBlocked(archiveJobNotReady(observation));
+  const blocker = firstBlocker(observation, [...readyToArchive(operation.because), jobsSuspendable]);
+  if (blocker) return waitOrBlocked(blocker);
+  const lost = checkLossDuringStop(observation);
+  if (lost) return abortStop(observation, ledger, lost.observed);
+  const left = updateStuckJobs(observation, ledger, operation);
+  if (left) return left;
+  const jobs = unfinishedJobs(observation).filter(
+    (job) => job.status === "RUNNING" || (isSkippedAsStuck(job, operation) && !staysSuspended(job, operation)),
+  );
+  const next = suspendForArchive(
+    ledger,
+    jobs.map(({ id }) => ({ id, refresh: false })),
+    observationTime(observation),
+  );
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: next },
+    "the Job that saves the archive is ready: suspending jobs",
+  );
+}
+
+/** Aborts a stop during which the cluster has stayed ACTIVE. Its jobs are resumed and clients are admitted. */
+export function abortStop(observation: Observation, ledger: Ledger, failure: string): Step {
+  const { refusal, refusedJob } = observation.archive?.work ?? {};
+  const next = beginStopAbort(
+    ledger,
+    { step: "ResumingJobs", failure, refusal, refusedJob },
+    observationTime(observation),
+  );
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `stop aborted: ${failure}`);
+}
+
+/**
+ * Aborts the stop if a job's last snapshot lacks entries, unless the user has accepted the loss. The missing entries
+ * cannot be recovered. However, the new archive would be the only state left, and it would eventually displace an older
+ * archive that may still contain them.
+ */
+export function abortOnSnapshotLoss(
+  observation: Observation,
+  ledger: Ledger,
+  step: "Reactivating" | "ResumingJobs",
+): Step | undefined {
+  const failure = isBeingDeleted(observation) ? undefined : lostBySuspension(observation, ledger);
+  if (failure === undefined) return undefined;
+  const accepted = recordSnapshotLossAcceptance(observation, ledger);
+  if (accepted) return accepted;
+  const next = beginStopAbort(ledger, { step, failure, lacking: true }, observationTime(observation));
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `stop aborted: ${failure}`);
+}
+
+export function notSuspended(jobs: readonly JobFacts[]): Blocker {
+  return {
+    check: "JobsNotSuspended",
+    observed: jobs.map((job) => `${nameAndId(job)} is ${job.status}`).join("; "),
+    needed: "every job suspended or ended",
+    remedy: "wait: a job is suspended as soon as it runs; cancel one that never does",
+  };
+}
+
+/**
+ * Checks that the jobs are quiesced. A job that is missing or not suspended at this point invalidates the save, unless
+ * it was skipped as stuck.
+ */
+export function checkJobsQuiesced(observation: Observation, operation: LedgerOperation): Blocker | undefined {
+  const blocker = firstBlocker(observation, [jobsKnown]);
+  if (blocker) return blocker;
+  const running = unfinishedJobs(observation).filter(
+    (job) => job.status !== "SUSPENDED" && !isSkippedAsStuck(job, operation),
+  );
+  if (running.length > 0) return notSuspended(running);
+  return checkLossDuringStop(observation) ?? checkLateSuspension(observation, operation);
+}
+
+/**
+ * Fails the attempt if a skipped job was suspended after all. The next attempt saves its latest snapshot, so the job
+ * need not repeat its work since the copied one. A deletion has no next attempt.
+ */
+function checkLateSuspension(observation: Observation, { busy = [] }: LedgerOperation): Blocker | undefined {
+  const suspendedLate = busy.filter(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
+  if (suspendedLate.length === 0 || isBeingDeleted(observation)) return undefined;
+  return {
+    check: "SaveFailed",
+    observed: `${suspendedLate.map(nameAndId).join(", ")} could be suspended only after an older snapshot had been copied`,
+    needed: "an archive with the latest state of each job",
+    remedy: "wait: the operator starts the stop again and saves the latest state",
+  };
+}
+
+function checkLossDuringStop(observation: Observation): Blocker | undefined {
+  return isBeingDeleted(observation) ? undefined : noJobLost(observation);
+}
+
+/**
+ * A deletion has a deadline, even if it arrives in the middle of a stop. It saves whatever there is, which is better
+ * than nothing.
+ */
+function isBeingDeleted({ cluster }: Observation): boolean {
+  return cluster.metadata.deletionTimestamp !== undefined;
+}
+
+export function startSaving(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+  const next = beginSaving(ledger, jobsToSave(observation, ledger, operation), observationTime(observation));
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: next },
+    "the cluster accepts no more changes: writing the archive",
+  );
+}
+
+/**
+ * Waits until the archive has been written and verified, then scales to zero and records the archive in the same write.
+ * Returns "failed" if this attempt will never produce an archive.
+ */
+export function awaitArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step | "failed" {
+  const work = findArchiveJob(observation, saveTask(operation));
+  if (!work || work.phase === "Failed") return "failed";
+  if (work.phase !== "Succeeded") return waitFor(saveInProgress(observation, operation));
+  const saved = verifiedResult(work, ledger, operation);
+  if (!saved) return "failed";
+  // During a deletion, an unknown job quorum is derived from the former size of the cluster.
+  const unread = firstBlocker(observation, [quorumsKnown]);
+  if (unread && !isBeingDeleted(observation)) return waitFor(unread);
+  const at = observationTime(observation);
+  const dropped = droppedByStop(observation, saved.dropped);
+  const archive = {
+    ...toArchiveRecord(saved, observation, { at, jobs: jobsToSave(observation, ledger, operation) }),
+    ...(dropped.length > 0 && { dropped }),
+  };
+  const jobs = ledger.jobs && withoutMemberRecords(ledger.jobs);
+  const because = operation.because ?? "Suspend";
+  const stop = { size: operation.from, lossless: true, because, jobs, archive };
+  return planEffect(
+    observation,
+    {
+      kind: "Scale",
+      from: operation.from,
+      to: 0,
+      ledger: enterHalting(ledger, stop, at),
+      provided: quiescedState(operation),
+    },
+    `archive ${saved.generation} is written and verified (${saved.entries} entries, ${formatCount(saved.jobs, "job")}): stopping ${formatAllMembers(operation.from)}`,
+  );
+}
+
+/**
+ * Detects that the save Job, which was ready when the suspension of jobs began, has failed or disappeared. The jobs
+ * would then be suspended for nothing.
+ */
+export function checkSaveJobAlive(observation: Observation, operation: LedgerOperation): Blocker | undefined {
+  const work = findArchiveJob(observation, saveTask(operation));
+  return !work || work.phase === "Failed" ? saveFailed(observation) : undefined;
+}
+
+export function saveFailed({ archive }: Observation): Blocker {
+  return {
+    check: "SaveFailed",
+    observed: archive?.work?.trouble ?? "the Job that saves is gone, or it saved another cluster",
+    needed: "a verified archive",
+    remedy:
+      "wait: the operator makes the cluster ACTIVE and starts the stop again; if it keeps failing, read the log of the Job's pod",
+  };
+}
+
+/** Returns the verified result of this attempt, or undefined if the Job saved another cluster. */
+function verifiedResult({ result }: ArchiveJobFacts, { clusterId }: Ledger, { archive }: LedgerOperation) {
+  return result?.nonce === archive && result?.clusterId === clusterId ? result : undefined;
+}
+
+function jobsToSave(observation: Observation, ledger: Ledger, operation: LedgerOperation): Archive["jobs"] {
+  const ran = operation.jobs?.map(({ id }) => id) ?? [];
+  // A job that is suspended after it was copied is archived in its earlier state.
+  const skippedIds = operation.archived?.flatMap(({ id, busy }) => (busy ? [id] : [])) ?? [];
+  const left = unfinishedJobs(observation).filter(
+    (job) => isSkippedAsStuck(job, operation) || skippedIds.includes(job.id),
+  );
+  const known = { ran, waiting: ledger.jobs?.waiting, busy: left.map(toStuckJobRecord) };
+  return archivedJobs(withQuorums(observation, ledger), known);
+}
+
+function withQuorums(observation: Observation, { quorumBase }: Ledger): ArchivedJobFacts[] {
+  const unread = jobsWithUnknownQuorum(observation);
+  return unfinishedJobs(observation).map((job) => ({
+    ...job,
+    quorum: unread.includes(job) ? majorityOf(quorumBase) : (job.quorum ?? 0),
+  }));
+}
+
+function saveInProgress({ archiveProgress }: Observation, { busy }: LedgerOperation): Blocker {
+  const progress = formatProgress(archiveProgress);
+  const observed = `saving jobs and maps${progress === undefined ? "" : `: ${progress}`}`;
+  const left = describeSkippedJobs(busy);
+  return {
+    check: "Archiving",
+    observed: left === undefined ? observed : `${observed}; ${left}`,
+    needed: "a verified archive",
+    remedy: "wait: it takes as long as the volume needs for the state of all jobs and maps",
+  };
+}
+
+/**
+ * Undoes an aborted stop once the cluster is ACTIVE again. It resumes the jobs that the stop suspended, deletes the
+ * save Job, and ends the operation.
+ */
+export function undoArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+  const blocker = checkMajorityActive(observation, ledger);
+  if (blocker) return waitOrBlocked(blocker);
+  return (
+    resumeNextJob(observation, ledger, (job) => isJobStuck(observation, job)) ??
+    finishAbortedStop(observation, ledger, operation)
+  );
+}
+
+export function finishAbortedStop(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+  const jobDeletion = deleteArchiveJob(observation, "deleting the Job that was to save the archive");
+  if (jobDeletion) return jobDeletion;
+  const next = finishOperation(
+    recordPendingSuspensions(observation, ledger, operation),
+    operation.from,
+    observationTime(observation),
+  );
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "stop aborted: the cluster keeps running");
+}
+
+/**
+ * Records an archive that was verified before its stop was aborted. The cause may be that all members were lost at that
+ * moment, and this archive is then the best one to restore. An archive is not recorded if part of the state was already
+ * missing when it was saved.
+ * This comes before all other steps, because only the save Job has the result and the Job may have to be deleted. Later
+ * losses are also reported relative to this archive.
+ */
+export function recordVerifiedArchive(
+  observation: Observation,
+  ledger: Ledger,
+  operation: LedgerOperation,
+): Step | undefined {
+  const { archived, lacking, step } = operation;
+  if (step !== "Reactivating" && step !== "ResumingJobs") return undefined;
+  const work = findArchiveJob(observation, saveTask(operation));
+  const saved = work?.phase === "Succeeded" ? verifiedResult(work, ledger, operation) : undefined;
+  if (!saved || saved.nonce === ledger.archive?.nonce || saved.jobs !== archived?.length) return undefined;
+  if (lacking || ledger.partLost?.certain || isBeingDeleted(observation)) return undefined;
+  const at = new Date(work?.endedAt ?? observation.now).toISOString();
+  const next = recordArchive(ledger, toArchiveRecord(saved, observation, { at, jobs: archived }));
+  const message = `archive ${saved.generation} was verified before the stop was aborted: it is kept for a restore`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+}
+
+export function resumeAfterAbort(observation: Observation, ledger: Ledger): Step {
+  const next = enterStep(ledger, "ResumingJobs", observationTime(observation));
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: next },
+    "resuming the jobs that the stop had suspended",
+  );
+}

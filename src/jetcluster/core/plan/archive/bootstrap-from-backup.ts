@@ -1,0 +1,98 @@
+import { childNames } from "../../../../api/jetcluster/names.ts";
+import { bucketName } from "../../desired/archive/object-storage.ts";
+import type { Archive } from "../../ledger/ledger.ts";
+import { type ReopenOptions, reopenStopped } from "../../ledger/transitions.ts";
+import { toArchiveRecord } from "../../model/archive/archive.ts";
+import type { Observation } from "../../model/observation.ts";
+import { desiredReplicas } from "../../model/spec/replicas.ts";
+import { archiveImageKnown } from "../checks/archive-volume.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
+import {
+  type ArchiveAttempt,
+  archiveJobNotReady,
+  attemptNonce,
+  deleteArchiveJob,
+  deleteOutdatedArchiveJob,
+  findArchiveJob,
+  mayRetry,
+  startArchiveJob,
+} from "./archive-job.ts";
+
+/**
+ * Creates a new cluster from the backup of another one. The backup is first downloaded to the volume, and the cluster
+ * is then treated as if it had been stopped with this archive.
+ * @param other the archive that an earlier JetCluster of the same name left on the volume
+ * @returns undefined if the spec requests no backup, or if it allows an empty start and the bucket has no backup
+ */
+export function bootstrapFromBackup(
+  observation: Observation,
+  other: Archive | undefined,
+  start: ReopenOptions,
+): Step | undefined {
+  const { spec } = observation.cluster;
+  if (!spec.restoreFrom) return undefined;
+  const blocker = archiveImageKnown(observation) ?? (other && conflictingRestoreSources(observation, other));
+  if (blocker) return blocked(blocker);
+  if (startsWithoutBackup(observation)) return undefined;
+  const task = downloadTask(observation);
+  const { size } = task;
+  const work = findArchiveJob(observation, task);
+  if (!work) return startArchiveJob(observation, task, `bringing the backup from ${bucketUrl(spec.restoreFrom)}`);
+  if (work.phase === "Failed") {
+    if (mayRetry(observation, work)) return deleteArchiveJob(observation, "the backup is asked for again");
+    return blocked({
+      check: "RestoreFailed",
+      observed: `the backup cannot be had from ${bucketUrl(spec.restoreFrom)}: ${work.trouble ?? "the Job that brings it failed"}`,
+      needed: "a whole backup on the cluster's volume",
+      remedy:
+        "it is tried again every minute: repair what the message names; or delete this JetCluster, of which nothing is there yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
+    });
+  }
+  if (work.phase !== "Succeeded")
+    return deleteOutdatedArchiveJob(observation) ?? waitFor(archiveJobNotReady(observation));
+  const { result } = work;
+  // The pod was lost with its node before it reported which backup it downloaded. The retry skips files that are
+  // already on the volume.
+  if (!result)
+    return deleteArchiveJob(observation, "the backup is asked for again") ?? waitFor(archiveJobNotReady(observation));
+  const archive = {
+    ...toArchiveRecord(result, observation, { at: result.since ?? result.savedAt ?? start.at, jobs: [] }),
+    live: { jobs: result.jobs, quorum: result.quorum ?? 0, ...(result.names && { names: result.names }) },
+  };
+  const version = spec.version ?? result.version;
+  const ledger = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
+  const message = `backup ${result.generation} is on the volume: the cluster is made, to be started from it`;
+  return planEffect(observation, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
+}
+
+/** Only an explicit answer from the download Job counts. A Job that failed, or whose result was lost, proves nothing about the bucket. */
+export function startsWithoutBackup(observation: Observation): boolean {
+  if (observation.cluster.spec.restoreFrom?.ifNoBackup !== "StartEmpty") return false;
+  const work = findArchiveJob(observation, downloadTask(observation));
+  return work?.phase === "Succeeded" && work.noBackup === true;
+}
+
+function downloadTask({ cluster: { metadata, spec } }: Observation): ArchiveAttempt {
+  return { does: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) };
+}
+
+/**
+ * Only the user knows whether the archive on the volume or the backup is wanted. Later saves would displace the archive
+ * on the volume.
+ */
+function conflictingRestoreSources({ cluster }: Observation, { generation, at }: Archive): Blocker {
+  const { namespace, name } = cluster.metadata;
+  const claim = childNames(name).archiveClaim;
+  return {
+    check: "ForeignVolumes",
+    observed: `${claim} has archive ${generation} of ${at}, of the JetCluster that had this name before, and spec.restoreFrom asks for a backup`,
+    needed: "one of both",
+    remedy: `to go on from the volume, remove spec.restoreFrom; to begin with the backup: kubectl delete pvc ${claim}`,
+    command: `kubectl describe pvc -n ${namespace} ${claim}`,
+  };
+}
+
+function bucketUrl({ s3 }: NonNullable<Observation["cluster"]["spec"]["restoreFrom"]>): string {
+  return `s3://${bucketName(s3)}`;
+}

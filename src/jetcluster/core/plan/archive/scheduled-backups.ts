@@ -1,0 +1,81 @@
+import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/map-stores.ts";
+import { formatCount } from "../../../../lib/format.ts";
+import type { BackupSource } from "../../desired/context.ts";
+import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
+import { recordArchive } from "../../ledger/stop-transitions.ts";
+import { type ArchiveJobFacts, type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
+import type { Observation } from "../../model/observation.ts";
+import { runningClusterName } from "../../model/spec/spec-diff.ts";
+import { archiveImageKnown, noForeignArchive } from "../checks/archive-volume.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { missingJobs } from "../loss/lost-jobs.ts";
+import { partialLossSinceArchive } from "../loss/partial-loss.ts";
+import { planEffect } from "../step/effect.ts";
+import type { Blocker, Step } from "../step/step.ts";
+
+/**
+ * Returns why no backup can be made. As with a stop, backups would eventually displace the archive of another
+ * JetCluster from the volume.
+ */
+export function backupBlocker(observation: Observation): Blocker | undefined {
+  return firstBlocker(observation, [archiveImageKnown, noForeignArchive]);
+}
+
+/** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
+export function backupSource(observation: Observation, ledger: Ledger | undefined): BackupSource | undefined {
+  const { cluster, statefulSet } = observation;
+  if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(observation)) return undefined;
+  const isLost = ledger.stateLost !== undefined || partialLossSinceArchive(observation, ledger) !== undefined;
+  // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
+  const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
+  return {
+    clusterName: runningClusterName(observation),
+    mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
+    ...(observation.config?.running && { declared: observation.config.running.declared }),
+    clusterId: isRunningNormally && !isLost ? ledger.clusterId : undefined,
+    noted: ledger.archive?.nonce,
+  };
+}
+
+/** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */
+export function recordNewestBackup(observation: Observation, ledger: Ledger): Step | undefined {
+  if (backupBlocker(observation)) return undefined;
+  const [newest] = (observation.archive?.backups ?? [])
+    .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))
+    .filter((result) => holdsIntactState(observation, ledger, result.clusterId) && !overlapsOperation(ledger, result))
+    .sort((a, b) => beganAt(b) - beganAt(a));
+  if (!newest || beganAt(newest) <= Date.parse(ledger.archive?.at ?? "1970-01-01")) return undefined;
+  const at = new Date(beganAt(newest)).toISOString();
+  const { jobs, quorum = 0, names } = newest;
+  const copied = toArchiveRecord(newest, observation, { at, jobs: [] });
+  const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
+  const live = { jobs, quorum, ...(names && { names }), ...(waiting?.length && { waiting }) };
+  const next = recordArchive(ledger, { ...copied, live });
+  const message = `backup ${newest.generation} of ${at} is written and verified (${newest.entries} entries, ${formatCount(jobs, "job")})`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/** A Failed Job with a result could not upload the backup to the bucket, but the copy on the volume is good. */
+const terminalPhases: readonly ArchiveJobFacts["phase"][] = ["Succeeded", "Failed"];
+
+const beganAt = ({ since = "" }: ArchiveResult) => Date.parse(since) || 0;
+
+/**
+ * Whether the backup started during a membership change or a restore. Jobs that the operator had suspended would then
+ * look suspended by the user, and maps may have been incomplete.
+ */
+function overlapsOperation({ lastOperation }: Ledger, backup: ArchiveResult): boolean {
+  return lastOperation !== undefined && beganAt(backup) < Date.parse(lastOperation.finishedAt);
+}
+
+/**
+ * Whether the backup holds the state that is worth restoring. After a total loss, a backup of the lost cluster may be
+ * reported late and is the one that the user wants, while a backup of the replacement cluster is useless. After a
+ * partial loss, it is unknown whether the backup still has the lost data. The same applies while a job is missing but
+ * not yet recorded as lost.
+ */
+function holdsIntactState(observation: Observation, ledger: Ledger, clusterId: string): boolean {
+  if (ledger.stateLost) return clusterId === ledger.stateLost.clusterId;
+  if (clusterId !== ledger.clusterId || partialLossSinceArchive(observation, ledger)) return false;
+  return observation.jobs?.known === true && missingJobs(observation, ledger).length === 0;
+}

@@ -1,0 +1,127 @@
+import { annotation } from "../../../../api/jetcluster/names.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { contentHash } from "../../desired/hash.ts";
+import type { Archive, Ledger } from "../../ledger/ledger.ts";
+import { withNextEpoch } from "../../ledger/transition-helpers.ts";
+import { type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
+import {
+  currentRestoreRequest,
+  fullBackupId,
+  parseRestoreValue,
+  type RestoreRequest,
+  restoreValue,
+  restoreValueFormat,
+} from "../../model/archive/restore-request.ts";
+import type { Observation } from "../../model/observation.ts";
+import { archiveVolumeExists } from "../checks/archive-volume.ts";
+import { observationTime, planEffect } from "../step/effect.ts";
+import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import {
+  type ArchiveAttempt,
+  archiveJobNotReady,
+  deleteArchiveJob,
+  findArchiveJob,
+  mayRetry,
+  startArchiveJob,
+} from "./archive-job.ts";
+
+/**
+ * Makes the backup in the restore annotation the archive that a stopped cluster starts from. A Job verifies or downloads it first, and the
+ * ledger changes only after that Job has succeeded. The rule never acts on a cluster that has members, so it cannot discard running state.
+ *
+ * The ledger's `accepted` field records the annotation's value, which tells this rule and the plugin that the request is fulfilled.
+ */
+export function selectBackup(observation: Observation, ledger: Ledger): Step | undefined {
+  const { metadata, spec } = observation.cluster;
+  const value = metadata.annotations?.[annotation.restore];
+  const applies = ledger.stopped && spec.suspend && usesArchive(observation) && !metadata.deletionTimestamp;
+  if (!applies || value === undefined || value === ledger.accepted) return deleteSelectionJob(observation);
+  const request = currentRestoreRequest(metadata);
+  if (request) return fulfillRequest(observation, ledger, request);
+  return deleteSelectionJob(observation) ?? (parseRestoreValue(value) ? undefined : blocked(malformedRequest(value)));
+}
+
+function deleteSelectionJob(observation: Observation): Step | undefined {
+  if (!observation.archive?.work?.run?.startsWith("select/")) return undefined;
+  return deleteArchiveJob(observation, "deleting the Job that verified a requested backup");
+}
+
+function fulfillRequest(observation: Observation, ledger: Ledger, request: RestoreRequest): Step {
+  const { metadata, spec } = observation.cluster;
+  const blocker = archiveVolumeExists(observation);
+  if (blocker) return waitOrBlocked(blocker);
+  if (request.source === "bucket" && !spec.backup?.to)
+    return blocked(restoreFailed(request, "spec.backup.to is not set"));
+  const value = restoreValue(metadata, request);
+  const task: ArchiveAttempt = { does: "select", size: 0, nonce: contentHash(value), requested: request };
+  const work = findArchiveJob(observation, task);
+  if (!work) return startArchiveJob(observation, task, `verifying ${describeRequest(request)} before it is restored`);
+  if (work.phase === "Ready" && request.source === "bucket") return waitFor(downloading(request));
+  if (work.phase === "Starting" || work.phase === "Ready") return waitFor(archiveJobNotReady(observation));
+  const { result, phase, trouble } = work;
+  if (result?.digest === request.digest) {
+    const next = startingFrom(ledger, archiveFrom(observation, result), value, observationTime(observation));
+    const message = `${describeRequest(request)} is verified, and the next start restores it`;
+    return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  }
+  const isResultLost = phase === "Succeeded" && !result;
+  if (isResultLost || mayRetry(observation, work)) {
+    return (
+      deleteArchiveJob(observation, `verifying ${describeRequest(request)} again`) ??
+      waitFor(archiveJobNotReady(observation))
+    );
+  }
+  const cause = result ? `its digest is ${result.digest}, not ${request.digest}` : (trouble ?? "the Job failed");
+  return blocked(restoreFailed(request, cause));
+}
+
+/**
+ * The ledger no longer knows the jobs of an older copy, nor the serialization settings that it was saved with. `live` makes the restore
+ * take the jobs from the manifest, which works for stop archives too.
+ */
+function archiveFrom(observation: Observation, result: ArchiveResult): Archive {
+  const { since, savedAt, jobs, quorum = 0, names } = result;
+  const at = since ?? savedAt ?? observationTime(observation);
+  const { savedWith: _, millis: __, ...archive } = toArchiveRecord(result, observation, { at, jobs: [] });
+  return { ...archive, live: { jobs, quorum, ...(names && { names }) } };
+}
+
+/** Drops everything that describes the jobs and losses of the abandoned state. */
+function startingFrom(ledger: Ledger, verified: Archive, accepted: string, now: string): Ledger {
+  const known = ledger.archive?.digest === verified.digest ? ledger.archive : undefined;
+  if (known && ledger.stopped?.lossless) return { ...withNextEpoch(ledger), accepted };
+  const { jobs, partLost, stateLost, unsaved, toSubmit, withoutState, clusterId, ...kept } = withNextEpoch(ledger);
+  return { ...kept, accepted, archive: known ?? verified, stopped: { lossless: true, at: ledger.stopped?.at ?? now } };
+}
+
+function describeRequest(request: RestoreRequest): string {
+  return `${fullBackupId(request)} ${request.source === "bucket" ? "in the bucket" : "on the volume"}`;
+}
+
+function downloading(request: RestoreRequest): Blocker {
+  return {
+    check: "Restoring",
+    observed: `downloading and verifying ${fullBackupId(request)}`,
+    needed: "an intact copy of the requested backup on the volume",
+    remedy: "wait: the time depends on the size of the backup and the speed of the bucket",
+  };
+}
+
+function restoreFailed(request: RestoreRequest, cause: string): Blocker {
+  return {
+    check: "RestoreFailed",
+    observed: `${describeRequest(request)} cannot be restored: ${cause}`,
+    needed: "an intact copy of the requested backup",
+    remedy:
+      "nothing has changed, and the operator retries every minute; fix the cause, choose another backup with kubectl jet backup restore, or set spec.suspend to false to start without restoring it",
+  };
+}
+
+function malformedRequest(value: string): Blocker {
+  return {
+    check: "RestoreFailed",
+    observed: `the annotation ${annotation.restore} has the invalid value ${JSON.stringify(value.slice(0, 200))}`,
+    needed: `a value of the form ${restoreValueFormat}`,
+    remedy: "remove the annotation, or let kubectl jet backup restore set it",
+  };
+}

@@ -1,0 +1,191 @@
+import type { BusyJob, Ledger, LedgerOperation, WaitingJob } from "../../ledger/ledger.ts";
+import { recordBusyJobs } from "../../ledger/stop-transitions.ts";
+import { deletePodCommand } from "../../messages/kubectl-commands.ts";
+import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { wasSuspensionRequestedByStop } from "../../model/jobs/suspension.ts";
+import type { JobFacts, Millis, Observation } from "../../model/observation.ts";
+import { observationTime, planEffect } from "../step/effect.ts";
+import { type Step, waitFor } from "../step/step.ts";
+import { attemptNonce } from "./archive-job.ts";
+
+/**
+ * Handles stuck jobs, which the ledger calls `busy`. A job is stuck if it cannot start, or if one of its stages blocks
+ * so that its last snapshot never finishes. The engine can neither suspend nor cancel such a job, and the cluster
+ * cannot become PASSIVE while it exists. To protect the other jobs, the cluster is saved without waiting for it after a
+ * timeout, and the job later resumes from its last complete snapshot (docs/decisions/0042-save-despite-stuck-jobs.md).
+ */
+
+/**
+ * The default for `losslessRestart.archive.jobTimeoutSeconds`. Clients can connect during the wait, so there is no
+ * hurry.
+ */
+const defaultJobTimeoutSeconds = 300;
+/**
+ * The timeout is at least this multiple of the previous snapshot's duration. A job processes its in-flight items before
+ * its last snapshot, so that snapshot can take about as long as the previous one.
+ */
+const snapshotDurationFactor = 5;
+/** The minimum wait for any job, however close a deletion is to its deadline. */
+const minJobTimeoutMillis: Millis = 10_000;
+
+/** Whether the job is neither running nor suspended, and its timeout has expired. */
+export function isJobStuck(observation: Observation, { moving, snapshot }: JobFacts): boolean {
+  if (!moving) return false;
+  const { cluster } = observation;
+  if (isDeletionTimeoutHalfSpent(observation)) return moving.forMillis > minJobTimeoutMillis;
+  const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
+  const lastSnapshotMillis = snapshot ? snapshot.endedAt - snapshot.startedAt : 0;
+  return moving.idleMillis > Math.max(jobTimeoutSeconds * 1_000, snapshotDurationFactor * lastSnapshotMillis);
+}
+
+/** The second half of the deletion timeout is reserved for the copy, because nothing is saved after the deadline. */
+function isDeletionTimeoutHalfSpent({ now, cluster, deletionSeenAt }: Observation): boolean {
+  const { timeoutSeconds } = cluster.spec.deletion;
+  return deletionSeenAt !== undefined && now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
+}
+
+/** Returns the jobs that a stop would not wait for if it began now. */
+export function stuckJobs(observation: Observation): JobFacts[] {
+  return unfinishedJobs(observation).filter((job) => isJobStuck(observation, job));
+}
+
+/**
+ * Whether the operation has recorded that it does not wait for this job, and the job is still neither running nor
+ * suspended.
+ */
+export function isSkippedAsStuck({ id, status }: JobFacts, { busy = [] }: LedgerOperation): boolean {
+  return status !== "SUSPENDED" && status !== "RUNNING" && busy.some((job) => job.id === id);
+}
+
+export function staysSuspended({ id }: JobFacts, { busy = [] }: LedgerOperation): boolean {
+  return busy.some((job) => job.id === id && job.stays);
+}
+
+/** Converts a stuck job to its ledger record. */
+export function toStuckJobRecord({ id, name, snapshot }: JobFacts): BusyJob {
+  return {
+    id,
+    ...(name !== undefined && { name }),
+    ...(snapshot && { asOf: new Date(snapshot.endedAt).toISOString() }),
+  };
+}
+
+/**
+ * Returns the cluster state in which the archive is saved. PASSIVE rejects client writes, but it waits for every job
+ * without a timeout, so it cannot be used with stuck jobs.
+ */
+export function quiescedState({ busy = [] }: Pick<LedgerOperation, "busy">): "PASSIVE" | "NO_MIGRATION" {
+  return busy.length > 0 ? "NO_MIGRATION" : "PASSIVE";
+}
+
+/**
+ * Whether a job that is not suspended yet is meant to run. A COMPLETING job that the operator did not suspend is either
+ * restarting, which the engine does when members join or leave, or following a command of the user. The engine reveals
+ * which only in the error with which it rejects a suspension.
+ * @returns undefined if the engine has not been queried yet
+ */
+export function isMeantToRun(observation: Observation, ledger: Ledger, { id, status }: JobFacts): boolean | undefined {
+  if (status !== "COMPLETING") return status !== "SUSPENDED";
+  const isOurs = ledger.operation?.jobs?.some((job) => job.id === id);
+  if (isOurs || ledger.jobs?.waiting.some((job) => job.id === id && wasSuspensionRequestedByStop(job))) return true;
+  const refusal = observation.refused.find(({ effect: what, says }) => what === "SuspendJob" && says.includes(id));
+  return refusal && / in mode: ?RESTART/.test(refusal.says);
+}
+
+/**
+ * Updates the ledger if a job has become stuck since the save Job started, or if a stuck job was suspended after all. A
+ * new save Job with the updated list then replaces the current one.
+ */
+export function updateStuckJobs(
+  observation: Observation,
+  ledger: Ledger,
+  operation: LedgerOperation,
+): Step | undefined {
+  if (!observation.jobs?.known) return undefined;
+  const before = operation.busy ?? [];
+  const now = unfinishedJobs(observation).filter(
+    (job) => isSkippedAsStuck(job, operation) || isJobStuck(observation, job),
+  );
+  const busy = now.flatMap((job): BusyJob[] => {
+    const known = before.find(({ id }) => id === job.id);
+    const runs = known ? !known.stays : isMeantToRun(observation, ledger, job);
+    return runs === undefined ? [] : [{ ...toStuckJobRecord(job), ...(!runs && { stays: true }) }];
+  });
+  const fresh = busy.filter(({ id }) => !before.some((job) => job.id === id));
+  if (fresh.length === 0 && busy.length === before.length) {
+    const undetermined = now.find(({ id }) => !busy.some((job) => job.id === id));
+    return undetermined && probeTargetState(observation, undetermined);
+  }
+  const jobs = fresh
+    .filter(({ id, stays }) => !stays && !operation.jobs?.some((job) => job.id === id))
+    .map(({ id }) => ({ id, refresh: false }));
+  const next = recordBusyJobs(ledger, { busy, jobs, nonce: attemptNonce(ledger) }, observationTime(observation));
+  const write = { kind: "WriteLedger", ledger: next } as const;
+  const says = describeSkippedJobs(next.operation?.busy);
+  if (!says) return planEffect(observation, write, "all jobs are suspended after all: saving their latest state");
+  return planEffect(observation, write, `saving the cluster without waiting any longer: ${says}`, "JobLeftBehind");
+}
+
+/**
+ * Requests a suspension, because the engine's rejection names the target state of the job. If the job is running by
+ * now, it is suspended like all others.
+ */
+function probeTargetState(observation: Observation, job: JobFacts): Step {
+  const says = `asking the engine whether ${nameAndId(job)} is being restarted, or was suspended or cancelled`;
+  return planEffect(observation, { kind: "SuspendJob", job: job.id }, says);
+}
+
+/** Describes the skipped jobs, which will repeat the work that they have done since their last snapshot. */
+export function describeSkippedJobs(busy: readonly BusyJob[] = []): string | undefined {
+  if (busy.length === 0) return undefined;
+  return busy.map((job) => `${nameAndId(job)} could not be suspended in time and ${describeRecovery(job)}`).join("; ");
+}
+
+function describeRecovery({ asOf, stays }: BusyJob): string {
+  if (stays)
+    return `will come back suspended, ${asOf === undefined ? "without state" : `with its snapshot of ${asOf}`}`;
+  return asOf === undefined
+    ? "will start from the beginning: it has no snapshot"
+    : `will resume from its snapshot of ${asOf}`;
+}
+
+/** A job that shows no progress for this long may be stuck. Until then it is waited for like any other job. */
+const suspectedStuckMillis: Millis = 60_000;
+
+/** Whether any job has been idle for so long that its transition may never finish. */
+export function mayBeStuck(observation: Observation): boolean {
+  return unfinishedJobs(observation).some(({ moving }) => moving && moving.idleMillis > suspectedStuckMillis);
+}
+
+/** Adds a remedy to a wait step if the job that it waits for may be stuck. */
+export function withRemedy(observation: Observation, step: Step): Step {
+  const { pods, cluster } = observation;
+  if (step.kind !== "wait" || !mayBeStuck(observation)) return step;
+  const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
+  const waitRemedy = `wait: clients can connect meanwhile; after ${jobTimeoutSeconds} s without progress the operator saves the cluster anyway, and the job will resume from its last complete snapshot`;
+  const [first] = pods;
+  // Do not suggest deleting the only member, because all state would be lost with it.
+  if (!first || pods.length === 1) return waitFor({ ...step.for, remedy: waitRemedy });
+  const command = deletePodCommand({ namespace: cluster.metadata.namespace, name: first.name });
+  const remedy = `${waitRemedy}. To end a job that hangs sooner, delete the pod of the member in which it hangs; if you do not know which, delete the pods one at a time, each when PartitionsSafe is True: ${command}`;
+  return waitFor({ ...step.for, remedy, command });
+}
+
+/**
+ * Records the jobs whose suspension is still in progress when the stop is aborted. They are resumed once they are
+ * suspended, whatever operation is in progress by then.
+ */
+export function recordPendingSuspensions(
+  observation: Observation,
+  ledger: Ledger,
+  { jobs = [], from }: LedgerOperation,
+): Ledger {
+  const before = ledger.jobs ?? { waiting: [], vanished: [] };
+  const asked = jobs.flatMap(({ id }): WaitingJob[] => {
+    const job = jobById(observation, id);
+    if (job?.status !== "COMPLETING" || before.waiting.some((each) => each.id === id)) return [];
+    const name = job.name === undefined ? {} : { name: job.name };
+    return [{ id, ...name, by: "Stop", size: from, snapshots: [], asked: [ledger.uid] }];
+  });
+  return asked.length === 0 ? ledger : { ...ledger, jobs: { ...before, waiting: [...before.waiting, ...asked] } };
+}

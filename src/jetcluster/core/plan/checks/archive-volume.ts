@@ -1,0 +1,54 @@
+import { childNames } from "../../../../api/jetcluster/names.ts";
+import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isForeignArchive } from "../../model/pods/owned-pvcs.ts";
+import type { Gate } from "./gates.ts";
+
+/**
+ * Requires the PVC that holds the archives, and an image that can use it. The PVC need not be bound until a pod mounts
+ * it. A recreated PVC would be empty.
+ */
+export const archiveVolumeExists: Gate = (observation) => {
+  const { archive, cluster } = observation;
+  if (archive?.withoutImage) return archiveImageKnown(observation);
+  const { claim } = archive ?? {};
+  if (claim && !claim.deleting) return noForeignArchive(observation);
+  const name = childNames(cluster.metadata.name).archiveClaim;
+  const hasNoPods = observation.pods.length === 0;
+  return {
+    check: "ArchiveVolumeMissing",
+    observed: `the claim ${name} is ${claim ? "being deleted" : "missing"}`,
+    needed: "the archive's volume",
+    remedy: `bring the claim back with its volume, or from a backup of it, with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
+  };
+};
+
+/** The save and restore pods run the operator's own image, whose name must be configured at installation. */
+export const archiveImageKnown: Gate = ({ archive }) => {
+  if (!archive?.withoutImage) return undefined;
+  return {
+    check: "ArchiveImageMissing",
+    observed: "the operator was started without --archive-image",
+    needed: "the operator's own image, which saves and restores archives",
+    remedy: "set the operator's flag --archive-image to the image that it runs itself, as the chart does",
+  };
+};
+
+/** The remedy for a stopped cluster whose archive can no longer be read. */
+export const lostArchiveRemedy =
+  "If the archive is lost for good, delete this JetCluster and its claim, and create it again: it starts empty";
+
+/**
+ * Protects the archive of another JetCluster. Nothing else keeps a record of it, so it must not be overwritten or
+ * displaced by newer archives.
+ */
+export const noForeignArchive: Gate = (observation) => {
+  const { name, stamp } = observation.archive?.claim ?? {};
+  if (!stamp?.archive || !keepsStateWhenStopped(observation) || !isForeignArchive(observation)) return undefined;
+  return {
+    check: "ForeignVolumes",
+    observed: `${name} has archive ${stamp.archive.generation}, saved ${stamp.archive.at}, of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
+    needed: "a claim without an archive, or with one of this cluster",
+    remedy: `kubectl delete pvc ${name}, if that archive is not needed any more; to go on from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; to keep both, choose another name for this JetCluster`,
+    command: `kubectl delete pvc -n ${observation.cluster.metadata.namespace} ${name}`,
+  };
+};

@@ -1,0 +1,50 @@
+import { requiredPlacements } from "../../desired/pod/placement.ts";
+import type { Observation } from "../../model/observation.ts";
+import { explainMissingAddress, missingPlacement, placementError, reachedAt } from "../../model/pods/placement.ts";
+import type { Blocker } from "../step/step.ts";
+import type { Gate } from "./gates.ts";
+
+/**
+ * Prevents replacing, stopping or adding a member if the new pod would wait for its placement information, possibly
+ * forever. A forecast cannot know the placement and skips this check.
+ */
+export function placementKnown(
+  observation: Observation,
+  size = observation.statefulSet?.replicas ?? 0,
+): Blocker | undefined {
+  return observation.placement && (externalAddressesAssigned(observation, size) ?? placementResolvable(observation));
+}
+
+export function externalAddressesAssigned(observation: Observation, size: number): Blocker | undefined {
+  if (!observation.cluster.spec.externalAccess) return undefined;
+  const ordinals = Array.from({ length: size }, (_, ordinal) => ordinal);
+  const lacking = ordinals.filter((ordinal) => !reachedAt(observation, ordinal));
+  if (lacking.length === 0) return undefined;
+  return {
+    check: "AddressPending",
+    needed: "an address for each member",
+    ...explainMissingAddress(observation, lacking),
+  };
+}
+
+/**
+ * Checks that the placement can be determined for the running members, even though they do not use it. Pods that are
+ * already waiting are ignored, because they may need this very change.
+ */
+const placementResolvable: Gate = (observation) => {
+  const wanted = requiredPlacements(observation.cluster.spec);
+  const all = observation.pods
+    .filter(({ ready, terminating }) => ready && !terminating)
+    .flatMap((pod) =>
+      missingPlacement(pod.place, wanted).map((what) => ({ pod, ...placementError(observation, pod, what) })),
+    );
+  const first = all.find(({ remedy }) => remedy !== undefined) ?? all[0];
+  if (!first) return undefined;
+  const details = {
+    observed: `${first.pod.name} ${first.observed}`,
+    needed: "to know where members are, before any of them restarts",
+  };
+  return first.remedy === undefined
+    ? { check: "PlacementPending", ...details, remedy: "no action needed: it ends by itself" }
+    : { check: "PlacementUnknown", ...details, remedy: first.remedy };
+};

@@ -1,0 +1,67 @@
+import { annotation } from "../../../../api/jetcluster/names.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Blocker } from "../step/step.ts";
+import type { Gate } from "./gates.ts";
+
+/** Gates that must pass before the planner decides anything about a cluster. */
+
+/**
+ * Any value except `false` pauses the cluster. A user who writes `yes` means it, and is about to work on the cluster
+ * manually.
+ */
+export const notPaused: Gate = ({ cluster }) => {
+  const given = cluster.metadata.annotations?.[annotation.paused];
+  if (given === undefined || given === "false") return undefined;
+  const command = `kubectl annotate -n ${cluster.metadata.namespace} jetcluster ${cluster.metadata.name} ${annotation.paused}-`;
+  return {
+    check: "Paused",
+    observed: `annotation ${annotation.paused} is ${given || "there"}`,
+    needed: "no such annotation",
+    remedy: `to let the operator go on: ${command}`,
+    command,
+  };
+};
+
+/** A name conflict of the backup CronJob is checked separately, because the cluster works without backups. */
+const isBackupObject = (name: string) => name.startsWith("CronJob/");
+
+export const namesFree: Gate = (observation) => checkNamesFree(observation, (name) => !isBackupObject(name));
+export const backupNameFree: Gate = (observation) => checkNamesFree(observation, isBackupObject);
+
+function checkNamesFree(
+  { namesTaken, cluster }: Observation,
+  isRelevant: (name: string) => boolean,
+): Blocker | undefined {
+  const taken = namesTaken.filter(isRelevant);
+  const [first] = taken;
+  if (first === undefined) return undefined;
+  const [kind = "", name] = first.split("/");
+  return {
+    check: "NameTaken",
+    observed: `the operator needs names that other objects have already: ${taken.join(", ")}`,
+    needed: "no other objects of these names",
+    remedy: "rename this JetCluster, or remove the other object",
+    // Let the user see who owns the object before removing it.
+    command: `kubectl describe ${kind.toLowerCase()} -n ${cluster.metadata.namespace} ${name}`,
+  };
+}
+
+export const ledgerReadable: Gate = ({ statefulSet }) => {
+  if (statefulSet?.ledger.kind !== "tooNew") return undefined;
+  return {
+    check: "LedgerTooNew",
+    observed: `a newer operator has written the record of this cluster (ledger version ${statefulSet.ledger.version})`,
+    needed: "a record that this operator can read",
+    remedy: "run the newer operator again",
+  };
+};
+
+export const statefulSetNotDeleting: Gate = ({ statefulSet }) => {
+  if (!statefulSet?.deleting) return undefined;
+  return {
+    check: "StatefulSetDeleting",
+    observed: "the StatefulSet is being deleted",
+    needed: "the StatefulSet gone, so that it can be created again",
+    remedy: "wait: it is created again with the same size",
+  };
+};

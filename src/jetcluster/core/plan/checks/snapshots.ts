@@ -1,0 +1,226 @@
+/** Gates that block a step if jobs would restart from snapshots that lack entries, unless the user accepts the loss. */
+
+import { formatCount } from "../../../../lib/format.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import { acceptSnapshotLoss } from "../../ledger/transitions.ts";
+import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
+import { roundUpToOdd } from "../../model/membership/quorum.ts";
+import { partitionShareCount } from "../../model/membership/zones.ts";
+import type { JobFacts, Observation } from "../../model/observation.ts";
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
+import { observationTime, observedLedger, planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
+import { firstBlocker, type Gate, jobsKnown } from "./gates.ts";
+
+/** How a step relies on snapshots. */
+interface SnapshotReliance {
+  /** The number of members after the step. */
+  readonly size: number;
+  /**
+   * Whether jobs take their last snapshots at the same moment (when a member leaves or the cluster becomes PASSIVE), or
+   * are first suspended one at a time.
+   */
+  readonly snapshots: "Together" | "OneByOne";
+  /** The snapshots go into an archive, and the members that could provide more are stopped. */
+  readonly archived?: true;
+}
+
+/** Returns how a membership change relies on snapshots, according to `jobs.duringDisruption`. */
+export function membershipChangeReliance({ cluster }: Observation, size: number): SnapshotReliance {
+  return { size, snapshots: cluster.spec.jobs.duringDisruption === "Suspend" ? "OneByOne" : "Together" };
+}
+
+/**
+ * Blocks a step after which a job would restart from a snapshot that lacks part of its state. A scale-up is never
+ * checked. Jobs restart during it too, but adding members is the only thing that ends the loss, and until then any
+ * failure loses state.
+ */
+function checkSnapshotLoss(
+  observation: Observation,
+  { size, snapshots, archived }: SnapshotReliance,
+): Blocker | undefined {
+  const combinedSizeGates = snapshots === "Together" ? [snapshotsFitTogether] : [];
+  const retryGates = archived ? [nothingLostByLastStop] : [];
+  return firstBlocker(observation, [
+    jobsKnown,
+    ...retryGates,
+    snapshotsComplete,
+    snapshotsFit(size),
+    ...combinedSizeGates,
+  ]);
+}
+
+/**
+ * Every active job has complete snapshots. A suspended job has already taken its last snapshot and cannot lose anything
+ * more.
+ */
+export const snapshotsComplete: Gate = (observation) => {
+  const jobs = unfinishedJobs(observation).filter(isRunningOrStarting);
+  const incomplete = jobs.filter((job) => job.completeness.kind === "Incomplete");
+  if (incomplete.length > 0) {
+    return {
+      check: "SnapshotIncomplete",
+      observed: `snapshots are incomplete: ${incomplete.map((job) => `${nameAndId(job)}: ${describeSnapshotLoss(job)}`).join("; ")}`,
+      needed: "complete snapshots, because jobs restart from them",
+      remedy: `${incompleteSnapshotRemedy}; or, to go on this one time and lose what is missing: ${acceptCommand(observation, "lose-data")}`,
+      accepts: ["lose-data"],
+    };
+  }
+  const unchecked = jobs.flatMap((job) =>
+    job.completeness.kind === "Unchecked" ? [{ job, why: job.completeness.why }] : [],
+  );
+  if (unchecked.length === 0) return undefined;
+  return {
+    check: "SnapshotUnchecked",
+    observed: `it is not known yet whether large snapshots are complete: ${unchecked
+      .map(({ job, why }) => `${nameAndId(job)}: ${why}`)
+      .join("; ")}`,
+    needed: "complete snapshots, because jobs restart from them",
+    remedy: `wait: the operator checks a few snapshots; if it lasts, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; or, to go on unchecked this one time, at the risk of losing state: ${acceptCommand(observation, "lose-data")}`,
+    accepts: ["lose-data"],
+  };
+};
+
+/**
+ * With fewer members, each member holds more of a snapshot. Beyond the engine's limit, the snapshot would lose entries.
+ */
+function snapshotsFit(size: number): Gate {
+  return (observation) => {
+    if (size >= (observation.statefulSet?.replicas ?? 0)) return undefined;
+    const large = unfinishedJobs(observation).filter(
+      (job) =>
+        isRunningOrStarting(job) &&
+        job.completeness.chunks > engineInFlightLimit * partitionShareCount(observation, size),
+    );
+    if (large.length === 0) return undefined;
+    const needed = Math.max(size + 1, ...large.map((job) => Math.ceil(job.completeness.chunks / engineInFlightLimit)));
+    return {
+      check: "SnapshotsTooLarge",
+      observed: large
+        .map(
+          (job) =>
+            `${nameAndId(job)}: snapshot of ${job.completeness.chunks} chunks for ${formatCount(size, "member")}`,
+        )
+        .join("; "),
+      needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
+      remedy: `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; or, to go on this one time and lose what is missing then: ${acceptCommand(observation, "lose-data")}`,
+      accepts: ["lose-data"],
+    };
+  };
+}
+
+/** The other jobs' snapshots are ignored if they add no more than this fraction of the limit to the largest one. */
+const negligibleFraction = 0.1;
+
+/**
+ * Checks the combined size of all snapshots. Each job's snapshots were verified on the job's own schedule, but
+ * snapshots that are taken at the same moment share the engine's limit on in-flight chunks.
+ */
+const snapshotsFitTogether: Gate = (observation) => {
+  const jobs = unfinishedJobs(observation).filter((job) => isRunningOrStarting(job) && job.completeness.chunks > 0);
+  const limit = engineInFlightLimit * partitionShareCount(observation, observation.statefulSet?.replicas ?? 0);
+  const chunks = jobs.map((job) => job.completeness.chunks);
+  const sum = chunks.reduce((total, each) => total + each, 0);
+  if (sum <= limit || sum - Math.max(...chunks) <= limit * negligibleFraction) return undefined;
+  return {
+    check: "SnapshotsTogether",
+    observed: `${jobs.map((job) => `${nameAndId(job)}: ${job.completeness.chunks}`).join("; ")}; together ${sum} chunks, as all jobs take their last snapshots at the same moment`,
+    needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
+    remedy: `set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before members leave; before a stop suspend them yourself, one after the other; or add members; or, to go on this one time and lose what is missing then: ${acceptCommand(observation, "lose-data")}`,
+    accepts: ["lose-data"],
+  };
+};
+
+/**
+ * Describes the jobs that the operation suspended with a last snapshot that lacks entries. The missing entries are
+ * gone, because a job's memory is released with its execution and the engine has removed the previous snapshot. A
+ * snapshot that was never verified blocks nothing, because it can no longer be verified.
+ */
+export function lostBySuspension(observation: Observation, { operation }: Ledger): string | undefined {
+  const ours = operation?.jobs?.map(({ id }) => id) ?? [];
+  const lacking = unfinishedJobs(observation).filter(
+    ({ id, status, completeness }) => status === "SUSPENDED" && completeness.kind === "Incomplete" && ours.includes(id),
+  );
+  if (operation?.lossAccepted || lacking.length === 0) return undefined;
+  const losses = lacking.map((job) => `${nameAndId(job)}: ${describeSnapshotLoss(job)}`).join("; ");
+  return `a job's last snapshot lacks entries, which are lost whether it goes on or not: ${losses}`;
+}
+
+/**
+ * Requires the user's acceptance before retrying a stop in which a job lost entries. The job's snapshots had been
+ * complete until then and may be complete again, but another attempt can lose more. The gate passes if no job is that
+ * large anymore, or after a scale-up or any other operation.
+ */
+const nothingLostByLastStop: Gate = (observation) => {
+  const last = observedLedger(observation)?.lastOperation;
+  const large = unfinishedJobs(observation).some(
+    ({ status, completeness }) => status !== "SUSPENDED" && completeness.kind !== "Small",
+  );
+  if (!last?.lacking || !large) return undefined;
+  return {
+    check: "SnapshotIncomplete",
+    observed: `a job lost entries of its state when it was suspended for a stop, which was then aborted${last.message === undefined ? "" : `: ${last.message}`}`,
+    needed: "your decision before jobs are suspended again: they may lose more by it",
+    remedy: `let the cluster go on (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; or, to stop it all the same and lose what the last snapshot lacks (nothing, if the job's state had only become smaller): ${acceptCommand(observation, "lose-data")}`,
+    accepts: ["lose-data"],
+  };
+};
+
+/** Used in both status conditions and blockers. */
+export const incompleteSnapshotRemedy = "add members (scaling up is still possible), or reduce the jobs' state";
+
+/** Describes the loss, for example `only 17,016 of 20,003 entries were stored`. */
+export function describeSnapshotLoss({ completeness }: JobFacts): string {
+  if (completeness.kind !== "Incomplete") return "nothing is known to be lost";
+  const [emitted, stored] = [completeness.emitted, completeness.stored].map((n) => n.toLocaleString("en-US"));
+  return `only ${stored} of ${emitted} entries were stored`;
+}
+
+/** Returns the acceptance that a step consumes if it loses state, or undefined if the step needs none. */
+export function snapshotLossAcceptance(observation: Observation, reliance: SnapshotReliance): string | undefined {
+  const accepted = userAccepted(observation, "lose-data") && checkSnapshotLoss(observation, reliance) !== undefined;
+  return accepted ? requiredAcceptValue(observation, "lose-data") : undefined;
+}
+
+/** Blocks the start of an operation that may lose state, unless the user has accepted the loss. */
+export function noUnacceptedSnapshotLoss(reliance: SnapshotReliance): Gate {
+  return (observation) => {
+    const unknown = firstBlocker(observation, [jobsKnown]);
+    if (unknown) return unknown;
+    const ledger = observedLedger(observation);
+    const isAccepted = userAccepted(observation, "lose-data") || (ledger && isAcceptedFor(ledger, reliance));
+    return isAccepted ? undefined : checkSnapshotLoss(observation, reliance);
+  };
+}
+
+/** Whether the loss was accepted during the current membership change, for this number of remaining members. */
+function isAcceptedFor({ changing }: Ledger, { size }: SnapshotReliance): boolean {
+  return changing?.lossAccepted !== undefined && size >= changing.lossAccepted;
+}
+
+/**
+ * Rechecks the snapshots before each further step of an operation, because jobs have restarted on fewer or different
+ * members since the last step. An acceptance is recorded first, so that it applies to the rest of this operation and to
+ * no other.
+ */
+export function holdForSnapshots(
+  observation: Observation,
+  ledger: Ledger,
+  reliance: SnapshotReliance,
+): Step | undefined {
+  if (ledger.operation?.lossAccepted || isAcceptedFor(ledger, reliance)) return undefined;
+  const blocker = checkSnapshotLoss(observation, reliance);
+  if (!blocker) return undefined;
+  return (
+    (blocker.check === "JobsUnknown" ? undefined : recordSnapshotLossAcceptance(observation, ledger)) ??
+    waitOrBlocked(blocker)
+  );
+}
+
+/** Records the user's acceptance of a snapshot loss. Returns undefined if there is none. */
+export function recordSnapshotLossAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
+  if (!userAccepted(observation, "lose-data")) return undefined;
+  const next = acceptSnapshotLoss(ledger, requiredAcceptValue(observation, "lose-data"), observationTime(observation));
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "snapshots that lack entries are accepted");
+}

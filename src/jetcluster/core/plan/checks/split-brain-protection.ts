@@ -1,0 +1,33 @@
+import { formatCount } from "../../../../lib/format.ts";
+import { roundUpToOdd } from "../../model/membership/quorum.ts";
+import type { Observation, StructureProtection } from "../../model/observation.ts";
+import type { Blocker } from "../step/step.ts";
+import type { Gate } from "./gates.ts";
+
+/** Below the minimum of Hazelcast's own split-brain protection, the protected data can be neither used nor saved. */
+export function runningProtectionMet(size: number): Gate {
+  return ({ config }) => belowMinimum(config?.running?.protection, size);
+}
+
+/** The same check for the configuration that new members will get. */
+export function desiredProtectionMet(size: number): Gate {
+  return ({ config }) => belowMinimum(config?.wanted?.protection, size);
+}
+
+/** Refuses an edit that raises the minimum above the size of the cluster. An edit that does not raise it is harmless. */
+export function protectionNotRaisedAbove(observation: Observation, size: number): Blocker | undefined {
+  const { running, wanted } = observation.config ?? {};
+  const isRaised = (wanted?.protection?.minimum ?? 0) > (running?.protection?.minimum ?? 0);
+  return isRaised ? belowMinimum(wanted?.protection, size) : undefined;
+}
+
+function belowMinimum(protection: StructureProtection | undefined, size: number): Blocker | undefined {
+  if (!protection || size >= protection.minimum) return undefined;
+  const { name, minimum } = protection;
+  return {
+    check: "BelowProtectionMinimum",
+    observed: `data structures with the split-brain protection ${name} cannot be used with ${formatCount(size, "member")}`,
+    needed: `at least ${formatCount(minimum, "member")}`,
+    remedy: `run the cluster with spec.replicas of ${roundUpToOdd(minimum)} or more, or lower minimum-cluster-size in spec.config.hazelcast.split-brain-protection.${name}`,
+  };
+}

@@ -1,0 +1,87 @@
+import type { Ledger, WaitingJob } from "../../ledger/ledger.ts";
+import { jobById, nameAndId } from "../../model/jobs/jobs.ts";
+import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/suspension.ts";
+import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import { membershipViews, undividedView } from "../../model/membership/views.ts";
+import type { Observation } from "../../model/observation.ts";
+import { acceptCommand } from "../../model/spec/acceptance.ts";
+import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
+import { planEffect } from "../step/effect.ts";
+import type { Blocker, Step } from "../step/step.ts";
+
+/**
+ * Resumes the next job that was suspended by a member loss, or by the operator on the minority side of a split. A job
+ * is resumed only if the cluster has more than half of its former members, and never if the user suspended it.
+ * @returns undefined while no job may be resumed. That blocks nothing else, and the status reports what is missing.
+ */
+export function resumeNextWaitingJob(observation: Observation, ledger: Ledger): Step | undefined {
+  const next = ledger.jobs?.waiting.find(
+    (job) => jobById(observation, job.id)?.status === "SUSPENDED" && !resumeBlocker(observation, ledger, job),
+  );
+  if (!next) return undefined;
+  return planEffect(observation, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
+}
+
+/** Returns what prevents the job from being resumed, or undefined if nothing does. */
+export function resumeBlocker(observation: Observation, ledger: Ledger, job: WaitingJob): Blocker | undefined {
+  return (
+    checkSuspensionCauseKnown(observation, job) ??
+    checkAutomaticResume(observation) ??
+    firstBlocker(observation, [healthy, jobsKnown]) ??
+    checkMajorityPresent(observation, ledger, job) ??
+    checkViewStable(observation, ledger)
+  );
+}
+
+function checkSuspensionCauseKnown(observation: Observation, job: WaitingJob): Blocker | undefined {
+  if (wasSuspensionRequestedByStop(job)) return undefined;
+  const facts = jobById(observation, job.id);
+  if (facts ? isAtRecordedSnapshot(facts, job) : job.snapshots.length > 0) return undefined;
+  return {
+    check: "SuspendedByWhom",
+    observed:
+      "the operator cannot tell whether a person suspended it, or the engine when members were lost, disconnected or stopped",
+    needed: "your decision",
+    remedy: `resume or cancel it with the engine's own tools; or, to leave it suspended and end this message: ${acceptCommand(observation, "acknowledge-loss")}`,
+    accepts: ["acknowledge-loss"],
+  };
+}
+
+function checkAutomaticResume({ cluster }: Observation): Blocker | undefined {
+  if (cluster.spec.jobs.resume === "Automatic") return undefined;
+  return {
+    check: "ResumeManual",
+    observed: "spec.jobs.resume is Manual",
+    needed: "your decision when it is to run again",
+    remedy: "resume it with the engine's own tools, or set spec.jobs.resume to Automatic",
+  };
+}
+
+/**
+ * A scale-down may have lowered `quorumBase` since, so the size of the cluster in which the job was suspended counts
+ * too.
+ */
+function checkMajorityPresent(observation: Observation, ledger: Ledger, job: WaitingJob): Blocker | undefined {
+  const base = Math.max(ledger.quorumBase, job.size);
+  const live = undividedView(membershipViews(observation))?.members.length ?? 0;
+  if (live >= majorityOf(base)) return undefined;
+  return {
+    check: "TooFewMembers",
+    observed: `it ran in a cluster of ${job.size}, and only ${live} ${live === 1 ? "member is" : "members are"} connected`,
+    needed: `${majorityOf(base)} connected members, more than half of ${base}`,
+    remedy: `set spec.replicas to at least ${roundUpToOdd(majorityOf(base))}, or resume it with the engine's own tools`,
+  };
+}
+
+function checkViewStable({ cluster, now }: Observation, ledger: Ledger): Blocker | undefined {
+  const { settleSeconds } = cluster.spec.splitBrain;
+  const since = ledger.jobs?.settled?.since;
+  if (since !== undefined && now - Date.parse(since) >= settleSeconds * 1_000) return undefined;
+  return {
+    check: "ViewSettling",
+    observed:
+      since === undefined ? "all members have only just connected" : `all members have been connected since ${since}`,
+    needed: `${settleSeconds} s without a change (spec.splitBrain.settleSeconds)`,
+    remedy: "wait: the job is resumed then",
+  };
+}

@@ -1,0 +1,207 @@
+import { formatCount } from "../../../../lib/format.ts";
+import { type Ledger, type SuspendedJob, suspendedJobs } from "../../ledger/ledger.ts";
+import { recordMembershipChange } from "../../ledger/transitions.ts";
+import {
+  jobById,
+  jobsNeedingMoreThanMajority,
+  jobsStrandedAtSize,
+  nameAndId,
+  unfinishedJobs,
+} from "../../model/jobs/jobs.ts";
+import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import type { JobFacts, Observation } from "../../model/observation.ts";
+import { firstBlocker, type Gate, healthy, jobsKnown, quorumsKnownExcept, quorumUnknown } from "../checks/gates.ts";
+import { holdForSnapshots } from "../checks/snapshots.ts";
+import { observationTime, observedLedger, planEffect, runningEngine } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+
+/**
+ * Returns the jobs that a membership change suspends first and resumes afterward:
+ * - all jobs that keep state, if `jobs.duringDisruption` is Suspend;
+ * - jobs whose quorum is refreshed, which the engine allows only while they are suspended;
+ * - jobs without auto-scaling, which the engine would suspend when the master leaves and never resume.
+ * The result includes jobs that are already suspended for this change, but never a job that the user suspended.
+ * @param target the number of members after the change, or undefined if the size stays and no quorum needs a refresh
+ */
+export function jobsToSuspend(observation: Observation, target: number | undefined): SuspendedJob[] {
+  const { jobs } = observation.cluster.spec;
+  const ledger = observedLedger(observation);
+  const listed = ledger ? suspendedJobs(ledger) : [];
+  const refreshable = jobs.quorumRefresh === "Automatic" && runningEngine(observation).jobConfigUpdate;
+  const strict = refreshable && target !== undefined ? jobsNeedingMoreThanMajority(observation, target) : [];
+  const refreshed = new Set(strict.map((job) => job.id));
+  const others = unfinishedJobs(observation)
+    .filter((job) => job.status === "RUNNING" && !listed.some(({ id }) => id === job.id))
+    .filter((job) => {
+      const isRequestedBySpec = jobs.duringDisruption === "Suspend" && job.keepsState !== false;
+      return refreshed.has(job.id) || isRequestedBySpec || job.autoScaling === false;
+    });
+  return [
+    ...listed.map(({ id, refresh }) => ({ id, refresh: refresh || refreshed.has(id) })),
+    ...others.map(({ id }) => ({ id, refresh: refreshed.has(id) })),
+  ];
+}
+
+/**
+ * Reports jobs that could never restart with `target` members, unless their quorum is refreshed during the change.
+ * @param listed the jobs that the operation suspends, if it has begun
+ */
+export function jobsWouldStrand(
+  observation: Observation,
+  target: number,
+  listed: readonly SuspendedJob[] = jobsToSuspend(observation, target),
+): Blocker | undefined {
+  const saved = new Set(listed.flatMap((job) => (job.refresh ? [job.id] : [])));
+  const stranded = jobsStrandedAtSize(observation, target).filter((job) => !saved.has(job.id));
+  if (stranded.length === 0) return firstBlocker(observation, [quorumsKnownExcept([...saved])]);
+  const canRefresh = runningEngine(observation).jobConfigUpdate;
+  return {
+    check: "JobsWouldStrand",
+    observed: stranded
+      .map((job) => `${nameAndId(job)} cannot restart with fewer than ${formatCount(job.quorum ?? 0, "member")}`)
+      .join(", "),
+    needed: `jobs that can restart with ${formatCount(target, "member")}`,
+    remedy: `keep at least ${roundUpToOdd(Math.max(...stranded.map((job) => job.quorum ?? 0)))} members, or cancel the jobs${
+      canRefresh
+        ? ", or set spec.jobs.quorumRefresh to Automatic while they run: the operator then adapts them to the new size"
+        : ""
+    }`,
+  };
+}
+
+/**
+ * Suspends jobs one at a time before a member leaves. If jobs take their snapshots at the same moment, the engine can
+ * lose entries.
+ * @returns undefined when every listed job is suspended or restarting. The caller waits for the restarting ones.
+ */
+export function suspendBeforeMemberLeaves(
+  observation: Observation,
+  ledger: Ledger,
+  {
+    jobs,
+    size,
+    accepted,
+  }: { readonly jobs: SuspendedJob[]; readonly size: number; readonly accepted?: string | undefined },
+): Step | undefined {
+  if (jobs.length === 0) return undefined;
+  const listed = suspendedJobs(ledger);
+  if (jobs.every((job) => listed.some(({ id, refresh }) => id === job.id && refresh === job.refresh))) {
+    return suspendListedJobs(observation, ledger, size, {
+      gates: [],
+      isLeft: ({ status }) => status === "NOT_RUNNING",
+    });
+  }
+  const next = recordMembershipChange(ledger, { to: size, suspended: jobs }, observationTime(observation), accepted);
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "jobs are suspended before members leave");
+}
+
+/** @returns undefined when every job in the ledger's list is suspended, has ended or is skipped */
+export function suspendListedJobs(
+  observation: Observation,
+  ledger: Ledger,
+  size: number,
+  { gates, isLeft = () => false }: { readonly gates: readonly Gate[]; readonly isLeft?: (job: JobFacts) => boolean },
+): Step | undefined {
+  const blocker = firstBlocker(observation, [...gates, jobsKnown]);
+  if (blocker) return waitOrBlocked(blocker);
+  const jobs = listed(observation, ledger).flatMap(({ facts }) => (facts && !isLeft(facts) ? [facts] : []));
+  // Check jobs that are being suspended first, because a job that the user resumed may precede them in the list.
+  for (const job of [...jobs.filter(isBeingSuspended), ...jobs]) {
+    const step = suspendOneJob(observation, ledger, job, size);
+    if (step) return step;
+  }
+  return undefined;
+}
+
+/** @returns undefined if the job is suspended or needs no action */
+function suspendOneJob(observation: Observation, ledger: Ledger, job: JobFacts, size: number): Step | undefined {
+  if (isInTransition(job)) return waitFor(jobInTransition(job, "SUSPENDED"));
+  if (job.status !== "RUNNING") return undefined;
+  const held = holdForSnapshots(observation, ledger, { size, snapshots: "OneByOne" });
+  return held ?? planEffect(observation, { kind: "SuspendJob", job: job.id }, `suspending job ${nameAndId(job)}`);
+}
+
+/**
+ * Refreshes the quorum of the next job by turning its split-brain protection off and on again, which makes the engine
+ * derive the quorum from the current members. If the user resumes the job in between, it runs unprotected because of
+ * the operator, so it is suspended again.
+ * @returns undefined when all quorums match the size
+ */
+export function refreshNextQuorum(observation: Observation, ledger: Ledger, size: number): Step | undefined {
+  const blocker = firstBlocker(observation, [healthy, jobsKnown]);
+  if (blocker) return waitOrBlocked(blocker);
+  for (const { job, facts } of listed(observation, ledger)) {
+    if (!job.refresh || !facts) continue;
+    const isPending =
+      facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
+    const suspension = isPending ? suspendOneJob(observation, ledger, facts, size) : undefined;
+    if (suspension) return suspension;
+    if (facts.status !== "SUSPENDED") continue;
+    const unread = facts.protected !== false && facts.quorum === undefined;
+    if (unread) return waitOrBlocked(quorumUnknown([facts]));
+    const protection = facts.protected === false ? "On" : "Off";
+    if (protection === "On" || (facts.quorum ?? 0) > majorityOf(size)) {
+      return planEffect(
+        observation,
+        { kind: "SetJobProtection", job: job.id, protection },
+        `refreshing the quorum of job ${nameAndId(facts)}: protection ${protection.toLowerCase()}`,
+      );
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Resumes the next job that the operator suspended. The caller has checked that the members form one complete, safe
+ * view.
+ * A job that the engine has suspended because of a damaged snapshot is left alone, because it would be suspended again
+ * immediately, every time. A resumed job that does not reach RUNNING, for example because of an unavailable source or
+ * its quorum, is not waited for, because the operation would block any fix. The JobsHealthy condition reports it.
+ * @param isLeft selects jobs that are being suspended but are not waited for. The caller records them.
+ */
+export function resumeNextJob(
+  observation: Observation,
+  ledger: Ledger,
+  isLeft: (job: JobFacts) => boolean = () => false,
+): Step | undefined {
+  const blocker = firstBlocker(observation, [jobsKnown]);
+  if (blocker) return waitFor(blocker);
+  const jobs = listed(observation, ledger).flatMap(({ facts }) => facts ?? []);
+  const next = jobs.find((job) => job.status === "SUSPENDED" && !job.suspension);
+  if (next) return planEffect(observation, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
+  const moving = jobs.find((job) => isBeingSuspended(job) && !isLeft(job));
+  return moving && waitFor(jobInTransition(moving, "SUSPENDED"));
+}
+
+/**
+ * The last step of an operation that suspended jobs. It resumes them once all members form one safe view, and then
+ * calls `end`.
+ */
+export function resumeJobs(observation: Observation, ledger: Ledger, end: () => Step): Step {
+  const blocker = healthy(observation);
+  if (blocker) return waitOrBlocked(blocker);
+  return resumeNextJob(observation, ledger) ?? end();
+}
+
+function listed(observation: Observation, ledger: Ledger) {
+  return suspendedJobs(ledger).map((job) => ({ job, facts: jobById(observation, job.id) }));
+}
+
+/** In these states, the engine acknowledges a resume request but ignores it (observed on real engines). */
+function isBeingSuspended({ status }: JobFacts): boolean {
+  return status === "COMPLETING" || status === "SUSPENDED_EXPORTING_SNAPSHOT";
+}
+
+/** In these states, the engine acknowledges a job command but ignores it (observed on real engines). */
+function isInTransition({ status }: JobFacts): boolean {
+  return ["NOT_RUNNING", "STARTING", "COMPLETING", "SUSPENDED_EXPORTING_SNAPSHOT"].includes(status);
+}
+
+function jobInTransition(job: JobFacts, to: string): Blocker {
+  return {
+    check: "JobMoving",
+    observed: `job ${nameAndId(job)} is ${job.status}`,
+    needed: `the job ${to}`,
+    remedy: "wait: it takes as long as the job's snapshot; a job that failed or was cancelled meanwhile is left alone",
+  };
+}

@@ -1,0 +1,174 @@
+import { incompatibleSerializationKeys } from "../../../../api/jetcluster/engine-keys/state-compatibility.ts";
+import {
+  keepsStateOnMemberVolumes,
+  keepsStateWhenStopped,
+  usesArchive,
+} from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Archive, Ledger } from "../../ledger/ledger.ts";
+import { acceptSubmitAgain } from "../../ledger/transitions.ts";
+import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import type { Observation } from "../../model/observation.ts";
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
+import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
+import { isOtherMinorVersion, isResubmitAccepted, minorVersion } from "../archive/archive-restore.ts";
+import { firstBlocker, type Gate, jobsKnown } from "../checks/gates.ts";
+import { ipFamilyAvailable } from "../checks/ip-family.ts";
+import { placementKnown } from "../checks/placement.ts";
+import { catalogKnown, lostSqlObjects } from "../checks/sql-catalog.ts";
+import { noRestartBehindStuckPods } from "../scaling/rolling-update.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
+import { stop } from "./stop.ts";
+
+/**
+ * Restarts the whole cluster for a setting that all members must share. The members are not stopped if they or their
+ * state could not come back.
+ */
+export function fullRestart(observation: Observation, ledger: Ledger): Step {
+  const stateGates = keepsStateWhenStopped(observation)
+    ? [minorVersionCompatible(ledger), stateStaysReadable, noRestartBehindStuckPods]
+    : [];
+  const blocker = firstBlocker(observation, [ipFamilyAvailable, placementKnown, ...stateGates]);
+  if (blocker) return waitOrBlocked(blocker);
+  return recordResubmitAcceptance(observation, ledger) ?? stop(observation, ledger, "Restart");
+}
+
+/**
+ * Records the submit-again acceptance before the stop, because the stop may need another acceptance in the same
+ * annotation.
+ */
+function recordResubmitAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
+  const { version } = observation.engine;
+  const needsResubmit = usesArchive(observation) && isOtherMinorVersion(observation, ledger);
+  if (!needsResubmit || !userAccepted(observation, "submit-again")) return undefined;
+  const next = acceptSubmitAgain(ledger, version, requiredAcceptValue(observation, "submit-again"));
+  const message = `accepted: jobs are to be submitted again with ${version}`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/**
+ * Jobs that one minor version saved cannot resume in another, because their records are bound to the version (observed
+ * on real engines).
+ */
+function minorVersionCompatible(ledger: Ledger): Gate {
+  const { version: before } = ledger;
+  return (observation) => {
+    if (minorVersion(observation.engine.version) === minorVersion(before)) return undefined;
+    return keepsStateOnMemberVolumes(observation)
+      ? checkNoJobsLeft(observation, before)
+      : checkResubmitAccepted(observation, ledger);
+  };
+}
+
+/**
+ * With another minor version, an archive restores the maps and the state of jobs. The user must then resubmit the jobs
+ * from that state.
+ */
+function checkResubmitAccepted(observation: Observation, ledger: Ledger): Blocker | undefined {
+  const { version: before } = ledger;
+  if (!canReadVersion(observation.engine, before)) {
+    const needed = "an engine of 5.x: stand-alone Jet 4.x reads nothing that 5.x saves";
+    return { ...minorVersionChanged(observation, before), needed, remedy: `set spec.version to ${before}` };
+  }
+  const unknown = firstBlocker(observation, [jobsKnown]);
+  if (unknown || isResubmitAccepted(observation, ledger)) return unknown;
+  const jobs = unfinishedJobs(observation);
+  const { stateSize } = observation;
+  const catalog = lostSqlObjects(observation, before, stateSize?.known ? stateSize.sqlObjects : 0);
+  const unread = catalogKnown(observation, before);
+  if (unread || (jobs.length === 0 && catalog === undefined)) return unread;
+  const changed = minorVersionChanged(observation, before);
+  const observed = catalog === undefined ? changed.observed : `${changed.observed}. ${catalog}`;
+  if (jobs.length === 0) {
+    const remedy = `make sure that you have the statements that created them. Then, to upgrade with all members stopped: ${acceptCommand(observation, "submit-again")}. Or set spec.version to ${before}`;
+    return { ...changed, observed, needed: "your confirmation", remedy, accepts: ["submit-again"] };
+  }
+  return {
+    ...changed,
+    observed,
+    needed:
+      "your word that you submit the jobs again: another minor version keeps their state, and cannot start them by itself",
+    remedy: `to go on, with all members stopped meanwhile: ${acceptCommand(observation, "submit-again")}. Afterwards submit each again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
+    accepts: ["submit-again"],
+  };
+}
+
+/** Members with the new configuration must be able to read the saved state. */
+export const stateStaysReadable: Gate = ({ sharedChanges }) => {
+  const lost = sharedChanges.filter(({ keepsState }) => !keepsState).map(({ key }) => `config.${key}`);
+  return lost.length === 0
+    ? undefined
+    : stateUnreadable(lost, `set ${lost.length === 1 ? "this key" : "these keys"} back`);
+};
+
+/**
+ * Like `stateStaysReadable`, for an archive. It compares against the settings that the archive was saved with, not
+ * those that members have had since. A JetCluster that was recreated with other settings cannot read the archive, and
+ * the edit that reverts them must not be refused.
+ */
+export function archiveStaysReadable({ savedWith }: Archive): Gate {
+  if (!savedWith) return stateStaysReadable;
+  return (observation) => {
+    const lost = incompatibleSerializationKeys(savedWith, observation.savedWith.wanted);
+    if (lost.length === 0) {
+      return stateStaysReadable({
+        ...observation,
+        sharedChanges: observation.sharedChanges.filter(({ key }) => !key.startsWith("hazelcast.serialization.")),
+      });
+    }
+    const keys = lost.map((key) => ({ name: `config.hazelcast.${key}`, value: savedWith[key] }));
+    const revertHint = keys.map(({ name, value }) =>
+      value === undefined ? `take ${name} away` : `set ${name} to ${value}`,
+    );
+    return stateUnreadable(
+      keys.map(({ name }) => name),
+      revertHint.join(" and "),
+    );
+  };
+}
+
+/** @param revertHint the edit that makes the state readable again */
+function stateUnreadable(keys: readonly string[], revertHint: string): Blocker {
+  return {
+    check: "ConfigurationLosesState",
+    observed: `the spec changes ${keys.join(", ")}`,
+    needed: "a configuration with which members can read what the cluster has saved, or will save before it stops",
+    remedy: `${revertHint}; or, to change ${keys.length === 1 ? "it" : "them"} and lose jobs and maps, set spec.losslessRestart.mode to Disabled with it, and then run the command that status shows`,
+  };
+}
+
+/** The members' volumes can be used by the next minor version, but jobs cannot. */
+function checkNoJobsLeft(observation: Observation, before: string): Blocker | undefined {
+  const unknown = firstBlocker(observation, [jobsKnown]);
+  const jobs = unfinishedJobs(observation);
+  if (unknown || jobs.length === 0) return unknown;
+  return {
+    ...minorVersionChanged(observation, before),
+    remedy: `set spec.version to ${before}; or, to change it, cancel these jobs and submit them again afterwards: ${jobs.map(nameAndId).join(", ")}`,
+  };
+}
+
+/**
+ * Like `minorVersionCompatible`, for a stopped cluster whose state is on volumes. No job can be canceled while no
+ * member runs, so the cluster must start with the old version before it can change to another.
+ */
+export function stoppedJobsVersionMatches({ version: before, jobs }: Ledger): Gate {
+  return (observation) => {
+    const { stopped = [] } = jobs ?? {};
+    if (stopped.length === 0 || minorVersion(observation.engine.version) === minorVersion(before)) return undefined;
+    return {
+      ...minorVersionChanged(observation, before),
+      observed: `the cluster was stopped with ${before}; the spec asks for ${observation.engine.version}`,
+      remedy: `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
+    };
+  };
+}
+
+/** Returns the blocker without a remedy, because the remedy depends on what would be lost. */
+export function minorVersionChanged({ engine }: Observation, before: string): Omit<Blocker, "remedy"> {
+  return {
+    check: "MinorVersionChanged",
+    observed: `the cluster runs ${before}; the spec asks for ${engine.version}`,
+    needed: `an engine of the ${minorVersion(before)} line: another minor version cannot restore the jobs`,
+  };
+}

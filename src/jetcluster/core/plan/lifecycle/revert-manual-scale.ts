@@ -1,0 +1,82 @@
+import { formatCount } from "../../../../lib/format.ts";
+import { isLedgerIdle, type Ledger } from "../../ledger/ledger.ts";
+import { withNextEpoch } from "../../ledger/transition-helpers.ts";
+import { adoptReplicas, recordMembershipChange } from "../../ledger/transitions.ts";
+import type { Observation } from "../../model/observation.ts";
+import { allPartitionsSafe, firstBlocker, type Gate, healthy, membershipCompleteGates } from "../checks/gates.ts";
+import { memberVolumesExist } from "../checks/volumes.ts";
+import { observationTime, planEffect } from "../step/effect.ts";
+import { type Step, waitOrBlocked } from "../step/step.ts";
+import { allPodsGone } from "./stop.ts";
+
+/**
+ * Handles a StatefulSet that was scaled manually. The operator owns the size and reverts it, subject to the same gates
+ * as any other size change.
+ */
+export function revertManualScale(observation: Observation, ledger: Ledger, expected: number): Step {
+  const replicas = observation.statefulSet?.replicas ?? 0;
+  if (requiresExactSize(ledger)) return scaleToExpected(observation, ledger, expected);
+  if (replicas > expected) return adoptLargerSize(observation, ledger, replicas);
+  if (isScaleUpReverted(ledger, replicas)) {
+    const next = recordMembershipChange(ledger, { replicas, to: replicas }, observationTime(observation));
+    const message = `the StatefulSet was scaled by hand to ${replicas}: scaling up ends there`;
+    return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  }
+  // With no members left, no view can be split. Otherwise the remaining members must agree first.
+  const blocker =
+    replicas > 0
+      ? firstBlocker(observation, remainingMembersGates(ledger))
+      : firstBlocker(observation, [allPodsGone, memberVolumesExist(expected)]);
+  if (blocker) return waitOrBlocked(blocker);
+  if (!isLedgerIdle(ledger)) return scaleToExpected(observation, ledger, expected);
+  const next = recordMembershipChange(ledger, {}, observationTime(observation));
+  return planEffect(
+    observation,
+    { kind: "Scale", from: replicas, to: expected, ledger: next },
+    `the StatefulSet was scaled by hand to ${replicas}: back to ${formatCount(expected, "member")}`,
+  );
+}
+
+/**
+ * Whether only pods of an unfinished scale-up were removed. Adding them back could mean waiting for members that never
+ * join.
+ */
+function isScaleUpReverted({ changing, formedSize }: Ledger, replicas: number): boolean {
+  return changing !== undefined && formedSize !== undefined && replicas >= formedSize;
+}
+
+/** A cluster that is stopping, or returning from an aborted stop, may be PASSIVE because the operator made it so. */
+function remainingMembersGates({ operation }: Ledger): readonly Gate[] {
+  return operation?.kind === "Stop" ? [...membershipCompleteGates, allPartitionsSafe] : [healthy];
+}
+
+/**
+ * Whether the cluster is stopped, halting or starting. It must then have exactly the recorded members or none, and no
+ * job runs meanwhile.
+ */
+function requiresExactSize({ operation, stopped }: Ledger): boolean {
+  return stopped !== undefined || operation?.step === "Halting" || operation?.kind === "Start";
+}
+
+function scaleToExpected(observation: Observation, ledger: Ledger, expected: number): Step {
+  const replicas = observation.statefulSet?.replicas ?? 0;
+  const missing = expected > replicas ? firstBlocker(observation, [memberVolumesExist(expected)]) : undefined;
+  if (missing) return waitOrBlocked(missing);
+  return planEffect(
+    observation,
+    { kind: "Scale", from: replicas, to: expected, ledger: withNextEpoch(ledger) },
+    `the StatefulSet was scaled by hand to ${replicas}: back to ${expected}`,
+  );
+}
+
+/**
+ * The new members may join at any moment, so `quorumBase` is raised immediately. Removing them again is a separate
+ * scale-down.
+ */
+function adoptLargerSize(observation: Observation, ledger: Ledger, replicas: number): Step {
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: adoptReplicas(ledger, replicas, observationTime(observation)) },
+    `the StatefulSet was scaled by hand to ${replicas}: quorum raised with it`,
+  );
+}

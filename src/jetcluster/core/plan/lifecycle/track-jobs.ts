@@ -1,0 +1,113 @@
+import type { Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import {
+  acceptSubmitAgain,
+  acknowledgeLostJobs,
+  markAcceptanceUsed,
+  recordResubmitted,
+} from "../../ledger/transitions.ts";
+import type { Observation } from "../../model/observation.ts";
+import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
+import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { isOtherMinorVersion } from "../archive/archive-restore.ts";
+import { syncJobRecords } from "../jobs/job-records.ts";
+import { suspendMinorityJobs } from "../jobs/split-minority.ts";
+import { lostAtOnce } from "../loss/missing-members.ts";
+import { partialLossSinceArchive } from "../loss/partial-loss.ts";
+import { planEffect } from "../step/effect.ts";
+import type { Step } from "../step/step.ts";
+
+/**
+ * Handles jobs regardless of other work in progress. A split must be handled without waiting for an operation that the
+ * split itself blocks.
+ */
+export function trackJobs(observation: Observation, ledger: Ledger): Step | undefined {
+  const { operation, formedSize, stopped, stateLost } = ledger;
+  if (stopped && !operation && !stateLost) return acknowledgeWhileSuspended(observation, ledger);
+  if (formedSize === undefined || stopped || stateLost) return undefined;
+  const minorityStep = operation && noJobCanRun(operation) ? undefined : suspendMinorityJobs(observation, ledger);
+  // During an operation, the whole cluster is stopping or has not run jobs yet.
+  if (minorityStep || operation) return minorityStep;
+  const acceptanceStep = acknowledgeJobLoss(observation, ledger) ?? clearResubmitAcceptance(observation, ledger);
+  return (
+    acceptanceStep ??
+    trackResubmittedJobs(observation, ledger) ??
+    syncJobRecords(observation, ledger) ??
+    clearJobsToResubmit(observation, ledger)
+  );
+}
+
+/** A pending start may need the acceptance itself, so only a suspended cluster consumes it here. */
+function acknowledgeWhileSuspended(observation: Observation, ledger: Ledger): Step | undefined {
+  const acknowledged = ledger.earlierLoss && observation.cluster.spec.suspend && lossAcknowledgement(observation, true);
+  if (!acknowledged) return undefined;
+  const { earlierLoss: _, ...next } = markAcceptanceUsed(ledger, acknowledged);
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss before the stop is acknowledged");
+}
+
+/**
+ * Clears the list of jobs to resubmit, but only with an acceptance that nothing else needs. An acknowledgment of
+ * another loss does not apply to these jobs.
+ */
+function clearJobsToResubmit(observation: Observation, ledger: Ledger): Step | undefined {
+  const { toSubmit } = ledger;
+  if (!toSubmit || !userAccepted(observation, "acknowledge-loss") || lostAtOnce(observation, ledger)) return undefined;
+  const next = recordResubmitted(ledger, [], requiredAcceptValue(observation, "acknowledge-loss"));
+  return planEffect(
+    observation,
+    { kind: "WriteLedger", ledger: next },
+    `not needed any more, as accepted: ${toSubmit.join(", ")}`,
+  );
+}
+
+/**
+ * Drops the submit-again acceptance if the version change was reverted, so that it does not apply to a later change.
+ */
+function clearResubmitAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
+  const { submitAgain: version } = ledger;
+  if (version === undefined || !isOtherMinorVersion(observation, { version })) return undefined;
+  const message = `the change to ${version} is not asked for any more`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: acceptSubmitAgain(ledger, undefined) }, message);
+}
+
+/**
+ * A job in one of these states does not count as resubmitted. It may still fail immediately, for example with a JAR
+ * that was built for the old version.
+ */
+const unconfirmedStatuses: readonly string[] = ["NOT_RUNNING", "STARTING", "COMPLETING", "FAILED"];
+
+/**
+ * Tracks the jobs that another minor version could not take over. They are recognized by name when the user resubmits
+ * them.
+ */
+function trackResubmittedJobs(observation: Observation, ledger: Ledger): Step | undefined {
+  const { toSubmit = [] } = ledger;
+  const { jobs } = observation;
+  const submitted = jobs?.known ? jobs.jobs.filter(({ status }) => !unconfirmedStatuses.includes(status)) : [];
+  const listed = new Set(submitted.map(({ name }) => name));
+  const left = toSubmit.filter((name) => !listed.has(name));
+  if (left.length === toSubmit.length) return undefined;
+  const message = `submitted again: ${toSubmit.filter((name) => listed.has(name)).join(", ")}`;
+  return planEffect(observation, { kind: "WriteLedger", ledger: recordResubmitted(ledger, left) }, message);
+}
+
+/** Whether no job can be running, because all members are stopping or a restore has not resumed any job yet. */
+function noJobCanRun({ kind, step, archive }: LedgerOperation): boolean {
+  return step === "Halting" || (kind === "Start" && archive !== undefined && step !== "Releasing");
+}
+
+/**
+ * Records the user's acknowledgment of lost jobs. If a stop is requested, a lose-data acceptance belongs to the stop,
+ * unless the stop is waiting for this acknowledgment. Nothing is recorded while members are still missing, because the
+ * loss would be detected again immediately.
+ */
+function acknowledgeJobLoss(observation: Observation, ledger: Ledger): Step | undefined {
+  const { waiting = [], vanished = [] } = ledger.jobs ?? {};
+  const isKnown = vanished.length === 0 && waiting.every((job) => job.snapshots.length > 0);
+  const nothingToAcknowledge = isKnown && !ledger.partLost && !ledger.earlierLoss;
+  if (nothingToAcknowledge || lostAtOnce(observation, ledger)) return undefined;
+  const stops = isStopRequested(observation) || needsFullRestart(observation);
+  const acknowledged = lossAcknowledgement(observation, stops && !partialLossSinceArchive(observation, ledger));
+  if (acknowledged === undefined) return undefined;
+  const next = acknowledgeLostJobs(ledger, acknowledged);
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss of jobs is confirmed");
+}

@@ -1,0 +1,116 @@
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import { hasDamagedSnapshot, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import type { Observation } from "../../model/observation.ts";
+import { acceptCommand, consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
+import { isArchiveBeingChecked } from "../archive/archive-job.ts";
+import type { Gate } from "../checks/gates.ts";
+import { observedLedger } from "../step/effect.ts";
+import { missingJobs } from "./lost-jobs.ts";
+import { describeArchiveContents } from "./total-loss-gate.ts";
+
+/**
+ * A partial loss since the newest archive was saved. More members than there are partition backups were lost at once,
+ * while others survived. The cluster keeps its name and ID, but part of its data is gone, so the next archive would be
+ * worse than the current one.
+ */
+export interface PartialLoss {
+  /**
+   * True if the engine itself is missing something. False if only members were missing, which loses nothing if they
+   * shut down gracefully.
+   */
+  readonly certain: boolean;
+  readonly says: string;
+}
+
+/**
+ * Returns the partial loss that blocks a save. If there is no archive that a worse one could replace, only a certain
+ * loss counts: data that a copy lacked twice, or a member that restarted while the cluster was PASSIVE.
+ */
+export function partialLossSinceArchive(observation: Observation, ledger: Ledger): PartialLoss | undefined {
+  const { archive, stateLost, stopped, operation, jobs, partLost } = ledger;
+  const isStopped = stopped || operation?.step === "Halting";
+  if (isStopped || !usesArchive(observation)) return undefined;
+  if (!archive) return partLost?.certain ? partLost : undefined;
+  if (stateLost) return undefined;
+  const gone = (jobs?.vanished ?? []).filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
+  const damaged = unfinishedJobs(observation).filter(hasDamagedSnapshot).map(nameAndId);
+  // A backup that began after the loss lacks the same data.
+  const lost = archive.live && partLost && Date.parse(partLost.at) < Date.parse(archive.at) ? undefined : partLost;
+  const findings = [
+    ...(gone.length > 0 ? [`jobs that are gone, although they were not cancelled: ${gone.join(", ")}`] : []),
+    ...(damaged.length > 0 ? [`jobs whose snapshot is damaged: ${damaged.join(", ")}`] : []),
+    ...(lost ? [lost.says] : []),
+  ];
+  if (findings.length === 0) return undefined;
+  return { certain: gone.length > 0 || damaged.length > 0 || lost?.certain === true, says: findings.join("; ") };
+}
+
+/**
+ * Like `consumeExistingAcceptance`, for the write that records a new loss. If the user has accepted restoring the archive for an
+ * earlier loss, that acceptance stays valid for this one. The engine reveals a loss gradually, and the archive is being
+ * checked in the meantime.
+ */
+export function consumeEarlierAcceptance(observation: Observation, { partLost, jobs }: Ledger) {
+  const wasReported = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0 || isArchiveBeingChecked(observation);
+  return wasReported && userAccepted(observation, "restore-archive") ? {} : consumeExistingAcceptance(observation);
+}
+
+/**
+ * Blocks a save after a partial loss. The new archive would lack the lost data, and it would eventually displace any
+ * older archive that still has it.
+ */
+export const noLossSinceArchive: Gate = (observation) => {
+  const ledger = observedLedger(observation);
+  const loss = ledger && partialLossSinceArchive(observation, ledger);
+  if (!loss) return undefined;
+  const { archive } = ledger;
+  const restoreRemedy = archive
+    ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(observation, "restore-archive")}; or, `
+    : "";
+  return {
+    check: "StatePartlyLost",
+    observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.says}`,
+    needed: `your decision, before ${archive ? `a new archive takes the place of archive ${archive.generation}` : "anything is saved"}`,
+    remedy: `${restoreRemedy}to keep what the members hold, cancel damaged jobs, submit missing ones again, then let the operator go on: ${acceptCommand(observation, "acknowledge-loss")}`,
+    accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
+  };
+};
+
+/**
+ * Reports a partial loss in the status without blocking anything, until the user acknowledges it or all members have
+ * been replaced.
+ */
+export const unacknowledgedPartialLoss: Gate = (observation) => {
+  const ledger = observedLedger(observation);
+  const vanished = (ledger?.jobs?.vanished ?? []).map(nameAndId).join(", ");
+  const jobs =
+    vanished === ""
+      ? undefined
+      : { certain: true, says: `these jobs are gone, although they were not cancelled: ${vanished}` };
+  const partLost = ledger?.partLost ?? jobs ?? ledger?.earlierLoss;
+  if (!partLost) return undefined;
+  return {
+    check: "StatePartlyLost",
+    observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
+    needed: "your check of the jobs; the cluster keeps working meanwhile",
+    remedy: `cancel jobs that the condition JobsHealthy calls damaged, submit missing ones again; then, to end this message (the command deletes nothing): ${acceptCommand(observation, "acknowledge-loss")}`,
+    accepts: ["acknowledge-loss"],
+  };
+};
+
+/**
+ * Like `noLossSinceArchive`, for use during a stop, when jobs that the engine no longer lists have not been recorded
+ * yet.
+ */
+export const noJobLost: Gate = (observation) => {
+  const ledger = observedLedger(observation);
+  const missing = ledger?.archive ? missingJobs(observation, ledger).map(nameAndId) : [];
+  if (missing.length === 0) return noLossSinceArchive(observation);
+  return {
+    check: "StatePartlyLost",
+    observed: `jobs disappeared during the stop, although they were not cancelled: ${missing.join(", ")}`,
+    needed: "all jobs that there were when it began",
+    remedy: "wait: the cluster goes on, and status then says what you can do",
+  };
+};

@@ -1,0 +1,90 @@
+/** Gates for saving or scaling down a cluster in which some pods are not members and therefore hold no data. */
+
+import { label } from "../../../../api/jetcluster/names.ts";
+import { formatCount } from "../../../../lib/format.ts";
+import { majorityOf } from "../../model/membership/quorum.ts";
+import { membershipViews, undividedView } from "../../model/membership/views.ts";
+import type { Observation } from "../../model/observation.ts";
+import { anyCannotJoin, cannotJoin, expectedPodSlots, type PodSlot } from "../../model/pods/pod-slots.ts";
+import {
+  clusterActive,
+  firstBlocker,
+  type Gate,
+  healthy,
+  isOnUnreachableNode,
+  membershipCompleteGates,
+  noMemberJoining,
+  noMemberLeaving,
+  remainingMembersHealthy,
+  remainingMembersSafe,
+  surplusPodsGone,
+} from "../checks/gates.ts";
+import { observedLedger } from "../step/effect.ts";
+import { tooManyMissing } from "./missing-members.ts";
+import { currentIdentity } from "./total-loss.ts";
+
+/**
+ * Returns the gates for removing the last member. Normally the whole cluster must be healthy. If one of the pods to be
+ * removed is not a member, all actual members must be healthy, and they must include every pod that stays.
+ */
+export function scaleDownGates(observation: Observation, target: number): readonly Gate[] {
+  return anyCannotJoin(observation, target)
+    ? [remainingMembersHealthy, noMemberJoining, remainingPodsReady(target)]
+    : [healthy];
+}
+
+/**
+ * Whether a save loses nothing without this pod, because the pod is not a member. That also applies to a pod on an
+ * unresponsive node, if earlier members survive and no more members were lost than there are partition backups. Only a
+ * deletion skips such a pod, because nothing would be saved after its deadline.
+ */
+export function isExcludedFromSave(seat: PodSlot, observation: Observation): boolean {
+  if (cannotJoin(seat)) return true;
+  const { pod, membership } = seat;
+  const ledger = observedLedger(observation);
+  if (!pod || !ledger || observation.cluster.metadata.deletionTimestamp === undefined) return false;
+  const hasSurvivors = currentIdentity(observation).members.some((uuid) => ledger.members?.includes(uuid));
+  if (!hasSurvivors || tooManyMissing(observation, ledger) !== undefined) return false;
+  return isOnUnreachableNode(pod, observation) && membership === "None";
+}
+
+/**
+ * All members are healthy, as a save requires. If the absent pods hold no data, it is enough that the present members
+ * are healthy.
+ */
+export const readyToSave: Gate = (observation) => {
+  const others = [surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving];
+  return checkIgnoringAbsentPods(observation, [healthy], others);
+};
+
+/** Like `readyToSave`, for a cluster that is quiesced. */
+export const readyToSaveQuiesced: Gate = (observation) =>
+  checkIgnoringAbsentPods(observation, membershipCompleteGates, [surplusPodsGone, remainingMembersSafe]);
+
+/**
+ * Applies the relaxed gates if some pods are excluded from the save. All other pods must be in one view and make up
+ * more than half of the former cluster, because otherwise the other half could have the state too.
+ */
+function checkIgnoringAbsentPods(observation: Observation, all: readonly Gate[], others: readonly Gate[]) {
+  const blocker = firstBlocker(observation, all);
+  const replicas = observation.statefulSet?.replicas ?? 0;
+  const absent = expectedPodSlots(observation).filter((seat) => isExcludedFromSave(seat, observation));
+  const base = observedLedger(observation)?.quorumBase;
+  const viewSize = undividedView(membershipViews(observation))?.members.length ?? 0;
+  if (!blocker || absent.length === 0 || base === undefined || viewSize < majorityOf(base)) return blocker;
+  return viewSize + absent.length === replicas && !firstBlocker(observation, others) ? undefined : blocker;
+}
+
+function remainingPodsReady(target: number): Gate {
+  return ({ pods, cluster }) => {
+    const ready = pods.filter((pod) => pod.ordinal < target && pod.ready && !pod.terminating).length;
+    if (ready === target) return undefined;
+    return {
+      check: "PodsNotReady",
+      observed: `scaling down to ${formatCount(target, "pod")}, of which only ${ready} ${ready === 1 ? "is" : "are"} ready`,
+      needed: `${formatCount(target, "pod")} ready before any pod is removed`,
+      remedy: "wait; if it lasts, look at the pods' events: kubectl describe pod",
+      command: `kubectl describe pod -n ${cluster.metadata.namespace} -l ${label.cluster}=${cluster.metadata.name}`,
+    };
+  };
+}

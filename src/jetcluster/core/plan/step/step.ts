@@ -1,0 +1,118 @@
+/** The result types of the planner. A step is an effect (one write or engine call), a wait, a block, or done. */
+
+import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import type { ClusterState } from "../../model/observation.ts";
+import type { AcceptedAction } from "../../model/spec/acceptance.ts";
+import type { NextWindow } from "../../model/spec/maintenance-windows.ts";
+import { type BlockReason, blockReasons } from "./block-reasons.ts";
+
+/**
+ * The observed facts that justified an effect. The controller compares them with a fresh observation right before it
+ * acts.
+ */
+export interface Preconditions {
+  readonly clusterUid: string;
+  /** The generation of the spec. If the spec is edited in between, the step is planned again. */
+  readonly generation: number | undefined;
+  readonly statefulSetUid: string | undefined;
+  readonly ledgerEpoch: number | undefined;
+  /** The key of the undivided view, or undefined if the effect needs none. */
+  readonly view: string | undefined;
+  /** The UIDs of the pods that were ready and not terminating. */
+  readonly pods: readonly string[];
+}
+
+/** The cluster states that the operator requests. */
+export type RequestedClusterState = Extract<ClusterState, "ACTIVE" | "NO_MIGRATION" | "PASSIVE">;
+
+export type Effect =
+  | { readonly kind: "CreateStatefulSet"; readonly replicas: number; readonly ledger: Ledger }
+  /**
+   * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas. `provided` is
+   * the cluster state that every member must still report when it is queried right before the write.
+   */
+  | {
+      readonly kind: "Scale";
+      readonly from: number;
+      readonly to: number;
+      readonly ledger: Ledger;
+      readonly provided?: ClusterState;
+    }
+  | { readonly kind: "WriteLedger"; readonly ledger: Ledger }
+  /** Writes the configuration files, then the pod template, the hashes and the ledger in one patch. */
+  | { readonly kind: "WriteTemplate"; readonly ledger: Ledger }
+  /** Deletes a pod gracefully, with its UID as a precondition. */
+  | { readonly kind: "DeletePod"; readonly name: string; readonly uid: string }
+  | { readonly kind: "DeleteClaim"; readonly name: string; readonly uid: string }
+  | { readonly kind: "ChangeClusterState"; readonly to: RequestedClusterState }
+  /** During a split, `through` is the UUID of a member of the intended side. With a single view, any member is used. */
+  | { readonly kind: "SuspendJob"; readonly job: string; readonly through?: string }
+  | { readonly kind: "ResumeJob"; readonly job: string }
+  | { readonly kind: "SetJobProtection"; readonly job: string; readonly protection: "On" | "Off" }
+  /** Creates the Kubernetes Job that saves to the archive volume or restores from it. */
+  | { readonly kind: "CreateArchiveJob"; readonly task: ArchiveTask }
+  /**
+   * Deletes the Job and its pod, whatever it is doing. Its output does not count as an archive without its termination
+   * message.
+   */
+  | { readonly kind: "DeleteArchiveJob"; readonly name: string; readonly uid: string }
+  | { readonly kind: "AddFinalizer" }
+  /**
+   * `unseen` means that the finalizer is removed because no StatefulSet is in the cache. A StatefulSet without the
+   * operator's label would not be cached either, so the API server is queried first.
+   */
+  | { readonly kind: "RemoveFinalizer"; readonly unseen?: boolean };
+
+/** Why a step cannot be taken now, and the remedy. */
+export interface Blocker {
+  readonly check: BlockReason;
+  readonly observed: string;
+  readonly needed: string;
+  readonly remedy: string;
+  /** The complete shell command that the remedy refers to. */
+  readonly command?: string | undefined;
+  /**
+   * The actions that the user can accept once instead. If `command` is absent, the first of them provides the command.
+   */
+  readonly accepts?: readonly AcceptedAction[];
+}
+
+/** The reasons of warning events that report what an effect gives up. */
+export type Warning = "DataDropped" | "JobLeftBehind" | "StateNotSaved";
+
+export type Step =
+  | {
+      readonly kind: "effect";
+      readonly effect: Effect;
+      readonly because: Preconditions;
+      readonly says: string;
+      readonly warning?: Warning;
+    }
+  /** Something is in progress and needs time. */
+  | { readonly kind: "wait"; readonly for: Blocker }
+  /** No progress is possible until the user acts. */
+  | { readonly kind: "blocked"; readonly by: readonly Blocker[] }
+  /** Nothing to do. The cluster matches the spec, or the remaining change is postponed. */
+  | { readonly kind: "done"; readonly postponed?: Postponed };
+
+/** A change of the pods that begins when a maintenance window opens. */
+export interface Postponed {
+  readonly change: "Restart" | "Rollout";
+  readonly window: NextWindow;
+}
+
+export const done: Step = { kind: "done" };
+
+export function blocked(...by: readonly Blocker[]): Step {
+  return { kind: "blocked", by };
+}
+
+export function waitFor(blocker: Blocker): Step {
+  return { kind: "wait", for: blocker };
+}
+
+/** Returns a wait step for a transient reason, and a blocked step otherwise. */
+export function waitOrBlocked(blocker: Blocker): Step {
+  return blockReasons[blocker.check] === "ByItself" ? waitFor(blocker) : blocked(blocker);
+}

@@ -1,0 +1,44 @@
+import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
+import { type AcceptedAction, requiredAcceptValue } from "../model/spec/acceptance.ts";
+import { resumeBlocker } from "../plan/jobs/resume-jobs.ts";
+import type { Assessment } from "./assessment.ts";
+import { reportedLoss } from "./conditions/state-lost.ts";
+
+/** Lists what the user can accept now, each with the failed check or the condition that explains it. */
+export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances"> {
+  const offers = [
+    ...assessment.unmet.map(({ check, accepts = [] }) => [check, accepts] as const),
+    ["StateLost", reportedLoss(assessment)?.unmet.accepts ?? []] as const,
+    ["JobsHealthy", acceptancesForJobs(assessment)] as const,
+  ];
+  const acceptances = offers.flatMap(([explainedBy, actions]) =>
+    [...new Set(actions)].map((action) => ({
+      action,
+      value: requiredAcceptValue(assessment.observation, action),
+      explainedBy,
+    })),
+  );
+  return acceptances.length > 0 ? { acceptances } : {};
+}
+
+function acceptancesForJobs({ observation, ledger, cluster, jobsAsBefore }: Assessment): AcceptedAction[] {
+  if (!ledger || ledger.stateLost) return [];
+  if (jobsAsBefore) {
+    const before = (cluster.status?.acceptances ?? []).filter(({ explainedBy }) => explainedBy === "JobsHealthy");
+    return (["acknowledge-loss", "lose-data"] as const).filter((action) =>
+      before.some((each) => each.action === action),
+    );
+  }
+  const { vanished = [], waiting = [] } = ledger.jobs ?? {};
+  const suspended = waiting.filter(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
+  const isMissingJobs = vanished.length > 0 || (ledger.toSubmit !== undefined && !ledger.operation && !ledger.stopped);
+  const isLosing = unfinishedJobs(observation).some(
+    (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),
+  );
+  return [
+    ...(isMissingJobs ? (["acknowledge-loss"] as const) : []),
+    ...suspended.flatMap((job) => resumeBlocker(observation, ledger, job)?.accepts ?? []),
+    ...(isLosing ? (["lose-data"] as const) : []),
+  ];
+}

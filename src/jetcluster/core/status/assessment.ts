@@ -1,0 +1,94 @@
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Ledger, OperationRecord } from "../ledger/ledger.ts";
+import { currentOperation } from "../ledger/legacy-operation.ts";
+import { membershipViews, type View, type Views } from "../model/membership/views.ts";
+import type { Observation } from "../model/observation.ts";
+import { observedLedger } from "../plan/step/effect.ts";
+import { withRejectedWrites } from "../plan/step/rejected-writes.ts";
+import type { Blocker, Step } from "../plan/step/step.ts";
+import { observedWithOperation } from "./held-operation.ts";
+import { jobsMatchPreviousStatus, withPreviousCompleteness } from "./previous-status.ts";
+import { type Quorum, requiredQuorum } from "./required-quorum.ts";
+
+/**
+ * The input of every condition: the observation, the planner's decision, and derived facts that several conditions
+ * share.
+ */
+export interface Assessment {
+  readonly observation: Observation;
+  readonly cluster: JetCluster;
+  /** The planned step. It is replaced by a blocked step if the API server has rejected it. */
+  readonly step: Step;
+  readonly ledger: Ledger | undefined;
+  /** The current operation, as the status reports it. */
+  readonly underWay: OperationRecord | undefined;
+  readonly views: Views;
+  /** The size of the largest view among the members that responded. */
+  readonly live: number;
+  readonly quorum: Quorum | undefined;
+  /** The failed checks that the cluster currently waits for or is blocked by. */
+  readonly unmet: readonly Blocker[];
+  /** True if the job list is not confirmed yet and nothing contradicts the jobs in the status. */
+  readonly jobsAsBefore: boolean;
+}
+
+export interface ConditionResult {
+  readonly type: string;
+  readonly status: "True" | "False" | "Unknown";
+  readonly reason: string;
+  readonly message: string;
+}
+
+export function assess(observed: Observation, planned: Step): Assessment {
+  const { step, unmet } = withRejectedWrites(observed, planned);
+  const observation = withPreviousCompleteness(observed);
+  const ledger = observedLedger(observation);
+  const views = membershipViews(observation);
+  return {
+    observation,
+    cluster: observation.cluster,
+    step,
+    ledger,
+    underWay: ledger && currentOperation(ledger),
+    views,
+    live: largestView(views)?.members.length ?? 0,
+    quorum: currentQuorum(ledger, observation),
+    unmet,
+    jobsAsBefore: jobsMatchPreviousStatus(observation, ledger),
+  };
+}
+
+/** Without a ledger, the status keeps its previous quorum base, because it is the last record of it. */
+function currentQuorum(ledger: Ledger | undefined, observation: Observation): Assessment["quorum"] {
+  const base = ledger?.quorumBase ?? observation.cluster.status?.quorum?.base;
+  return base === undefined ? undefined : requiredQuorum(base, observation);
+}
+
+/** Returns an Unknown condition if the cluster is stopped, because conditions about members do not apply then. */
+export function unknownIfStopped(assessment: Assessment, type: string): ConditionResult | undefined {
+  if (!assessment.ledger?.stopped) return undefined;
+  return { type, status: "Unknown", reason: "Stopped", message: "The cluster is stopped: there are no members." };
+}
+
+export function largestView(views: Views): View | undefined {
+  return views.views[0];
+}
+
+/** Formats a failed check as a message with what was observed, what is needed and the remedy. */
+export function explainCheck(unmet: Blocker): string {
+  return `${capitalizeSentence(unmet.observed)}. Needed: ${unmet.needed}. ${capitalizeSentence(unmet.remedy)}.`;
+}
+
+/** Like `explainCheck`, but also names the operation that is on hold. */
+export function explainCheckWithOperation(assessment: Assessment, unmet: Blocker): string {
+  return explainCheck({ ...unmet, observed: observedWithOperation(assessment, unmet) });
+}
+
+/**
+ * Capitalizes the text, unless it starts with a command or with the name of a pod, job or field, which must keep its
+ * spelling.
+ */
+export function capitalizeSentence(text: string): string {
+  if (text.startsWith("kubectl ") || !/^[a-z]+[ :,;'](?!\()/.test(text)) return text;
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -1,0 +1,165 @@
+import { statusLimit } from "../../../../api/common/limits.ts";
+import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
+import { matchesAnyPattern } from "../../../../api/jetcluster/maps/name-patterns.ts";
+import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog.ts";
+import { groupBy } from "../../../../lib/group-by.ts";
+import {
+  jobsPossiblyWithoutSnapshots,
+  jobsWithoutSnapshots,
+  type UnsavedItem,
+  unsavedJournals,
+} from "../../model/archive/unsaved-state.ts";
+import type { Observation } from "../../model/observation.ts";
+import { runningEngine } from "../../plan/step/effect.ts";
+import type { Assessment, ConditionResult } from "../assessment.ts";
+import { truncateText } from "../text.ts";
+
+const type = "AllStateKept";
+
+/**
+ * Reports whether a planned stop of all members would preserve all their state. LosslessReady reports whether such a
+ * stop is possible at all.
+ */
+export function allStateKept(assessment: Assessment): ConditionResult {
+  const previous = assessment.cluster.status?.conditions?.find((condition) => condition.type === type);
+  // Keep the condition from before the stop, because it describes what is missing afterwards, unless the mode has
+  // changed since.
+  if (
+    isStoppedOrStarting(assessment) &&
+    previous &&
+    (previous.reason === "Disabled") !== keepsStateWhenStopped(assessment)
+  ) {
+    return { type, status: previous.status, reason: previous.reason, message: previous.message };
+  }
+  if (!keepsStateWhenStopped(assessment)) {
+    const message =
+      "Stopping all members would lose all jobs and data, because spec.losslessRestart.mode is Disabled. To keep jobs and maps, set it to Archive.";
+    return { type, status: "False", reason: "Disabled", message };
+  }
+  const { lost, accepted, unknown } = lossAtStop(assessment);
+  if (lost.length > 0) return { type, status: "False", reason: "StateNotKept", message: lossMessage(lost) };
+  // Keep the previous condition, because it is currently unknown which jobs may have no snapshot.
+  if (!assessment.observation.jobs?.known && previous?.status === "Unknown") {
+    return { type, status: previous.status, reason: previous.reason, message: previous.message };
+  }
+  if (unknown !== undefined) return { type, status: "Unknown", reason: "LossUnknown", message: unknown };
+  // Jobs cannot be queried during a stop, so the earlier findings apply then.
+  if (!assessment.observation.jobs?.known && !assessment.jobsAsBefore && !assessment.underWay) {
+    const message = "The jobs are not known now. Without a processing guarantee a job starts again from its beginning.";
+    // This reason differs from LossUnknown, which persists until the members' contents are known.
+    return { type, status: "Unknown", reason: "JobsUnknown", message };
+  }
+  const message = accepted
+    ? "Stopping all members loses only what spec.losslessRestart.mayLose accepts."
+    : "Stopping all members keeps everything that they are known to hold.";
+  return { type, status: "True", reason: "NothingLost", message };
+}
+
+export function notKeptStatus(assessment: Assessment): Pick<JetClusterStatus, "notKept"> {
+  const { cluster } = assessment;
+  if (!keepsStateWhenStopped(assessment)) return {};
+  const lost = isStoppedOrStarting(assessment) ? (cluster.status?.notKept ?? []) : lossAtStop(assessment).lost;
+  if (lost.length === 0) return {};
+  const named = lost.slice(0, statusLimit.notKept);
+  return { notKept: named.map((each) => ({ ...each, name: truncateText(each.name, statusLimit.name) })) };
+}
+
+/** True from the end of a stop until the members are running again. */
+function isStoppedOrStarting({ ledger }: Assessment): boolean {
+  return ledger?.stopped !== undefined || ledger?.operation?.kind === "Start";
+}
+
+interface StopLoss {
+  readonly lost: readonly UnsavedItem[];
+  /** True if more is lost, which the spec accepts. */
+  readonly accepted: boolean;
+  /** Why the list may be incomplete. */
+  readonly unknown: string | undefined;
+}
+
+/** Returns what a stop would lose. For anything that cannot be queried now, it uses the previous status. */
+export function lossAtStop({ observation, cluster }: Assessment): StopLoss {
+  const { spec, status } = cluster;
+  const before = status?.notKept ?? [];
+  const jobs = jobsWithoutSnapshots(observation) ?? before.filter(({ kind }) => kind === "job");
+  const all = [...jobs];
+  let unknown: string | undefined;
+  if (keepsStateOnMemberVolumes({ cluster })) {
+    unknown = "What a stop keeps beside jobs depends on the engine's own persistence: see its documentation.";
+  } else {
+    const { stateSize } = observation;
+    const structures = stateSize?.known ? stateSize.notKept : undefined;
+    const previousStructures = before.filter(({ kind }) => kind !== "job" && kind !== "event journal");
+    all.push(
+      ...unsavedJournals(spec),
+      ...(structures ? [...structures, ...incompatibleCatalog(observation)] : previousStructures),
+    );
+    if (!structures && !wasLossKnown(status)) unknown = unknownContentsMessage(stateSize);
+  }
+  const { mayLose = [] } = spec.losslessRestart;
+  const isNotAccepted = ({ kind, name }: UnsavedItem) => !matchesAnyPattern(mayLose, `${kind}/${name}`);
+  const lost = all.filter(isNotAccepted);
+  const unreadableJobs = jobsPossiblyWithoutSnapshots(observation).filter(isNotAccepted);
+  if (unreadableJobs.length > 0) unknown ??= unreadableJobsMessage(unreadableJobs.map(({ name }) => name));
+  return { lost, accepted: lost.length < all.length, unknown };
+}
+
+function incompatibleCatalog(observation: Observation): UnsavedItem[] {
+  const { stateSize, engine } = observation;
+  const amount = stateSize?.known ? stateSize.sqlObjects : undefined;
+  if (amount === undefined || isCatalogCompatible(runningEngine(observation).version, engine.version)) return [];
+  return [{ kind: "SQL catalog", name: sqlCatalog, amount }];
+}
+
+function wasLossKnown(status: JetClusterStatus | undefined): boolean {
+  const previous = status?.conditions?.find((condition) => condition.type === type);
+  return previous !== undefined && !["LossUnknown", "Disabled"].includes(previous.reason);
+}
+
+function unreadableJobsMessage(names: readonly string[]): string {
+  const [jobs, have, their, they] =
+    names.length === 1 ? ["Job", "has", "its", "it starts"] : ["Jobs", "have", "their", "they start"];
+  return `${jobs} ${names.join(", ")} ${have} no snapshot yet, and ${their} configuration is written by a serializer that only the members have. Without a processing guarantee ${they} again from ${their} beginning.`;
+}
+
+function unknownContentsMessage(stateSize: Assessment["observation"]["stateSize"]): string {
+  if (!stateSize) return "The members have not been asked yet what they hold.";
+  const reason = stateSize.known ? "" : ` (${stateSize.reason})`;
+  return `The operator cannot ask the members what they hold${reason}. A stop still saves all that it can; what it would lose is not known.`;
+}
+
+const inStore = "not archived because it has a store, so only what the store holds comes back";
+const addedByClient = "a client added it with settings that a restore cannot apply; declare it in spec.config";
+
+/** The consequence for each kind, where it is not obvious. */
+const outcomes: Readonly<Record<string, string>> = {
+  job: "without a processing guarantee, a job starts again from its beginning",
+  "light job": "it ends with the members",
+  map: `${inStore}; if its class is only a MapLoader, list it in spec.losslessRestart.archive.maps.include`,
+  queue: inStore,
+  ringbuffer: inStore,
+  "event journal": "jobs that read it may miss or repeat events",
+  "map configuration": addedByClient,
+  configuration: addedByClient,
+  indexes: "Jet 4.5 does not report indexes that clients added; declare them in spec.config",
+  "uploaded classes":
+    "the members deserialize its values, so the restore fails if their classes came from a client through user code deployment; put the classes in spec.classPath",
+  "SQL catalog": "the version in the spec cannot use it, so create the mappings again after the upgrade",
+};
+
+const maxListedNames = 10;
+
+function lossMessage(lost: readonly UnsavedItem[]): string {
+  const parts = [...groupBy(lost, ({ kind }) => kind)].map(([kind, those]) => {
+    const names = those.slice(0, maxListedNames).map(({ name, amount }) => {
+      return amount === undefined ? name : `${name} (about ${amount})`;
+    });
+    const more = those.length > maxListedNames ? ` and ${those.length - maxListedNames} more` : "";
+    const outcome = outcomes[kind] === undefined ? "" : ` (${outcomes[kind]})`;
+    return `${kind} ${names.join(", ")}${more}${outcome}`;
+  });
+  const [first] = lost;
+  const example = first && `${first.kind}/${first.name}`;
+  return `Stopping all members would lose: ${parts.join("; ")}. A stop does not wait for that. To be told no more of a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`;
+}

@@ -1,0 +1,145 @@
+import { statusLimit } from "../../../../api/common/limits.ts";
+import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
+import type { Archive } from "../../ledger/ledger.ts";
+import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
+import { backupBlocker } from "../../plan/archive/scheduled-backups.ts";
+import { backupNameFree } from "../../plan/checks/preconditions.ts";
+import { partialLossSinceArchive } from "../../plan/loss/partial-loss.ts";
+import type { Assessment, ConditionResult } from "../assessment.ts";
+import { toApiTimestamp, truncateText } from "../text.ts";
+
+const type = "BackedUp";
+
+/** Reports whether the last backup of the running cluster succeeded, and the time of the newest good backup. */
+export function backedUp(assessment: Assessment): ConditionResult {
+  const { ledger, cluster } = assessment;
+  const { archive } = ledger ?? {};
+  const blockingReason = whyBackupsImpossible(assessment);
+  if (blockingReason) return { type, status: "False", ...blockingReason };
+  const newestBackupText = archive
+    ? `The newest good ${describeArchive(archive)}.${bucketText(assessment)}`
+    : "There is none to go back to.";
+  const failure = currentFailure(assessment) ?? earlierFailure(assessment);
+  if (failure) {
+    const command = "command" in failure ? ` (${failure.command})` : "";
+    return {
+      type,
+      status: "False",
+      reason: "LastBackupFailed",
+      message: `${failure.message}${command}. ${newestBackupText}`,
+    };
+  }
+  const undecided = pendingLossDecision(assessment);
+  if (undecided) {
+    const message = `No backup is made by itself before you have decided what the cluster goes on with: ${undecided.message}. ${newestBackupText}`;
+    return { type, status: "False", reason: undecided.reason, message };
+  }
+  if (archive) return { type, status: "True", reason: "BackupKept", message: newestBackupText };
+  const isScheduled = cluster.spec.backup?.schedule !== undefined;
+  const message = isScheduled
+    ? "The first backup comes by schedule."
+    : "No backup is made before somebody asks for one.";
+  return { type, status: "Unknown", reason: "NoBackupYet", message };
+}
+
+export function backupInBucketStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "backupInBucket"> {
+  if (!ledger?.inBucket || !cluster.spec.backup?.to) return {};
+  return { backupInBucket: { copiedSince: ledger.inBucket.at, location: ledger.inBucket.location } };
+}
+
+function bucketText({ ledger, cluster }: Assessment): string {
+  if (!cluster.spec.backup?.to || ledger?.archive?.location !== undefined) return "";
+  const { at } = ledger?.inBucket ?? {};
+  return ` It is on the volume alone; ${at === undefined ? "none is known to be in the bucket" : `the bucket has the state of ${at}`}.`;
+}
+
+const isBackupRunning = ({ phase }: ArchiveJobFacts) => phase === "Starting" || phase === "Ready";
+
+/** The time allowed for scheduling the pod, mounting the volume and pulling the image. */
+const backupStartTimeoutMillis = 300_000;
+
+/**
+ * Reports a backup Job that does not start. Kubernetes lets it wait until its deadline and starts no other backup
+ * meanwhile.
+ */
+function startFailure({ observation, cluster }: Assessment, backups: readonly ArchiveJobFacts[]): Failure | undefined {
+  const late = backups.find(
+    ({ unstarted }) => unstarted && observation.now - unstarted.since > backupStartTimeoutMillis,
+  );
+  if (!late) return undefined;
+  const { pod, name, unstarted } = late;
+  const why = unstarted?.why ?? (pod ? "its pod may wait for a volume, a Secret or a ConfigMap" : "it has no pod");
+  const ref = { namespace: cluster.metadata.namespace, name: pod?.name ?? name };
+  return { message: `A backup does not start: ${why}`, command: describeCommand(pod ? "pod" : "job", ref) };
+}
+
+interface Failure {
+  readonly message: string;
+  /** The command that shows the details. It works only while the Job exists. */
+  readonly command: string;
+}
+
+/** The failure of a backup Job that still exists. */
+function currentFailure(assessment: Assessment): Failure | undefined {
+  const backupJobs = (assessment.observation.archive?.backups ?? []).filter(({ deleting }) => !deleting);
+  const notStarted = startFailure(assessment, backupJobs.filter(isBackupRunning));
+  if (notStarted) return notStarted;
+  const stuck = backupJobs.find((backup) => isBackupRunning(backup) && backup.trouble !== undefined);
+  const [last] = backupJobs
+    .filter((backup) => !isBackupRunning(backup))
+    .sort((x, y) => (y.endedAt ?? 0) - (x.endedAt ?? 0));
+  const failed = stuck ?? (last?.phase === "Failed" ? last : undefined);
+  if (!failed) return undefined;
+  const { namespace } = assessment.cluster.metadata;
+  const { name, trouble = "its pod is gone", failedIn } = failed;
+  return {
+    message: `${failed === stuck ? "A backup fails and is tried again" : "The last backup failed"}: ${trouble}`,
+    command: failedIn
+      ? logCommand({ namespace, name: failedIn.pod }, failedIn.container)
+      : describeCommand("job", { namespace, name }),
+  };
+}
+
+/** A failure outlives its Job. Only a backup that succeeds afterwards clears it. */
+function earlierFailure({ cluster, observation }: Assessment): JetClusterStatus["lastBackupFailure"] {
+  const failure = cluster.status?.lastBackupFailure;
+  if (!failure) return undefined;
+  const succeeded = (observation.archive?.backups ?? []).filter(({ phase }) => phase === "Succeeded");
+  return succeeded.some(({ endedAt = 0 }) => endedAt >= Date.parse(failure.since)) ? undefined : failure;
+}
+
+export function lastBackupFailureStatus(assessment: Assessment): Pick<JetClusterStatus, "lastBackupFailure"> {
+  if (!assessment.cluster.spec.backup) return {};
+  const [current, earlier] = [currentFailure(assessment), earlierFailure(assessment)];
+  if (!current) return earlier ? { lastBackupFailure: earlier } : {};
+  const since = earlier?.since ?? toApiTimestamp(assessment.observation.now);
+  return { lastBackupFailure: { since, message: truncateText(current.message, statusLimit.text) } };
+}
+
+type ReasonAndMessage = Pick<ConditionResult, "reason" | "message">;
+
+function whyBackupsImpossible({ observation }: Assessment): ReasonAndMessage | undefined {
+  const blockingReason = backupBlocker(observation) ?? backupNameFree(observation);
+  if (blockingReason)
+    return {
+      reason: blockingReason.check,
+      message: `No backup is made: ${blockingReason.observed}. What helps: ${blockingReason.remedy}.`,
+    };
+  const refused = observation.refused.find(({ object }) => object.startsWith("CronJob/"));
+  if (!refused) return undefined;
+  const message = `The API server does not accept ${refused.object}, which makes the backups: ${refused.says}`;
+  return { reason: "ChildRefused", message };
+}
+
+function pendingLossDecision({ ledger, observation }: Assessment): ReasonAndMessage | undefined {
+  if (ledger?.stateLost) return { reason: "StateLost", message: "see StateLost" };
+  const partLost = ledger && partialLossSinceArchive(observation, ledger);
+  if (!partLost) return undefined;
+  const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.says})`;
+  return { reason: "StatePartlyLost", message };
+}
+
+function describeArchive({ generation, at, live }: Archive): string {
+  return live ? `one, ${generation}, has the state of ${at}` : `one is the archive that a stop saved ${at}`;
+}

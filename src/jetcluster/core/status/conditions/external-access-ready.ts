@@ -1,0 +1,50 @@
+import { restartCommand } from "../../messages/kubectl-commands.ts";
+import type { Observation, PodFacts } from "../../model/observation.ts";
+import { formatAddress, placementInUse, reachedAt } from "../../model/pods/placement.ts";
+import { desiredReplicas } from "../../model/spec/replicas.ts";
+import { externalAddressesAssigned } from "../../plan/checks/placement.ts";
+import { type Assessment, type ConditionResult, explainCheck, unknownIfStopped } from "../assessment.ts";
+
+const type = "ExternalAccessReady";
+
+/**
+ * Applies only with `externalAccess`. True if each member advertises the address of its Service, and some range of
+ * client addresses is admitted.
+ */
+export function externalAccessReady(assessment: Assessment): ConditionResult {
+  return unknownIfStopped(assessment, type) ?? { type, ...evaluateExternalAccess(assessment.observation) };
+}
+
+function evaluateExternalAccess(observation: Observation): Omit<ConditionResult, "type"> {
+  const { cluster, pods } = observation;
+  const pending = externalAddressesAssigned(observation, desiredReplicas(cluster.spec));
+  if (pending) return { status: "False", reason: pending.check, message: explainCheck(pending) };
+  if (pods.length === 0 || pods.some((pod) => placementInUse(pod, "public-address") === undefined)) {
+    return {
+      status: "False",
+      reason: "AddressNotInUse",
+      message: "Not every member has been started with its public address yet.",
+    };
+  }
+  const moved = pods.filter((pod) => hasAddressChanged(observation, pod)).map(({ name }) => name);
+  if (moved.length > 0) {
+    const message = `The Service of ${moved.join(", ")} has another address than the member gives to clients. Unless members are being replaced already: ${restartCommand(cluster.metadata)}`;
+    return { status: "False", reason: "AddressChanged", message };
+  }
+  const { policy, clients } = cluster.spec.network;
+  if (policy === "Restricted" && !clients.some(({ ipBlock }) => ipBlock)) {
+    const message = "No client outside Kubernetes is admitted: add its addresses to spec.network.clients as ipBlock.";
+    return { status: "False", reason: "NoRangeAdmitted", message };
+  }
+  return {
+    status: "True",
+    reason: "AddressesInUse",
+    message: "Each member gives clients its address in status.members[].publicAddress.",
+  };
+}
+
+function hasAddressChanged(observation: Observation, pod: PodFacts): boolean {
+  const [now, given] = [reachedAt(observation, pod.ordinal), placementInUse(pod, "public-address")];
+  if (!now) return false;
+  return now.host === undefined ? !given?.endsWith(`:${now.port}`) : given !== formatAddress(now.host, now.port);
+}

@@ -1,0 +1,196 @@
+import { withoutSecrets } from "../../../../lib/secrets.ts";
+import {
+  hasDamagedSnapshot,
+  isRunningOrStarting,
+  jobById,
+  nameAndId,
+  snapshotsStalledSince,
+  unfinishedJobs,
+} from "../../model/jobs/jobs.ts";
+import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
+import { findMasterPod } from "../../model/membership/views.ts";
+import type { JobFacts, Observation } from "../../model/observation.ts";
+import { acceptCommand } from "../../model/spec/acceptance.ts";
+import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/snapshots.ts";
+import { resumeBlocker } from "../../plan/jobs/resume-jobs.ts";
+import { partialLossSinceArchive } from "../../plan/loss/partial-loss.ts";
+import { runningEngine } from "../../plan/step/effect.ts";
+import { type Assessment, type ConditionResult, capitalizeSentence, explainCheck } from "../assessment.ts";
+import { unlistedJobs } from "../jobs.ts";
+import { describeJobsToSubmit } from "../jobs-to-submit.ts";
+import { previousCondition } from "../previous-status.ts";
+import { whyLossUnknown } from "./state-lost.ts";
+
+const type = "JobsHealthy";
+
+/** True if every active job is running or was suspended at a user's request. */
+export function jobsHealthy(assessment: Assessment): ConditionResult {
+  const { observation, ledger } = assessment;
+  if (ledger?.stateLost) {
+    const lost = ledger.stateLost.jobs.join(", ");
+    // Jobs that were submitted after the loss may also need attention.
+    const since = jobProblems(observation).map((each) => ` ${sentence(each)}`);
+    const message = `All members were lost, and ${lost === "" ? "their jobs" : "these jobs"} with them${lost && `: ${lost}`}.${since.join("")}`;
+    return { type, status: "False", reason: "StateLost", message };
+  }
+  const gone = describeVanishedJobs(assessment);
+  if (!observation.jobs?.known) {
+    const before = assessment.jobsAsBefore ? previousCondition(assessment.cluster, type) : undefined;
+    if (before) return before;
+    const reason = observation.jobs?.reason ?? "no member has joined yet";
+    const unknown = `The jobs are not known yet: ${reason}.`;
+    if (gone) return { type, status: "False", reason: "JobsVanished", message: `${gone} ${unknown}` };
+    return { type, status: "Unknown", reason: "JobsUnknown", message: unknown };
+  }
+  const jobs = unfinishedJobs(observation);
+  const unhealthy = jobProblems(observation);
+  const losing = describeIncompleteSnapshots(observation);
+  const waiting = describeWaitingJobs(assessment);
+  const message = [gone, losing, ...unhealthy.map(sentence), ...waiting].filter((text) => text !== undefined).join(" ");
+  if (gone) return { type, status: "False", reason: "JobsVanished", message };
+  if (losing) return { type, status: "False", reason: "SnapshotIncomplete", message };
+  if (unhealthy.some((each) => each.damaged)) return { type, status: "False", reason: "SnapshotDamaged", message };
+  if (unhealthy.length > 0) return { type, status: "False", reason: "JobsNotRunning", message };
+  if (waiting.length > 0) return { type, status: "False", reason: "JobsWaiting", message };
+  const again = describeJobsToSubmit(assessment);
+  if (again) return { type, status: "False", reason: "JobsToSubmit", message: again };
+  const unchecked = jobs
+    .filter((job) => job.status === "RUNNING" && isLongUnchecked(job.completeness, observation.now))
+    .map(nameAndId);
+  if (unchecked.length > 0) {
+    const unknown = `It is not known whether the large snapshots of these jobs are complete: ${unchecked.join(", ")}.`;
+    return { type, status: "Unknown", reason: "SnapshotUnchecked", message: unknown };
+  }
+  // A suspended job may have lost part of its snapshot, which has never been compared.
+  const part = ledger && partialLossSinceArchive(assessment.observation, ledger);
+  if (part) {
+    const message = `Every active job runs or is suspended on request, but ${part.says}: see StateLost.`;
+    return { type, status: "Unknown", reason: "StatePartlyLost", message };
+  }
+  const moving = jobs.filter(isCompletingTooLong).map(nameAndId);
+  if (moving.length > 0) {
+    const message = `These jobs have been ending, restarting or stopping for more than a minute: ${moving.join(", ")}.`;
+    return { type, status: "Unknown", reason: "JobMoving", message };
+  }
+  const doubt = uncertainSuspensions(assessment, jobs);
+  if (doubt) return { type, status: "Unknown", ...doubt };
+  const missing = unlistedJobs(assessment).map(nameAndId);
+  if (missing.length > 0) {
+    const message = `The engine does not list ${missing.join(", ")}. Whether they are gone shows when all members are connected and all backups are in place.`;
+    return { type, status: "Unknown", reason: "JobsUnknown", message };
+  }
+  return { type, status: "True", reason: "JobsRunning", message: "Every active job runs or is suspended on request." };
+}
+
+/**
+ * Reports jobs that are suspended while members are disconnected. The cause and the state of their snapshots are known
+ * only after the members reconnect.
+ */
+function uncertainSuspensions(
+  assessment: Assessment,
+  jobs: readonly JobFacts[],
+): Pick<ConditionResult, "reason" | "message"> | undefined {
+  const suspendedNow = jobs.filter(({ status }) => status === "SUSPENDED");
+  if (suspendedNow.length === 0) return undefined;
+  const ran = suspendedNow.filter(({ id }) => assessment.ledger?.jobs?.unscaled?.jobs.includes(id)).map(nameAndId);
+  if (ran.length > 0 && assessment.views.views.length > 1) {
+    const message = `Suspended by a user, or because members are cut off: ${ran.join(", ")}. Which of the two shows when all members are connected again.`;
+    return { reason: "ViewsDiffer", message };
+  }
+  const unseen = whyLossUnknown(assessment);
+  const says = "Every active job runs or is suspended on request, but one that is suspended may have lost state.";
+  return unseen && { ...unseen, message: `${says} ${unseen.message}` };
+}
+
+/**
+ * The engine does not report whether a COMPLETING job is ending, restarting or being suspended. Most leave that status
+ * within a second.
+ */
+function isCompletingTooLong({ status, moving }: JobFacts): boolean {
+  return status === "COMPLETING" && (moving?.forMillis ?? 0) > 60_000;
+}
+
+const sentence = ({ says }: JobProblem) => `${says}.`;
+
+function jobProblems(observation: Observation): JobProblem[] {
+  return unfinishedJobs(observation).flatMap((job) => statusProblem(job) ?? hangProblem(job, observation) ?? []);
+}
+
+function describeIncompleteSnapshots(observation: Observation): string | undefined {
+  const losing = unfinishedJobs(observation).filter((job) => job.completeness.kind === "Incomplete");
+  if (losing.length === 0) return undefined;
+  const says = `${losing.map(incompleteSnapshotMessage).join(" ")} ${capitalizeSentence(incompleteSnapshotRemedy)}.`;
+  if (!losing.some(isRunningOrStarting)) return says;
+  return `${says} Until then no pod can be evicted (kubectl drain waits). To allow evictions all the same, and lose what is missing: ${acceptCommand(observation, "lose-data")}.`;
+}
+
+/** Describes a job's incomplete snapshot. If the job is already suspended, the missing entries are permanently lost. */
+function incompleteSnapshotMessage(job: JobFacts): string {
+  const says = `The snapshot of job ${nameAndId(job)} is incomplete: ${describeSnapshotLoss(job)}.`;
+  if (job.status === "SUSPENDED") return `${says} The job was suspended with it, so the rest is lost.`;
+  return isRunningOrStarting(job)
+    ? `${says} The job still runs correctly, but would lose the rest if it restarted.`
+    : says;
+}
+
+interface JobProblem {
+  readonly says: string;
+  /** True if the engine found the job's snapshot incomplete or unreadable, so the job cannot resume automatically. */
+  readonly damaged: boolean;
+}
+
+function statusProblem(job: JobFacts): JobProblem | undefined {
+  const unhealthy = (says: string, damaged = false) => ({ says: `Job ${nameAndId(job)} ${says}`, damaged });
+  switch (job.status) {
+    case "NOT_RUNNING":
+      return unhealthy(job.quorum ? `is not running (it needs ${job.quorum} members)` : "is not running");
+    case "SUSPENDED":
+      if (!job.suspension) return undefined;
+      return unhealthy(`was suspended by the engine: ${withoutSecrets(job.suspension)}`, hasDamagedSnapshot(job));
+    case "UNKNOWN":
+      return unhealthy("has a status that this operator does not know");
+    default:
+      return undefined;
+  }
+}
+
+/**
+ * Reports a job that may hang. The remedy is to replace the master, because the next master restarts the job from its
+ * last snapshot regardless of its previous status.
+ */
+function hangProblem(job: JobFacts, observation: Observation): JobProblem | undefined {
+  const since = snapshotsStalledSince(job, observation.now);
+  if (since === undefined) return undefined;
+  const { metadata, spec } = observation.cluster;
+  const { name, namespace } = metadata;
+  // Standalone Jet does not shut down until a hanging job has ended.
+  const gracePeriodFlag = runningEngine(observation).line === "jet" ? " --grace-period=30" : "";
+  const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
+  const master = findMasterPod(observation)?.name ?? `${name}-…`;
+  const says = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: it may hang. If no data comes out of it, delete the master's pod${cost}, and the next master starts it again from there: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
+  return { says, damaged: false };
+}
+
+function describeVanishedJobs({ observation, ledger }: Assessment): string | undefined {
+  const vanished = ledger?.jobs?.vanished ?? [];
+  if (vanished.length === 0) return undefined;
+  const names = vanished.map((job) => `${nameAndId(job)}, ${job.cause ?? `noticed ${job.at}`}`).join("; ");
+  const confirm = `confirm that you have seen this (the command deletes nothing): ${acceptCommand(observation, "acknowledge-loss")}`;
+  if (vanished.length === 1) {
+    return `This job is gone, although it was not cancelled: ${names}. Submit it again if you need it; then ${confirm}.`;
+  }
+  return `These jobs are gone, although they were not cancelled: ${names}. Submit again those that you need; then ${confirm}.`;
+}
+
+/**
+ * Describes the jobs that were suspended after a member loss or on the minority side of a split, and why they have not
+ * resumed yet.
+ */
+function describeWaitingJobs({ observation, ledger }: Assessment): string[] {
+  if (!ledger) return [];
+  const waiting = (ledger.jobs?.waiting ?? []).filter((job) => jobById(observation, job.id)?.status === "SUSPENDED");
+  return waiting.map((job) => {
+    const unmet = resumeBlocker(observation, ledger, job);
+    return `Job ${nameAndId(job)} is suspended, and not resumed yet. ${unmet ? explainCheck(unmet) : "The operator is about to resume it."}`;
+  });
+}

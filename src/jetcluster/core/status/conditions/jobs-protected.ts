@@ -1,0 +1,34 @@
+import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import type { Assessment, ConditionResult } from "../assessment.ts";
+import { unlistedJobs } from "../jobs.ts";
+import { previousCondition } from "../previous-status.ts";
+
+/**
+ * False if any job lacks split-brain protection, because the engine would run it on both sides of a split. The message
+ * names those jobs.
+ */
+export function jobsProtected(assessment: Assessment): ConditionResult {
+  const { observation, cluster, jobsAsBefore } = assessment;
+  const type = "JobsProtected";
+  if (!observation.jobs?.known) {
+    const before = jobsAsBefore ? previousCondition(cluster, type) : undefined;
+    if (before) return before;
+    return { type, status: "Unknown", reason: "JobsUnknown", message: "The jobs are not known." };
+  }
+  const unprotected = unfinishedJobs(observation).filter((job) => job.protected === false);
+  const unlisted = unlistedJobs(assessment).map(nameAndId);
+  if (unprotected.length === 0 && unlisted.length > 0) {
+    const message = `The engine does not list ${unlisted.join(", ")}: see JobsHealthy.`;
+    return { type, status: "Unknown", reason: "JobsUnknown", message };
+  }
+  if (unprotected.length === 0) {
+    return { type, status: "True", reason: "AllProtected", message: "No active job lacks split-brain protection." };
+  }
+  const names = unprotected.map(nameAndId).sort().join(", ");
+  return {
+    type,
+    status: "False",
+    reason: "JobsUnprotected",
+    message: `If the network splits, these jobs would run on both sides: ${names}. Set splitBrainProtection in their configuration, and submit them again.`,
+  };
+}

@@ -1,0 +1,51 @@
+import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { formatCount } from "../../../../lib/format.ts";
+import { runningEngine } from "../../plan/step/effect.ts";
+import type { Assessment, ConditionResult } from "../assessment.ts";
+import { archiveReady } from "./archive-ready.ts";
+
+const notTrusted = {
+  status: "False",
+  reason: "SaverNotTrusted",
+  message:
+    "Members of stand-alone Jet 4.x tell their version only to config.hazelcast.management-center.trusted-interfaces, and the pod that saves needs it. Take the key away; a single member needs spec.replicas 3 with that edit, and can be alone again afterwards.",
+} as const;
+
+const disabledMessage =
+  "A stop of all members saves nothing, because spec.losslessRestart.mode is Disabled. To save jobs and maps, set it to Archive.";
+
+/**
+ * Returns whether trusted interfaces prevent the save Job from reading the version of Jet 4.x members. Members of 5.x
+ * report it to every client that they admit (src/engine/cluster-metadata.ts).
+ */
+function isSaveJobUntrusted({ cluster, observation }: Assessment): boolean {
+  const { "management-center": center }: Readonly<Record<string, unknown>> = { ...cluster.spec.config?.hazelcast };
+  const { "trusted-interfaces": trusted }: Readonly<Record<string, unknown>> = { ...Object(center) };
+  return runningEngine(observation).line === "jet" && Array.isArray(trusted) && trusted.length > 0;
+}
+
+/** Reports whether the whole cluster can be stopped and started again without losing the state of its jobs. */
+export function losslessReady(assessment: Assessment): ConditionResult {
+  const type = "LosslessReady";
+  if (!keepsStateWhenStopped(assessment)) {
+    return { type, status: "False", reason: "Disabled", message: disabledMessage };
+  }
+  if (usesArchive(assessment))
+    return isSaveJobUntrusted(assessment) ? { type, ...notTrusted } : archiveReady(assessment);
+  // A stopped cluster has no replicas, but starts again with all its former members.
+  const size = assessment.ledger?.stopped
+    ? (assessment.ledger.formedSize ?? 0)
+    : (assessment.observation.statefulSet?.replicas ?? 0);
+  const bound = assessment.observation.claims.filter((c) => c.bound && !c.deleting && c.ordinal < size).length;
+  const note =
+    "HotRestart needs the licensed engine, on which this operator has not been run: its tests use a fake member that does what the engine's documentation says.";
+  if (size === 0 || bound < size) {
+    return {
+      type,
+      status: "False",
+      reason: "VolumesMissing",
+      message: `${bound} of ${formatCount(size, "volume")} bound. ${note}`,
+    };
+  }
+  return { type, status: "True", reason: "VolumesBound", message: `Every member has its volume. ${note}` };
+}

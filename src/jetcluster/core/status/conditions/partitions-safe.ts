@@ -1,0 +1,44 @@
+import { hasUnresolvablePartitionGroups } from "../../../../api/jetcluster/engine-keys/unsupported-settings.ts";
+import { formatCount } from "../../../../lib/format.ts";
+import { currentBackupCount } from "../../model/membership/partition-replicas.ts";
+import { membersByZone } from "../../model/membership/zones.ts";
+import { currentClusterSize } from "../../model/spec/replicas.ts";
+import type { Assessment, ConditionResult } from "../assessment.ts";
+
+/**
+ * True if all partition backups are in place. Each member reports only its local state, so every member must respond.
+ */
+export function partitionsSafe(assessment: Assessment): ConditionResult {
+  const type = "PartitionsSafe";
+  const { members } = assessment.observation;
+  const unsafe = members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
+  if (unsafe.length > 0) {
+    return {
+      type,
+      status: "False",
+      reason: "BackupsMissing",
+      message: `Backups are missing, or partitions are migrating, on ${unsafe.join(", ")}.`,
+    };
+  }
+  const size = currentClusterSize(assessment.observation);
+  if (size === 0 || members.filter((m) => m.known).length < size || assessment.views.joining.length > 0) {
+    return { type, status: "Unknown", reason: "MembersUnknown", message: "Not every member has answered." };
+  }
+  const { spec } = assessment.cluster;
+  const kept = currentBackupCount(assessment.observation);
+  if (kept < spec.backupCount) {
+    const message = `The engine keeps ${kept} of ${formatCount(spec.backupCount, "backup")}: ${explainFewerBackups(assessment)}; all members then restart together.`;
+    return { type, status: "False", reason: "BackupsFewer", message };
+  }
+  return { type, status: "True", reason: "AllSafe", message: "Every member says that all backups are in place." };
+}
+
+function explainFewerBackups({ observation, cluster: { spec } }: Assessment): string {
+  const zones = membersByZone(observation).length;
+  if (zones > 0) {
+    return `each copy needs a zone of its own, and members run in ${formatCount(zones, "zone")}. Let them run in more zones, or lower spec.backupCount`;
+  }
+  return hasUnresolvablePartitionGroups(spec)
+    ? "members cannot tell the groups that config.hazelcast.partition-group asks for. Remove that key"
+    : "config.hazelcast.partition-group keeps them in different groups, and too few groups have a member. Change its member-group, or remove that key";
+}

@@ -1,0 +1,36 @@
+import { formatCount } from "../../../../lib/format.ts";
+import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import { runningEngine } from "../../plan/step/effect.ts";
+import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+
+const checkPods = "Check the pods that are not ready, and the network between them.";
+
+/** True when one view has more than half of the cluster, and as many members as every protected job and data structure needs. */
+export function quorumMet(assessment: Assessment): ConditionResult {
+  const type = "QuorumMet";
+  const stopped = unknownIfStopped(assessment, type);
+  if (stopped) return stopped;
+  if (!assessment.quorum)
+    return { type, status: "Unknown", reason: "NotFormed", message: "The cluster has not formed yet." };
+  const { base, needed, neededBy } = assessment.quorum;
+  const connected = `${assessment.live} of ${formatCount(base, "member")} ${assessment.live === 1 ? "is" : "are"} connected`;
+  const message =
+    neededBy === undefined
+      ? `${connected}; ${needed} ${needed === 1 ? "is" : "are"} needed (more than half).`
+      : `${connected}; ${neededBy} needs ${needed}, which is more than a majority of ${majorityOf(base)}. ${quorumRemedy(assessment, neededBy, needed)}`;
+  if (assessment.live >= needed) return { type, status: "True", reason: "Quorum", message };
+  if (assessment.views.unknown.length > 0) return { type, status: "Unknown", reason: "MembersUnknown", message };
+  const effect = neededBy === undefined ? "Jobs with split-brain protection do not run." : "It is unavailable now.";
+  return { type, status: "False", reason: "QuorumLost", message: `${message} ${effect} ${checkPods}` };
+}
+
+function quorumRemedy({ observation, cluster }: Assessment, neededBy: string, needed: number): string {
+  const grow = `scale up to ${roundUpToOdd(2 * needed - 1)} members`;
+  if (!neededBy.startsWith("job ")) return `To tolerate more failures, lower its minimum-cluster-size or ${grow}.`;
+  if (!runningEngine(observation).jobConfigUpdate) return `To tolerate more failures, resubmit the job or ${grow}.`;
+  const how =
+    cluster.spec.jobs.quorumRefresh === "Automatic"
+      ? "The operator lowers the job's quorum when the job is running with complete snapshots, the cluster is healthy and no maintenance window has to be awaited."
+      : "To lower the job's quorum, set spec.jobs.quorumRefresh to Automatic.";
+  return `${how} A job without snapshots must be resubmitted instead.`;
+}

@@ -1,0 +1,146 @@
+import { isLedgerIdle, type OperationKind } from "../../ledger/ledger.ts";
+import { currentClusterSize, desiredReplicas } from "../../model/spec/replicas.ts";
+import { healthy } from "../../plan/checks/gates.ts";
+import type { Step } from "../../plan/step/step.ts";
+import {
+  type Assessment,
+  type ConditionResult,
+  capitalizeSentence,
+  explainCheck,
+  explainCheckWithOperation,
+} from "../assessment.ts";
+import { reportedLoss } from "./state-lost.ts";
+
+const type = "Ready";
+
+/**
+ * True only if every pod is ready, all members share one view and are safe, and no operation is running or blocked. An
+ * unresponsive member makes the condition Unknown rather than False, because a missing response does not prove a
+ * failure.
+ */
+export function ready(assessment: Assessment): ConditionResult {
+  const { observation, ledger } = assessment;
+  if (observation.cluster.metadata.deletionTimestamp) {
+    return { type, status: "False", reason: "Deleting", message: "The JetCluster is being deleted." };
+  }
+  if (!observation.statefulSet && currentClusterSize(observation) > 0 && assessment.step.kind === "effect")
+    return aboutToAct(assessment.step);
+  if (!observation.statefulSet || observation.statefulSet.replicas === 0) return readyWithoutMembers(assessment);
+  const unmet = healthy(observation);
+  if (unmet) {
+    const status = unmet.check === "MembersUnknown" ? "Unknown" : "False";
+    if (assessment.underWay)
+      return {
+        type,
+        status,
+        reason: operationReason(assessment),
+        message: describeOperationProgress(assessment) ?? explainCheck(unmet),
+      };
+    return { type, status, reason: unmet.check, message: explainCheck(unmet) };
+  }
+  if (assessment.underWay) {
+    const message = describeOperationProgress(assessment) ?? "The last step is being recorded.";
+    return { type, status: "False", reason: operationReason(assessment), message };
+  }
+  if (ledger?.formedSize === undefined) {
+    return {
+      type,
+      status: "False",
+      reason: "Forming",
+      message: "All members are connected for the first time; the operator records them.",
+    };
+  }
+  if (assessment.step.kind === "effect" && !isBookkeepingOnly(assessment)) return aboutToAct(assessment.step);
+  const refused = assessment.step.kind === "blocked" ? assessment.step.by[0] : undefined;
+  // The cluster is settled and safe, but the planner is waiting, so the spec has not been fulfilled yet.
+  if (assessment.step.kind === "wait")
+    return {
+      type,
+      status: "False",
+      reason: assessment.step.for.check,
+      message: explainCheckWithOperation(assessment, assessment.step.for),
+    };
+  if (refused && (refused.check !== "Paused" || !hasDesiredSize(assessment))) {
+    return { type, status: "False", reason: refused.check, message: explainCheckWithOperation(assessment, refused) };
+  }
+  // The cluster works, so clients and `kubectl wait` can continue. The reason is what `kubectl get` shows as STATUS.
+  const loss = reportedLoss(assessment)?.unmet;
+  if (loss) {
+    const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
+    return { type, status: "True", reason: loss.check, message };
+  }
+  const size = observation.statefulSet.replicas;
+  return {
+    type,
+    status: "True",
+    reason: "Ready",
+    message:
+      size === 1 ? "The only member is ready." : `All ${size} members are connected, and all backups are in place.`,
+  };
+}
+
+function aboutToAct({ says }: Pick<Extract<Step, { kind: "effect" }>, "says">): ConditionResult {
+  return { type, status: "False", reason: "Reconciling", message: `About to act: ${says}.` };
+}
+
+/**
+ * Returns whether the step only updates the ledger's records of members or jobs, which does not change the cluster.
+ * Acknowledging a loss does not count, because the status reports the loss until that write is done.
+ */
+function isBookkeepingOnly(assessment: Assessment): boolean {
+  if (assessment.ledger?.stateLost) return false;
+  if (assessment.step.kind !== "effect" || assessment.step.effect.kind !== "WriteLedger" || !hasDesiredSize(assessment))
+    return false;
+  const { ledger } = assessment.step.effect;
+  return isLedgerIdle(ledger) && ledger.stateLost === undefined;
+}
+
+/** A paused cluster is ready if its size matches the spec, but not if the size was edited while it was paused. */
+function hasDesiredSize({ cluster, observation }: Assessment): boolean {
+  return !cluster.spec.suspend && observation.statefulSet?.replicas === desiredReplicas(cluster.spec);
+}
+
+function readyWithoutMembers(assessment: Assessment): ConditionResult {
+  if (assessment.underWay) {
+    return {
+      type,
+      status: "False",
+      reason: operationReason(assessment),
+      message: describeOperationProgress(assessment) ?? "Scaled to zero.",
+    };
+  }
+  if (assessment.cluster.spec.suspend || assessment.cluster.spec.replicas === 0) {
+    return { type, status: "False", reason: "Suspended", message: "Stopped on request." };
+  }
+  const first = assessment.unmet[0];
+  return {
+    type,
+    status: "False",
+    reason: first?.check ?? (assessment.ledger?.stopped ? "Starting" : "Forming"),
+    message: first ? explainCheckWithOperation(assessment, first) : "No member runs yet.",
+  };
+}
+
+/**
+ * Describes what the operation waits for, or else its next step. The members' health is not mentioned, because the
+ * operation itself disturbs it.
+ */
+function describeOperationProgress(assessment: Assessment): string | undefined {
+  const { unmet, step } = assessment;
+  const [first] = unmet;
+  if (first) return explainCheckWithOperation(assessment, first);
+  return step.kind === "effect" ? `${capitalizeSentence(step.says)}.` : undefined;
+}
+
+const reasonByOperationKind: Record<OperationKind, string> = {
+  Form: "Forming",
+  Grow: "Growing",
+  Shrink: "Shrinking",
+  Roll: "Rolling",
+  Stop: "Stopping",
+  Start: "Starting",
+};
+
+function operationReason(assessment: Assessment): string {
+  return reasonByOperationKind[assessment.underWay?.kind ?? "Form"];
+}

@@ -1,0 +1,31 @@
+import { type Assessment, type ConditionResult, capitalizeSentence, explainCheckWithOperation } from "../assessment.ts";
+import { explainPostponed } from "../pending-template.ts";
+
+/**
+ * An abnormal-true condition (kstatus). True while the operator works toward the spec, or waits for something that
+ * resolves without intervention.
+ */
+export function reconciling(assessment: Assessment): ConditionResult {
+  const type = "Reconciling";
+  if (assessment.step.kind === "effect")
+    return { type, status: "True", reason: "Acting", message: `${assessment.step.says}.` };
+  if (assessment.step.kind === "wait")
+    return {
+      type,
+      status: "True",
+      reason: assessment.step.for.check,
+      message: explainCheckWithOperation(assessment, assessment.step.for),
+    };
+  if (assessment.step.kind === "blocked") {
+    return { type, status: "False", reason: "Blocked", message: "Blocked: see the condition Stalled." };
+  }
+  if (assessment.step.postponed) {
+    return {
+      type,
+      status: "False",
+      reason: "WaitingForWindow",
+      message: `${capitalizeSentence(explainPostponed(assessment.step.postponed))}.`,
+    };
+  }
+  return { type, status: "False", reason: "Settled", message: "The cluster is as its spec asks." };
+}

@@ -1,0 +1,40 @@
+import { formatCount } from "../../../../lib/format.ts";
+import { formatViews } from "../../model/membership/views.ts";
+import { currentClusterSize } from "../../model/spec/replicas.ts";
+import { type Assessment, type ConditionResult, largestView, unknownIfStopped } from "../assessment.ts";
+
+/** False during a split, with the sides in the message. Unknown while members are joining or do not respond. */
+export function singleView(assessment: Assessment): ConditionResult {
+  const type = "SingleView";
+  const stopped = unknownIfStopped(assessment, type);
+  if (stopped) return stopped;
+  const { views, joining, unknown } = assessment.views;
+  if (views.length > 1) {
+    return {
+      type,
+      status: "False",
+      reason: "ViewsDiffer",
+      message: `Members disagree on who is connected: ${formatViews(assessment.views)}.`,
+    };
+  }
+  const size = currentClusterSize(assessment.observation);
+  const seen = largestView(assessment.views)?.members.length ?? 0;
+  if (joining.length > 0 || seen !== size) {
+    return {
+      type,
+      status: "Unknown",
+      reason: "Converging",
+      message: `${seen} of ${formatCount(size, "member")} ${seen === 1 ? "is" : "are"} connected.`,
+    };
+  }
+  if (unknown.length > 0) {
+    return { type, status: "Unknown", reason: "MembersUnknown", message: `No answer from ${unknown.join(", ")}.` };
+  }
+  const message =
+    size === 0
+      ? "All members are being stopped."
+      : size === 1
+        ? "The only member is ready."
+        : `All ${size} members are connected.`;
+  return { type, status: "True", reason: "OneView", message };
+}

@@ -1,0 +1,63 @@
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { isArchiveBeingChecked } from "../../plan/archive/archive-job.ts";
+import { type Assessment, type ConditionResult, explainCheckWithOperation } from "../assessment.ts";
+
+/** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */
+export const waitDeadlineMillis = 600_000;
+
+/**
+ * An abnormal-true condition (kstatus). True if the operator cannot continue without the user, or has waited longer
+ * than a step should take.
+ */
+export function stalled(assessment: Assessment): ConditionResult {
+  const type = "Stalled";
+  const first = assessment.unmet[0];
+  if (assessment.step.kind === "blocked" && first) {
+    return { type, status: "True", reason: first.check, message: explainCheckWithOperation(assessment, first) };
+  }
+  if (first && !isCopying(assessment, first.check) && waitedMillis(assessment, first.check) > waitDeadlineMillis) {
+    return {
+      type,
+      status: "True",
+      reason: first.check,
+      message: `Waiting for more than ${waitDeadlineMillis / 60_000} minutes. ${explainCheckWithOperation(assessment, first)}`,
+    };
+  }
+  const failed = previousAttemptFailure(assessment);
+  if (failed) return { type, status: "True", ...failed };
+  return { type, status: "False", reason: "Progressing", message: "Nothing stands in the way." };
+}
+
+/**
+ * Reports a failed save or restore until an attempt succeeds. Each attempt is a separate, short wait, so it would never
+ * reach the deadline.
+ */
+function previousAttemptFailure({
+  observation,
+  ledger,
+  cluster,
+}: Assessment): { reason: string; message: string } | undefined {
+  const last = ledger?.lastOperation;
+  const isStopPending = usesArchive(observation) && (isStopRequested(observation) || needsFullRestart(observation));
+  if (isStopPending && last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
+    return { reason: "SaveFailed", message: `The last stop failed and is tried again: ${last.message}.` };
+  }
+  const previous = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
+  const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(observation);
+  const isStillFailing = tried && previous?.status === "True" && previous.reason === "RestoreFailed";
+  return isStillFailing ? { reason: previous.reason, message: previous.message } : undefined;
+}
+
+/**
+ * A copy in progress is not stalled. If it stops making progress, the user's timeout or the Job's own timeout ends it.
+ */
+function isCopying({ observation }: Assessment, check: string): boolean {
+  return observation.archiveProgress?.known === true && (check === "Archiving" || check === "Restoring");
+}
+
+/** Returns how long the same check has been failing, according to the status. */
+function waitedMillis(assessment: Assessment, check: string): number {
+  const since = assessment.cluster.status?.blockedBy?.find((b) => b.check === check)?.since;
+  return since === undefined ? 0 : assessment.observation.now - Date.parse(since);
+}

@@ -1,0 +1,79 @@
+import { currentBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
+import { membersMissingFrom } from "../../model/membership/views.ts";
+import { copiesLostWith } from "../../plan/loss/missing-members.ts";
+import {
+  noLossSinceArchive,
+  partialLossSinceArchive,
+  unacknowledgedPartialLoss,
+} from "../../plan/loss/partial-loss.ts";
+import { noTotalLoss } from "../../plan/loss/total-loss-gate.ts";
+import type { Blocker } from "../../plan/step/step.ts";
+import { type Assessment, type ConditionResult, explainCheck, largestView } from "../assessment.ts";
+
+/**
+ * Reports a total or partial loss of state. It occurs when all members, or more members than there are partition
+ * backups, are lost at once outside a planned stop.
+ */
+export function stateLost(assessment: Assessment): ConditionResult {
+  const type = "StateLost";
+  const loss = reportedLoss(assessment);
+  if (loss) return { type, status: loss.status, reason: loss.reason, message: explainCheck(loss.unmet) };
+  const unseen = whyLossUnknown(assessment);
+  if (unseen) return { type, status: "Unknown", ...unseen };
+  return { type, status: "False", reason: "StateKept", message: "No loss of jobs or data is known." };
+}
+
+interface ReportedLoss extends Pick<ConditionResult, "status" | "reason"> {
+  readonly unmet: Blocker;
+}
+
+/** The certain or possible loss that the user has not acknowledged yet. */
+export function reportedLoss({ observation, ledger }: Assessment): ReportedLoss | undefined {
+  const all = noTotalLoss(observation);
+  if (all) return { status: "True", reason: "MembersReplaced", unmet: all };
+  const part = noLossSinceArchive(observation);
+  const unmet = part ?? unacknowledgedPartialLoss(observation);
+  if (!unmet || !ledger) return undefined;
+  const isCertain = part && partialLossSinceArchive(observation, ledger)?.certain;
+  return { status: isCertain ? "True" : "Unknown", reason: unmet.check, unmet };
+}
+
+/** Returns the reason why it is currently unknown whether all state still exists, if there is one. */
+export function whyLossUnknown({
+  ledger,
+  underWay,
+  observation,
+  cluster,
+  views,
+  live,
+}: Assessment): Pick<ConditionResult, "reason" | "message"> | undefined {
+  if (ledger?.formedSize === undefined || ledger.stopped || underWay) return undefined;
+  if (live === 0) {
+    return {
+      reason: "MembersUnknown",
+      message: "No member answers, so it is not known whether jobs and data are lost.",
+    };
+  }
+  const { formedSize, members: before = [] } = ledger;
+  const seen = views.views.flatMap(({ members }) => members.map(({ uuid }) => uuid));
+  if (before.length > 0 && !before.some((uuid) => seen.includes(uuid))) {
+    const message =
+      "None of the members that were last connected answers. Whether jobs or data are lost shows when all members are connected.";
+    return { reason: "MembersReplaced", message };
+  }
+  const backups = currentBackupCount(observation);
+  // A pod that held no data when the members were last recorded is not in the list.
+  const size = Math.min(formedSize, before.length || formedSize);
+  const gone = membersMissingFrom(largestView(views)?.members ?? [], before);
+  const copies = Math.min(size - live, before.length === 0 ? size : copiesLostWith(gone, ledger));
+  // Data held by disconnected members stays missing until all of them are back, even if some have already reconnected.
+  const isStillSplit = cluster.status?.conditions?.some(
+    ({ reason, type }) => type === "StateLost" && reason === "ViewsDiffer",
+  );
+  if (copies <= (isStillSplit ? 0 : backups)) return undefined;
+  const apart = `${size - live} of ${size} members are not connected to the others, ${formatFewBackups(backups)}.`;
+  return {
+    reason: "ViewsDiffer",
+    message: `${apart} Whether jobs or data are lost shows when they are connected again.`,
+  };
+}

@@ -1,0 +1,11 @@
+import type { Assessment, ConditionResult } from "../assessment.ts";
+
+export function suspended(assessment: Assessment): ConditionResult {
+  const type = "Suspended";
+  const isRequested = assessment.cluster.spec.suspend || assessment.cluster.spec.replicas === 0;
+  const running = (assessment.observation.statefulSet?.replicas ?? 0) > 0 || assessment.observation.pods.length > 0;
+  if (!isRequested) return { type, status: "False", reason: "Running", message: "No stop was requested." };
+  if (running)
+    return { type, status: "False", reason: "StillRunning", message: "A stop was requested; members still run." };
+  return { type, status: "True", reason: "Suspended", message: "Stopped on request." };
+}

@@ -1,0 +1,53 @@
+import { restartCommand } from "../../messages/kubectl-commands.ts";
+import { majorityOf } from "../../model/membership/quorum.ts";
+import { membersByZone } from "../../model/membership/zones.ts";
+import { currentClusterSize } from "../../model/spec/replicas.ts";
+import { healthy } from "../../plan/checks/gates.ts";
+import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+
+const type = "ZoneLossSafe";
+
+/**
+ * Applies only with `zoneAware`. True if, after any one zone fails, the others still have a replica of all data and
+ * enough members for the protected jobs.
+ */
+export function zoneLossSafe(assessment: Assessment): ConditionResult {
+  return unknownIfStopped(assessment, type) ?? { type, ...evaluateZones(assessment) };
+}
+
+function evaluateZones({ observation, cluster, quorum }: Assessment): Omit<ConditionResult, "type"> {
+  if (cluster.spec.backupCount === 0) {
+    return {
+      status: "False",
+      reason: "TooFewBackups",
+      message: "No other zone has a copy: set spec.backupCount to 1 or more.",
+    };
+  }
+  const unmet = healthy(observation);
+  if (unmet) {
+    return {
+      status: "Unknown",
+      reason: unmet.check,
+      message: "Not known until all members are connected and all backups are in place.",
+    };
+  }
+  const zones = membersByZone(observation);
+  const sizes = zones.map(([, pods]) => pods.length);
+  const size = currentClusterSize(observation);
+  const isRestartPending = observation.statefulSet?.restartHash !== observation.restartHash;
+  if (isRestartPending || sizes.reduce((sum, each) => sum + each, 0) < size) {
+    const message = "The members do not run with the zones and backups of the spec until all have restarted together.";
+    return { status: zones.length === 0 ? "False" : "Unknown", reason: "ZonesNotInUse", message };
+  }
+  const spread = `Members by zone: ${zones.map(([zone, pods]) => `${pods.length} in ${zone}`).join(", ")}.`;
+  const remedy = `With three members or more and room in three zones, spread them anew: ${restartCommand(cluster.metadata)}`;
+  if (zones.length === 1) {
+    return { status: "False", reason: "OneZone", message: `${spread} If it fails, everything is lost. ${remedy}` };
+  }
+  const needed = quorum?.needed ?? majorityOf(size);
+  if (size - Math.max(...sizes) < needed) {
+    const message = `${spread} If the largest fails, the data is kept, but protected jobs wait for ${needed} members. ${remedy}`;
+    return { status: "False", reason: "ZoneHasMajority", message };
+  }
+  return { status: "True", reason: "SpreadOverZones", message: `${spread} Any one zone may fail.` };
+}

@@ -1,0 +1,75 @@
+import { formatCount } from "../../../lib/format.ts";
+import type { Ledger, OperationRecord } from "../ledger/ledger.ts";
+import { currentOperation } from "../ledger/legacy-operation.ts";
+import type { Observation } from "../model/observation.ts";
+import { desiredReplicas } from "../model/spec/replicas.ts";
+import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/spec-diff.ts";
+import type { Blocker, Step } from "../plan/step/step.ts";
+
+interface PlanningState {
+  readonly observation: Observation;
+  readonly ledger: Ledger | undefined;
+  readonly step: Step;
+}
+
+/**
+ * Returns what a failed check observed, prefixed with the operation that it holds up: `Scaling down to 3 members is on
+ * hold: …`.
+ */
+export function observedWithOperation({ observation, ledger, step }: PlanningState, unmet: Blocker): string {
+  if (step.kind === "wait" && step.for === unmet && !isStoppingOrStarting(ledger)) {
+    return prefixWithOperation(describePendingOperation(observation, ledger), "waits", unmet);
+  }
+  const isHeld = step.kind === "blocked" && step.by[0] === unmet;
+  return isHeld
+    ? prefixWithOperation(describePendingOperation(observation, ledger), "is on hold", unmet)
+    : unmet.observed;
+}
+
+/** A stop or a start mostly waits for its own work, so its waits get no prefix. */
+function isStoppingOrStarting(ledger: Ledger | undefined): boolean {
+  return ledger?.operation?.kind === "Stop" || ledger?.operation?.kind === "Start";
+}
+
+function prefixWithOperation(task: string | undefined, how: string, { observed }: Blocker): string {
+  return task === undefined ? observed : `${task} ${how}: ${observed}`;
+}
+
+/** Names the running operation, or else the change that the spec requests and that is not done yet. */
+function describePendingOperation(observation: Observation, ledger: Ledger | undefined): string | undefined {
+  const { cluster, statefulSet, templateHash } = observation;
+  if (cluster.metadata.deletionTimestamp !== undefined) return "The deletion";
+  if (!ledger) return undefined;
+  const operation = currentOperation(ledger);
+  if (operation) return operationText(operation);
+  if (ledger.stopped) return isStopRequested(observation) ? undefined : "The start";
+  if (ledger.formedSize === undefined) return undefined;
+  if (isStopRequested(observation)) return "The stop";
+  const [now, wanted] = [statefulSet?.replicas ?? 0, desiredReplicas(cluster.spec)];
+  if (now !== wanted) return scalingText(now, wanted);
+  if (needsFullRestart(observation)) return fullRestartText;
+  return podSpecChanged(observation) && statefulSet?.templateHash !== templateHash ? rollingRestartText : undefined;
+}
+
+const fullRestartText = "The restart of all members";
+const rollingRestartText = "The restart of the members one by one";
+
+function operationText({ kind, because, from, to }: OperationRecord): string | undefined {
+  switch (kind) {
+    case "Form":
+      return undefined;
+    case "Grow":
+    case "Shrink":
+      return scalingText(from, to);
+    case "Roll":
+      return rollingRestartText;
+    case "Stop":
+      return because === "Restart" ? fullRestartText : "The stop";
+    case "Start":
+      return "The start";
+  }
+}
+
+function scalingText(from: number, to: number): string {
+  return `Scaling ${to > from ? "up" : "down"} to ${formatCount(to, "member")}`;
+}

@@ -1,0 +1,35 @@
+import { nameAndId, unfinishedJobs } from "../model/jobs/jobs.ts";
+import { majorityOf } from "../model/membership/quorum.ts";
+import type { Observation } from "../model/observation.ts";
+import { vanishedStatus } from "../plan/loss/lost-jobs.ts";
+
+export interface Quorum {
+  readonly base: number;
+  /** The highest number of members that anything in the cluster needs in order to work. */
+  readonly needed: number;
+  /** The job or protection rule that needs more than a majority, if any. */
+  readonly neededBy?: string;
+}
+
+/**
+ * A protected job keeps the quorum of the largest cluster that it has seen, and Hazelcast's protection of data structures
+ * has a minimum of its own. Either can be more than a majority of the cluster.
+ */
+export function requiredQuorum(base: number, observation: Observation): Quorum {
+  const { jobs, cluster, config } = observation;
+  const lastKnown = (cluster.status?.jobs ?? []).filter(({ status }) => status !== vanishedStatus);
+  const protection = config?.running?.protection;
+  const demands = [
+    ...(jobs?.known ? unfinishedJobs(observation) : lastKnown).map((job) => ({
+      needed: job.quorum ?? 0,
+      neededBy: `job ${nameAndId(job)}`,
+      order: job.id,
+    })),
+    ...(protection
+      ? [{ needed: protection.minimum, neededBy: `split-brain protection ${protection.name}`, order: "" }]
+      : []),
+  ];
+  const [highest] = demands.sort((a, b) => b.needed - a.needed || (a.order < b.order ? -1 : 1));
+  if (!highest || highest.needed <= majorityOf(base)) return { base, needed: majorityOf(base) };
+  return { base, needed: highest.needed, neededBy: highest.neededBy };
+}

@@ -1,0 +1,71 @@
+import type { Condition, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+
+/** A Kubernetes event that reports a change of the status. */
+export interface StatusEvent {
+  readonly type: "Normal" | "Warning";
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** Reasons for routine waits, which end without intervention before a requested operation begins. */
+const routineWaitReasons = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy"];
+
+/** Returns the events for a status update: every change of Ready, a stalled operation, and new risks. */
+export function eventsForStatusChange(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent[] {
+  const risks = ["MemorySafe", "BackedUp"].map((type) => riskEvent(type, before, after));
+  const changes = [readyEvent(before, after), stalledEvent(before, after), ...risks].filter(
+    (change) => change !== undefined,
+  );
+  const lost = partialLossEvent(before, after);
+  return lost ? [...changes.filter(({ reason }) => reason !== lost.reason), lost] : changes;
+}
+
+/** Emits a warning as soon as a partial loss is recorded, and again if the loss becomes certain. */
+function partialLossEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
+  const [then, now] = [before, after].map((status) => findCondition(status, "StateLost"));
+  if (now?.reason !== "StatePartlyLost" || (then?.reason === now.reason && then.status === now.status))
+    return undefined;
+  return { type: "Warning", reason: now.reason, message: now.message };
+}
+
+/**
+ * Reports a change of Ready. It is not a warning if the operator's own operation caused it. An action that is only
+ * planned is reported after it is done.
+ */
+function readyEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
+  const now = findCondition(after, "Ready");
+  const then = findCondition(before, "Ready");
+  if (!now || now.reason === "Reconciling" || (now.status === then?.status && now.reason === then.reason)) return;
+  // The CreateStatefulSet event already reports this.
+  if (!then && now.reason === "Forming") return undefined;
+  const causedByOperator = after.operation !== undefined || routineWaitReasons.includes(now.reason);
+  // The StateLost condition has already caused a warning for this.
+  if (now.status === "True" && now.reason !== "Ready") return undefined;
+  const expected = now.status === "True" || then === undefined || causedByOperator;
+  return { type: expected ? "Normal" : "Warning", reason: now.reason, message: now.message };
+}
+
+/** Reports a stall whose reason differs from that of Ready. During an operation, Ready names only the operation. */
+function stalledEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
+  const now = findCondition(after, "Stalled");
+  const then = findCondition(before, "Stalled");
+  if (now?.status !== "True" || now.reason === findCondition(after, "Ready")?.reason) return undefined;
+  if (then?.status === "True" && then.reason === now.reason) return undefined;
+  return { type: "Warning", reason: now.reason, message: now.message };
+}
+
+/** Reports a condition that became False. The cluster stays Ready, so the risk would go unnoticed without an event. */
+function riskEvent(
+  type: string,
+  before: JetClusterStatus | undefined,
+  after: JetClusterStatus,
+): StatusEvent | undefined {
+  const now = findCondition(after, type);
+  if (now?.status !== "False" || findCondition(before, type)?.reason === now.reason) return undefined;
+  if (now.reason === findCondition(after, "Ready")?.reason) return undefined;
+  return { type: "Warning", reason: now.reason, message: now.message };
+}
+
+function findCondition(status: JetClusterStatus | undefined, type: string): Condition | undefined {
+  return status?.conditions?.find((condition) => condition.type === type);
+}

@@ -1,0 +1,9 @@
+/** Truncates a text to the limit of its field. The API server rejects the whole status if one field is too long. */
+export function truncateText(text: string, limit: number): string {
+  return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
+}
+
+/** Formats a time with whole seconds, as the Kubernetes API does. */
+export function toApiTimestamp(millis: number): string {
+  return new Date(millis).toISOString().replace(/\.\d{3}Z$/, "Z");
+}

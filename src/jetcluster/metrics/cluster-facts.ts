@@ -1,0 +1,115 @@
+import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+
+/** The data from which the metrics of one JetCluster are computed. The controller records it after each reconcile. */
+export interface ClusterFacts {
+  readonly namespace: string;
+  readonly name: string;
+  readonly version: string;
+  /** The replica count of the StatefulSet. */
+  readonly membersWanted: number;
+  readonly membersReady: number;
+  /**
+   * The number of distinct member lists that members report. It is 1 in a healthy cluster, and 0 if no member
+   * responded.
+   */
+  readonly views: number;
+  readonly clusterState: string | undefined;
+  readonly quorum: { readonly base: number; readonly needed: number; readonly live: number } | undefined;
+  readonly operation:
+    | { readonly kind: string; readonly startedAtMillis: number; readonly stepStartedAtMillis: number }
+    | undefined;
+  /** The progress of a running save or restore. */
+  readonly progress: { readonly step: string; readonly entries: number; readonly entriesTotal: number } | undefined;
+  /** The newest verified archive or backup. */
+  readonly archive:
+    | { readonly bytes: number; readonly verifiedAtMillis: number; readonly seconds: number | undefined }
+    | undefined;
+  /**
+   * For each location, the time of the data in the newest successful backup or archive, in milliseconds since the
+   * epoch.
+   */
+  readonly backups: readonly { readonly place: "volume" | "bucket"; readonly atMillis: number }[];
+  readonly conditions: readonly { readonly type: string; readonly status: "True" | "False" | "Unknown" }[];
+  /** The number of items of each kind that a stop would lose, excluding those that `mayLose` lists. */
+  readonly notKept: Readonly<Record<string, number>>;
+  /** Set while a loss of state has not been acknowledged. */
+  readonly loss?: "certain" | "possible";
+  readonly blockedBy: readonly string[];
+  readonly jobs: Readonly<Record<string, number>>;
+  /** The number of jobs with large state, by snapshot completeness. */
+  readonly snapshots: Readonly<Record<string, number>>;
+  /** The jobs whose snapshots are incomplete. */
+  readonly incomplete: readonly IncompleteSnapshot[];
+}
+
+type JobStatus = NonNullable<JetClusterStatus["jobs"]>[number];
+
+interface IncompleteSnapshot {
+  /** The job's name, or its ID if it has no name. */
+  readonly job: string;
+  readonly emitted: number;
+  readonly stored: number;
+}
+
+/** Extracts the data for metrics from a status. */
+export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus): ClusterFacts {
+  const { operation, archive } = status;
+  return {
+    namespace: metadata.namespace,
+    name: metadata.name,
+    version: status.version ?? "",
+    membersWanted: status.replicas ?? 0,
+    membersReady: status.readyMembers ?? 0,
+    views: status.views?.length ?? (status.members?.some((member) => member.uuid !== undefined) ? 1 : 0),
+    clusterState: status.clusterState,
+    quorum: status.quorum,
+    operation: operation && {
+      kind: operation.kind,
+      startedAtMillis: Date.parse(operation.startedAt),
+      stepStartedAtMillis: Date.parse(operation.stepStartedAt ?? operation.startedAt),
+    },
+    progress: operation?.progress,
+    archive: archive && {
+      bytes: archive.bytes,
+      verifiedAtMillis: Date.parse(archive.verifiedAt),
+      seconds: archive.seconds,
+    },
+    backups: latestBackupTimes(status),
+    conditions: (status.conditions ?? []).map(({ type, status: conditionStatus }) => ({
+      type,
+      status: conditionStatus,
+    })),
+    notKept: countBy((status.notKept ?? []).map(({ kind }) => kind)),
+    ...lossCertainty(status),
+    blockedBy: (status.blockedBy ?? []).map(({ check }) => check),
+    jobs: countBy((status.jobs ?? []).map((job) => job.status)),
+    snapshots: countBy((status.jobs ?? []).flatMap(({ snapshot }) => snapshot?.state ?? [])),
+    incomplete: (status.jobs ?? []).flatMap(incompleteSnapshot),
+  };
+}
+
+/** StateLost is also Unknown while members are merely unreachable, which is not a loss. */
+function lossCertainty({ conditions = [] }: JetClusterStatus): Pick<ClusterFacts, "loss"> {
+  const lost = conditions.find(({ type }) => type === "StateLost");
+  if (lost?.status === "True") return { loss: "certain" };
+  return lost?.reason === "StatePartlyLost" ? { loss: "possible" } : {};
+}
+
+function latestBackupTimes({ archive, backupInBucket }: JetClusterStatus): ClusterFacts["backups"] {
+  const times = [
+    ["volume", archive?.copiedSince ?? archive?.verifiedAt],
+    ["bucket", backupInBucket?.copiedSince],
+  ] as const;
+  return times.flatMap(([place, at]) => (at === undefined ? [] : [{ place, atMillis: Date.parse(at) }]));
+}
+
+function incompleteSnapshot({ id, name, snapshot }: JobStatus): IncompleteSnapshot[] {
+  const { emitted, stored } = snapshot ?? {};
+  return emitted === undefined || stored === undefined ? [] : [{ job: name ?? id, emitted, stored }];
+}
+
+function countBy(values: readonly string[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const value of values) counts[value] = (counts[value] ?? 0) + 1;
+  return counts;
+}

@@ -1,0 +1,204 @@
+import type { Registry } from "prom-client";
+import { HighCardinalityGauge, type Sample } from "../../observability/high-cardinality-gauge.ts";
+import type { ClusterFacts } from "./cluster-facts.ts";
+
+export interface ClusterMetrics {
+  /** Replaces the exported metrics of this cluster. */
+  record(facts: ClusterFacts): void;
+  /** Removes all series of a deleted cluster. */
+  forget(namespace: string, name: string): void;
+}
+
+/**
+ * Defines one exported metric: its labels in addition to namespace and name, and how to compute its samples for a
+ * cluster.
+ */
+interface MetricDefinition {
+  readonly name: string;
+  readonly help: string;
+  readonly labels: readonly string[];
+  readonly samples: (facts: ClusterFacts, nowMillis: number) => readonly Sample[];
+}
+
+/**
+ * The values of `com.hazelcast.cluster.ClusterState`. The metric reports `Other` if members disagree or report an
+ * unknown state.
+ */
+const clusterStates = ["ACTIVE", "NO_MIGRATION", "FROZEN", "PASSIVE", "IN_TRANSITION"];
+const conditionStatuses = ["True", "False", "Unknown"];
+
+const singleSample = (value: number | undefined): readonly Sample[] => (value === undefined ? [] : [[{}, value]]);
+const oneHot = (label: string, values: readonly string[], chosen: string, more: Record<string, string> = {}) =>
+  values.map((value): Sample => [{ ...more, [label]: value }, value === chosen ? 1 : 0]);
+
+/** The table in docs/metric-names.md contains the same help texts. */
+const metricDefinitions: readonly MetricDefinition[] = [
+  defineMetric("info", "Always 1. The label has the Hazelcast version.", (c) => [[{ version: c.version }, 1]], [
+    "version",
+  ]),
+  defineMetric("members_wanted", "Replica count of the StatefulSet.", (c) => singleSample(c.membersWanted)),
+  defineMetric("members_ready", "Number of members whose pod is ready.", (c) => singleSample(c.membersReady)),
+  defineMetric(
+    "views",
+    "Number of distinct member lists that members report: 1 is healthy, more means a split brain, and 0 means that no member responds.",
+    (c) => singleSample(c.views),
+  ),
+  defineMetric(
+    "state",
+    "Hazelcast cluster state: 1 for the current state and 0 for the others. The state is Other when members disagree.",
+    stateSamples,
+    ["state"],
+  ),
+  defineMetric("quorum_base", "Cluster size that the quorum is based on.", (c) => singleSample(c.quorum?.base)),
+  defineMetric(
+    "quorum_needed",
+    "Number of members needed for a quorum, which is more than half of the base, or the higher number that a protected job or data structure needs.",
+    (c) => singleSample(c.quorum?.needed),
+  ),
+  defineMetric("quorum_live", "Number of members in the largest member list.", (c) => singleSample(c.quorum?.live)),
+  defineMetric(
+    "quorum_margin",
+    "Number of members that can fail before the quorum is lost (live minus needed). Negative when the quorum is lost.",
+    (c) => singleSample(c.quorum && c.quorum.live - c.quorum.needed),
+  ),
+  defineMetric(
+    "operation_age_seconds",
+    "Time since the current operation started. Absent when no operation is in progress.",
+    ageSamples("startedAtMillis"),
+    ["operation"],
+  ),
+  defineMetric(
+    "operation_step_age_seconds",
+    "Time since the current step of the operation started.",
+    ageSamples("stepStartedAtMillis"),
+    ["operation"],
+  ),
+  defineMetric(
+    "archive_progress",
+    "Fraction of entries (0 to 1) processed in the current step of a save or restore: copying, reading back or restoring. Absent at other times.",
+    progressSamples,
+    ["step"],
+  ),
+  defineMetric(
+    "archive_bytes",
+    "Bytes of keys and values in the newest verified archive or backup. Absent if there is none.",
+    (c) => singleSample(c.archive?.bytes),
+  ),
+  defineMetric(
+    "archive_saved_timestamp_seconds",
+    "Unix time at which the newest archive or backup was verified.",
+    (c) => singleSample(c.archive && c.archive.verifiedAtMillis / 1_000),
+  ),
+  defineMetric("archive_seconds", "Time taken to copy and verify the newest archive or backup.", (c) =>
+    singleSample(c.archive?.seconds),
+  ),
+  defineMetric(
+    "backup_age_seconds",
+    "Age of the data in the newest successful backup or archive, by place (`volume` or `bucket`). Absent if there is none.",
+    (c, nowMillis) => c.backups.map(({ place, atMillis }) => [{ place }, Math.max(0, (nowMillis - atMillis) / 1_000)]),
+    ["place"],
+  ),
+  defineMetric(
+    "condition",
+    "Status conditions: 1 for the current status of each condition (True, False or Unknown) and 0 for the others.",
+    conditionSamples,
+    ["condition", "status"],
+  ),
+  defineMetric(
+    "state_lost",
+    "Has the value 1 from a `certain` or `possible` loss of jobs or data until you acknowledge it. Absent otherwise.",
+    (c) => (c.loss ? [[{ certainty: c.loss }, 1]] : []),
+    ["certainty"],
+  ),
+  defineMetric(
+    "not_kept",
+    "Number of jobs and data structures that a stop would lose, by kind. Excludes those that match losslessRestart.mayLose.",
+    (c) => Object.entries(c.notKept).map(([kind, n]) => [{ kind }, n]),
+    ["kind"],
+  ),
+  defineMetric(
+    "blocked",
+    "Has the value 1 for each check in status.blockedBy.",
+    (c) => c.blockedBy.map((check) => [{ check }, 1]),
+    ["check"],
+  ),
+  defineMetric(
+    "jobs",
+    "Number of active streaming jobs by status, counting at most 100 per cluster. VANISHED means that a job disappeared without ending.",
+    (c) => Object.entries(c.jobs).map(([status, n]) => [{ status }, n]),
+    ["status"],
+  ),
+  defineMetric(
+    "job_snapshots",
+    "Number of jobs with large state, by snapshot completeness: Complete, Incomplete or Unchecked.",
+    (c) => Object.entries(c.snapshots).map(([state, n]) => [{ state }, n]),
+    ["state"],
+  ),
+  defineMetric(
+    "job_snapshot_entries",
+    "Number of snapshot entries emitted and stored. Exported only for jobs with incomplete snapshots.",
+    snapshotEntrySamples,
+    ["job", "kind"],
+  ),
+];
+
+/**
+ * Registers the `jetcluster_*` metrics, which have the labels namespace and name. Each scrape is computed from the
+ * latest facts, so no series of an earlier state or a deleted cluster remains.
+ * @param now Returns milliseconds since the epoch. It is used to compute ages.
+ */
+export function createClusterMetrics(registry: Registry, now: () => number): ClusterMetrics {
+  const clusters = new Map<string, ClusterFacts>();
+  for (const { name, help, labels, samples } of metricDefinitions) {
+    new HighCardinalityGauge(registry, {
+      name,
+      help,
+      labelNames: ["namespace", "name", ...labels],
+      *groups() {
+        const at = now();
+        for (const facts of clusters.values())
+          yield [{ namespace: facts.namespace, name: facts.name }, samples(facts, at)];
+      },
+    });
+  }
+  return {
+    record: (facts) => void clusters.set(`${facts.namespace}/${facts.name}`, facts),
+    forget: (namespace, name) => void clusters.delete(`${namespace}/${name}`),
+  };
+}
+
+function defineMetric(
+  name: string,
+  help: string,
+  samples: MetricDefinition["samples"],
+  labels: readonly string[] = [],
+): MetricDefinition {
+  return { name: `jetcluster_${name}`, help, labels, samples };
+}
+
+function stateSamples({ clusterState }: ClusterFacts): readonly Sample[] {
+  if (clusterState === undefined) return [];
+  return oneHot("state", [...clusterStates, "Other"], clusterStates.includes(clusterState) ? clusterState : "Other");
+}
+
+function ageSamples(since: "startedAtMillis" | "stepStartedAtMillis"): MetricDefinition["samples"] {
+  return ({ operation }, nowMillis) =>
+    operation ? [[{ operation: operation.kind }, Math.max(0, (nowMillis - operation[since]) / 1_000)]] : [];
+}
+
+function progressSamples({ progress }: ClusterFacts): readonly Sample[] {
+  if (!progress) return [];
+  const { step, entries: done, entriesTotal } = progress;
+  return [[{ step }, entriesTotal === 0 ? 1 : Math.min(1, done / entriesTotal)]];
+}
+
+function snapshotEntrySamples({ incomplete }: ClusterFacts): readonly Sample[] {
+  return incomplete.flatMap(({ job, emitted, stored }): Sample[] => [
+    [{ job, kind: "emitted" }, emitted],
+    [{ job, kind: "stored" }, stored],
+  ]);
+}
+
+function conditionSamples({ conditions }: ClusterFacts): readonly Sample[] {
+  return conditions.flatMap(({ type, status }) => oneHot("status", conditionStatuses, status, { condition: type }));
+}

@@ -1,0 +1,131 @@
+import { createHash } from "node:crypto";
+import { Agent } from "node:http";
+import { type RequestOptions, Agent as TlsAgent } from "node:https";
+import { checkServerIdentity, createSecureContext } from "node:tls";
+import { urlToHttpOptions } from "node:url";
+import type { KubeConfig } from "@kubernetes/client-node";
+import { HttpProxyAgent, HttpsProxyAgent } from "hpagent";
+
+/** The server address, connection pool and credentials for one request. */
+interface Route {
+  readonly server: Pick<RequestOptions, "protocol" | "hostname" | "port">;
+  /** The path of the server URL, for example of a proxy in front of several clusters. It is usually empty. */
+  readonly prefix: string;
+  readonly agent: Agent;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+export interface Connection {
+  /** Returns a route whose credentials are at most a second old, so that rotated files and tokens are picked up. */
+  route(): Promise<Route>;
+  close(): Promise<void>;
+}
+
+type TlsOptions = Pick<RequestOptions, "ca" | "cert" | "key" | "rejectUnauthorized" | "servername">;
+
+/**
+ * How long idle connections stay open. It exceeds the lease renewal interval, so that all renewals share one
+ * connection.
+ */
+const keepAliveMillis = 30_000;
+/** How long loaded credentials are reused. Loading them costs more than sending a request. */
+const credentialsTtlMillis = 1_000;
+
+/**
+ * Creates a connection pool for client-node's KubeConfig, which by itself opens a new TLS connection for every request.
+ * The pool is replaced when the certificates change. Running watches finish in the old pool, and its idle connections
+ * time out. HTTP/1.1 is deliberate: with a single HTTP/2 session, one dead connection would stall all requests.
+ * @throws Error if the kubeconfig has no current cluster or its proxy is not an HTTP proxy.
+ */
+export function createConnection(config: KubeConfig): Connection {
+  const cluster = config.getCurrentCluster();
+  if (!cluster) throw new Error("the kubeconfig has no current cluster: current-context names none");
+  const server = new URL(cluster.server);
+  const proxy = cluster.proxyUrl;
+  if (proxy !== undefined && !/^https?:\/\//.test(proxy)) {
+    throw new Error(`proxy-url "${proxy}" of the kubeconfig: accepted is an http:// or https:// URL`);
+  }
+  let pool: { readonly print: string; readonly agent: Agent } | undefined;
+  const agentFor = (tls: TlsOptions): Agent => {
+    const print = fingerprint(tls);
+    if (pool?.print !== print) pool = { print, agent: createAgent(server, tls, proxy) };
+    return pool.agent;
+  };
+  const { protocol, port, hostname: bare } = urlToHttpOptions(server);
+  // A proxy expects an IPv6 address in brackets.
+  const hostname = proxy === undefined ? bare : server.hostname;
+  const readRoute = async (): Promise<Route> => {
+    const options: RequestOptions = {};
+    await config.applyToHTTPSOptions(options);
+    return {
+      server: { protocol, hostname, port },
+      prefix: server.pathname.replace(/\/+$/, ""),
+      agent: agentFor(options),
+      headers: buildRequestHeaders(options),
+    };
+  };
+  let last: { readonly at: number; readonly route: Promise<Route> } | undefined;
+  return {
+    async route() {
+      const at = performance.now();
+      if (!last || at - last.at >= credentialsTtlMillis) last = { at, route: readRoute() };
+      const { route } = last;
+      try {
+        return await route;
+      } catch (error) {
+        if (last?.route === route) last = undefined;
+        throw error;
+      }
+    },
+    async close() {
+      last = undefined;
+      pool?.agent.destroy();
+      pool = undefined;
+    },
+  };
+}
+
+function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): Agent {
+  const keepAliveOptions = { keepAlive: true, keepAliveMsecs: keepAliveMillis, timeout: keepAliveMillis };
+  if (server.protocol === "http:")
+    return proxy === undefined
+      ? new Agent(keepAliveOptions)
+      : new HttpProxyAgent({ ...keepAliveOptions, proxy: dialableProxyUrl(proxy) });
+  const { ca, cert, key, rejectUnauthorized, servername } = tls;
+  const options = {
+    ...keepAliveOptions,
+    // Without a shared context, the certificates and key are parsed for every connection.
+    secureContext: createSecureContext({ ca, cert, key }),
+    ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
+    ...(servername !== undefined && { servername }),
+  };
+  if (proxy === undefined) return new TlsAgent(options);
+  const name = servername ?? urlToHttpOptions(server).hostname ?? "";
+  return new HttpsProxyAgent({
+    ...options,
+    proxy: dialableProxyUrl(proxy),
+    checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+  });
+}
+
+/** Removes the brackets from the proxy's IPv6 hostname, because hpagent dials the hostname verbatim. */
+function dialableProxyUrl(proxy: string): URL {
+  const url = new URL(proxy);
+  return Object.defineProperty(url, "hostname", { value: urlToHttpOptions(url).hostname });
+}
+
+function fingerprint({ ca, cert, key, rejectUnauthorized, servername }: TlsOptions): string {
+  const hash = createHash("sha256");
+  for (const part of [ca, cert, key, rejectUnauthorized, servername]) hash.update(`${String(part)}\0`);
+  return hash.digest("hex");
+}
+
+function buildRequestHeaders({ headers, auth }: RequestOptions): Record<string, string> {
+  const given = Object.entries((headers ?? {}) as Record<string, unknown>).map(([name, value]) => [
+    name,
+    String(value),
+  ]);
+  if (auth) given.push(["Authorization", `Basic ${Buffer.from(auth).toString("base64")}`]);
+  // A token file often ends with a newline, which is not allowed in a header.
+  return Object.fromEntries(given.map(([name, value]) => [name, value?.trim()]));
+}

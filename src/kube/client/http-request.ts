@@ -1,0 +1,64 @@
+import { type IncomingMessage, type RequestOptions, request } from "node:http";
+
+const connectMillis = 10_000;
+
+/**
+ * Sends one request. The agent in `options` determines whether TLS is used.
+ * @param signal also aborts the response body while it is streaming.
+ * @returns the response, as soon as its headers have arrived.
+ * @throws the connection error, or the signal's reason.
+ */
+export function sendRequest(
+  options: RequestOptions,
+  body: string | undefined,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    const clientRequest = request(options, resolve);
+    // Reject directly, because a request that has no socket yet emits its error only once it gets one.
+    const fail = (error: Error) => {
+      reject(error);
+      clientRequest.destroy(error);
+    };
+    const abort = () => fail(signal.reason);
+    const connectTimer = clientRequest.reusedSocket
+      ? undefined
+      : setTimeout(() => fail(connectTimeoutError()), connectMillis).unref();
+    signal.addEventListener("abort", abort);
+    clientRequest.on("error", reject);
+    clientRequest.on("close", () => {
+      clearTimeout(connectTimer);
+      signal.removeEventListener("abort", abort);
+    });
+    if (connectTimer) clientRequest.on("finish", () => clearTimeout(connectTimer));
+    // Node sets the content length automatically for most methods, but not for DELETE.
+    if (body !== undefined) clientRequest.setHeader("content-length", Buffer.byteLength(body));
+    clientRequest.end(body);
+  });
+}
+
+function connectTimeoutError(): Error {
+  return Object.assign(new Error(`no connection within ${connectMillis / 1_000} s`), { code: "ETIMEDOUT" });
+}
+
+/** @throws Error if the response is cut off or larger than `limitBytes`. */
+export function readText(response: IncomingMessage, limitBytes: number): Promise<string> {
+  return new Promise((resolve, reject) => {
+    if (response.destroyed) return reject(response.errored ?? new Error("the answer broke off"));
+    const chunks: Buffer[] = [];
+    let size = 0;
+    response.on("data", (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > limitBytes) response.destroy(new Error(`the answer is larger than ${limitBytes} bytes`));
+      else chunks.push(chunk);
+    });
+    response.on("error", reject);
+    response.on("end", () => {
+      resolve(Buffer.concat(chunks).toString("utf8"));
+      // A connection references its first request for its whole lifetime, so the listeners would keep the whole body in
+      // memory.
+      response.removeAllListeners("data").removeAllListeners("end").off("error", reject);
+    });
+  });
+}

@@ -1,0 +1,46 @@
+import type { Readable } from "node:stream";
+import { createDeadline } from "../deadline.ts";
+import { TransportError } from "../errors.ts";
+import { type Resource, resourcePath } from "../objects.ts";
+import type { WatchEvent, WatchOptions, WatchQuery } from "./client.ts";
+import { buildQueryString } from "./query.ts";
+import { splitStreamLines } from "./split-lines.ts";
+import { openStream, type TransportDependencies } from "./transport.ts";
+
+/** Larger than the longest JSON form of the largest object that etcd accepts (1.5 MB by default). */
+const lineLimitBytes = 16 * 1024 * 1024;
+
+/**
+ * Yields the events of one watch until the server ends it.
+ * @throws the errors of src/kube/errors.ts, including TransportError for a malformed or oversized line, or the signal's
+ * reason.
+ */
+export async function* watchEvents<T>(
+  deps: TransportDependencies,
+  resource: Resource,
+  { namespace, ...query }: WatchQuery,
+  options: WatchOptions,
+): AsyncGenerator<WatchEvent<T>> {
+  const path =
+    resourcePath(resource, namespace) + buildQueryString({ watch: true, allowWatchBookmarks: true, ...query });
+  const request = { method: "GET" as const, path, resource: resource.plural };
+  const signal = options.signal ?? new AbortController().signal;
+  const opening = createDeadline(deps.clock, deps.timeoutMillis, `GET ${path}`, signal);
+  let body: Readable;
+  try {
+    body = await openStream(deps, request, { signal: opening.signal, silenceMillis: options.silenceMillis });
+  } finally {
+    opening.clear();
+  }
+  options.onOpened?.();
+  const abort = () => body.destroy(signal.reason instanceof Error ? signal.reason : new Error("aborted"));
+  signal.addEventListener("abort", abort, { once: true });
+  try {
+    for await (const line of splitStreamLines(body, lineLimitBytes)) yield deps.parse(line) as WatchEvent<T>;
+  } catch (error) {
+    throw signal.aborted ? signal.reason : new TransportError(`GET ${path}`, error);
+  } finally {
+    signal.removeEventListener("abort", abort);
+    body.destroy();
+  }
+}

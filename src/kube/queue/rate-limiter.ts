@@ -1,0 +1,36 @@
+import type { Clock } from "../clock.ts";
+
+/** Computes how long a key waits after consecutive failures. */
+export interface RateLimiter {
+  /**
+   * Records a failure.
+   * @returns the delay in milliseconds.
+   */
+  failed(key: string): number;
+  forget(key: string): void;
+}
+
+export interface RateLimiterOptions {
+  readonly baseMillis?: number;
+  readonly maxMillis?: number;
+  readonly clock?: Clock;
+}
+
+const defaults = { baseMillis: 50, maxMillis: 120_000 };
+
+/** The delay doubles from `baseMillis` up to `maxMillis`. Up to 25% jitter spreads out keys that failed together. */
+export function createRateLimiter(options: RateLimiterOptions = {}): RateLimiter {
+  const { baseMillis, maxMillis } = { ...defaults, ...options };
+  const random = options.clock?.random ?? Math.random;
+  const failures = new Map<string, number>();
+  return {
+    failed(key) {
+      const before = failures.get(key) ?? 0;
+      failures.set(key, before + 1);
+      // Cap the exponent so that the product cannot become Infinity times 0. 2^30 is far above any maximum.
+      const wait = Math.min(maxMillis, baseMillis * 2 ** Math.min(before, 30));
+      return wait * (1 - 0.25 * random());
+    },
+    forget: (key) => void failures.delete(key),
+  };
+}

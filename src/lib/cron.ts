@@ -1,0 +1,70 @@
+/** A parsed cron schedule in local time: the days on which it is due, and the minutes within those days. */
+export interface Schedule {
+  /** Minutes since midnight, in ascending order. */
+  readonly minutes: readonly number[];
+  /** @param day Any time on that day, with the local time expressed as UTC. */
+  readonly isDue: (day: Date) => boolean;
+}
+
+const months = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
+const weekdays = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
+
+/**
+ * Parses a cron expression. Cron libraries reject forms that the CRD accepts: ranges that wrap around (FRI-MON) and
+ * steps that start at a number (5/20).
+ * @param expression Minute, hour, day of month, month and day of week, as in a Kubernetes CronJob. The CRD has already
+ * validated it.
+ */
+export function parseSchedule(expression: string): Schedule {
+  const [minute = "", hour = "", day = "", month = "", weekday = ""] = expression.split(" ");
+  const minutes = expandField(minute, 0, 59);
+  const days = expandField(day, 1, 31);
+  const inMonths = expandField(month, 1, 12, months);
+  const onWeekdays = expandField(weekday, 0, 6, weekdays);
+  // If both the day of month and the day of week are restricted, a match of either is enough.
+  const isEither = !isWildcard(day) && !isWildcard(weekday);
+  return {
+    minutes: expandField(hour, 0, 23).flatMap((each) => minutes.map((of) => each * 60 + of)),
+    isDue: (date) => {
+      const [inDays, inWeek] = [days.includes(date.getUTCDate()), onWeekdays.includes(date.getUTCDay())];
+      return inMonths.includes(date.getUTCMonth() + 1) && (isEither ? inDays || inWeek : inDays && inWeek);
+    },
+  };
+}
+
+/** Rewrites a backup schedule for a CronJob, which rejects ranges that wrap around (FRI-MON) and 7 for Sunday. */
+export function kubernetesSchedule(expression: string): string {
+  if (expression.startsWith("@")) return expression;
+  const fields = expression.trim().toUpperCase().replaceAll("?", "*").split(/ +/);
+  const [minute = "", hour = "", day = "", month = "", weekday = ""] = fields;
+  const listed = (field: string, ...bounds: [first: number, last: number, names?: readonly string[]]) =>
+    isWildcard(field) ? "*" : expandField(field, ...bounds).join(",");
+  return [
+    listed(minute, 0, 59),
+    listed(hour, 0, 23),
+    listed(day, 1, 31),
+    listed(month, 1, 12, months),
+    listed(weekday, 0, 6, weekdays),
+  ].join(" ");
+}
+
+const isWildcard = (field: string) => field.split(",").some((item) => item === "*" || item === "*/1");
+
+/**
+ * Expands one cron field into its sorted values.
+ * @param names The names of the values, starting with `first`.
+ */
+function expandField(field: string, first: number, last: number, names: readonly string[] = []): number[] {
+  const count = last - first + 1;
+  const read = (text: string) => (names.includes(text) ? names.indexOf(text) + first : Number(text));
+  const values = field.split(",").flatMap((item) => {
+    const [range = "*", step] = item.split("/");
+    const [from = first, to = step === undefined ? from : last] =
+      range === "*" ? [first, last] : range.split("-").map(read);
+    // A range may wrap around, as in FRI-MON or SAT-7.
+    const length = to < from ? to - from + count : to - from;
+    const steps = Math.floor(length / Number(step ?? 1)) + 1;
+    return Array.from({ length: steps }, (_, index) => first + ((from - first + index * Number(step ?? 1)) % count));
+  });
+  return [...new Set(values)].sort((a, b) => a - b);
+}
