@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
@@ -8,6 +8,7 @@ import { writeBillOfMaterials } from "./release/bill-of-materials.ts";
 import { packageChart, pushChart } from "./release/chart.ts";
 import { type Builder, builders, pushImage } from "./release/image.ts";
 import { packNpmPackage } from "./release/npm-package.ts";
+import { clearOutput } from "./release/output.ts";
 import { runStages, StageFailed } from "./stages.ts";
 
 /** `npm run release` builds all release artifacts from a clean checkout. See docs/development.md. */
@@ -92,8 +93,7 @@ async function release(argv: readonly string[]): Promise<void> {
   }
   const { repository, platforms, builder, output, plainHttp } = parseReleaseArguments(argv);
   const version = await versionOfCheckout();
-  rmSync(output, { recursive: true, force: true });
-  mkdirSync(output, { recursive: true });
+  clearOutput(output);
   let digest = "";
   await runStages([
     {

@@ -40,7 +40,7 @@ export function openSession(config: KubeConfig, target: Target, pause: Session["
   return {
     ...{ client, logs, pause },
     namespace: target.namespace ?? config.getContextObject(config.getCurrentContext())?.namespace ?? "default",
-    kubectl: (command) => (flags === "" ? command : command.replace(/\bkubectl (?=[a-z])/g, `kubectl${flags} `)),
+    kubectl: (command) => (flags === "" ? command : command.replace(/\bkubectl (?=[a-z])/g, () => `kubectl${flags} `)),
     plugin: (rest) => `kubectl jet ${rest}${flags}`,
     async close() {
       await Promise.all([client.close(), logs.close()]);

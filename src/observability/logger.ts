@@ -61,7 +61,7 @@ function redactSafely(fields: Fields): Fields {
   try {
     return redact(fields) as Fields;
   } catch (error) {
-    return { unloggable: error instanceof Error ? error.message : "fields" };
+    return { unloggable: error instanceof Error ? redactText(error.message) : "fields" };
   }
 }
 

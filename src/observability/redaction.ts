@@ -4,8 +4,9 @@ const limits = { text: 8_192, depth: 6, entries: 100 };
 
 /** Masks the secrets in a text and truncates it to 8 KB. */
 export function redactText(text: string): string {
-  const short = text.length > limits.text ? `${text.slice(0, limits.text)}… (${text.length} characters)` : text;
-  return withoutSecrets(short);
+  // Masking reads beyond the limit, because it may not recognize a secret that is cut off.
+  const masked = withoutSecrets(text.slice(0, 2 * limits.text));
+  return text.length > limits.text ? `${masked.slice(0, limits.text)}… (${text.length} characters)` : masked;
 }
 
 /**

@@ -35,7 +35,7 @@ async function acquire(file: string): Promise<() => Promise<void>> {
   });
   await waitUntilAcquired(child, file);
   return async () => {
-    const ended = child.exitCode === null ? once(child, "exit") : undefined;
+    const ended = child.exitCode === null && child.signalCode === null ? once(child, "exit") : undefined;
     child.stdin.end();
     await ended;
   };

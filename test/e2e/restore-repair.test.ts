@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
+import { until } from "../cluster/run.ts";
+import { signalMembers } from "./member-processes.ts";
 import { shopJar } from "../integration/archive/shop-classes.ts";
 import { type UserShell, userShell } from "../integration/cli/user-shell.ts";
 import { naming } from "../naming.ts";
@@ -107,7 +109,9 @@ test("a stop requires an acceptance before it drops entries that a write-behind 
   await plugin("accept shop lose-data");
   await cluster.waitFor("the archive", ({ status }) => status?.operation?.step === "Halting" || status?.replicas === 0);
   // The member would try to write its queue for several minutes before it exits.
-  await cluster.kubectl("delete", "pod", "shop-0", "--grace-period=1", "--ignore-not-found");
+  const isTerminating = async () => (await cluster.pods()).every(({ metadata }) => metadata?.deletionTimestamp) || undefined;
+  await until("the pod to terminate", isTerminating, { timeoutMillis: 120_000 });
+  signalMembers(await cluster.pods(), "SIGKILL");
   const dropped = naming("unwritten entries/queued", "map/loaded");
   expect((await stopped()).status?.lastOperation).toMatchObject({ kind: "Stop", message: dropped });
   expect(await waitForWarnings(cluster, "DataDropped")).toEqual([dropped]);

@@ -15,7 +15,7 @@ const home = "/opt/hazelcast";
  */
 export function fakeEnterpriseRecipe(): Recipe {
   const files = [sources, join(repository, "src/engine/protocol")].flatMap((directory) =>
-    readdirSync(directory)
+    readdirSync(directory, { recursive: true, encoding: "utf8" })
       .filter((name) => name.endsWith(".ts"))
       .sort()
       .map((name) => join(directory, name)),

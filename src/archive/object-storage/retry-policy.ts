@@ -1,3 +1,4 @@
+import { exponentialDelay } from "../../lib/backoff.ts";
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
 
 export interface RetryPolicy {
@@ -45,7 +46,7 @@ export function createRetryStrategy({ attempts, firstPauseMillis }: RetryPolicy)
       const isRetryable = errorType === "THROTTLING" || errorType === "TRANSIENT";
       // The SDK discards this error and throws the request's original error.
       if (!isRetryable || count >= maxAttempts) throw new Error("not tried again");
-      const backoffMillis = Math.min(firstPauseMillis * 2 ** (count - 1), maxRetryDelayMillis);
+      const backoffMillis = exponentialDelay(firstPauseMillis, count - 1, maxRetryDelayMillis);
       const retryAfterMillis = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryDelayMillis);
       // Shorten the delay randomly, so that clients that were rejected together do not retry together.
       return token(count, Math.max(retryAfterMillis, backoffMillis * (1 + Math.random()) * 0.5));

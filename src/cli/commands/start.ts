@@ -7,6 +7,7 @@ import { defineCommand } from "../command.ts";
 import { editCluster, pausedNotice } from "../edit-cluster.ts";
 import { printEditResult } from "../edit-result.ts";
 import { Refused } from "../errors.ts";
+import type { Session } from "../session.ts";
 import { waitNote } from "./stop.ts";
 
 export const start = defineCommand({
@@ -24,7 +25,7 @@ export const start = defineCommand({
     const replicas = given === undefined ? undefined : parseIntegerFlag("replicas", given, 1, maxReplicas);
     const session = call.connect();
     const { cluster, changed } = await editCluster(session, call.words[0] ?? "", (current) =>
-      startPatch(current, replicas),
+      startPatch(session, current, replicas),
     );
     const notes = [...pausedNotice(session, cluster), waitNote(session, cluster, "Ready")];
     return printEditResult(call, {
@@ -36,13 +37,13 @@ export const start = defineCommand({
   },
 });
 
-function startPatch(cluster: JetCluster, replicas: number | undefined): JsonPatchOperation[] {
+function startPatch(session: Session, cluster: JetCluster, replicas: number | undefined): JsonPatchOperation[] {
   const { suspend, replicas: present } = cluster.spec;
   if (!suspend && present > 0) {
     if (replicas === undefined || replicas === present) return [];
-    throw new Refused(
-      `${namespacedName(cluster)} is not stopped; to change its size: kubectl scale jetcluster ${cluster.metadata.name} -n ${cluster.metadata.namespace} --replicas=${replicas}`,
-    );
+    const { name, namespace } = cluster.metadata;
+    const scale = session.kubectl(`kubectl scale jetcluster ${name} -n ${namespace} --replicas=${replicas}`);
+    throw new Refused(`${namespacedName(cluster)} is not stopped; to change its size: ${scale}`);
   }
   const size = replicas ?? present;
   if (size === 0) {

@@ -1,3 +1,4 @@
+import { exponentialDelay } from "../../lib/backoff.ts";
 import { AlreadyExistsError, isWriteRejection } from "../../kube/errors.ts";
 import type { Millis, RejectedRequest } from "../core/model/observation.ts";
 import { CommandRefused } from "./apply/engine-commands.ts";
@@ -122,7 +123,7 @@ function isNameConflict({ effect }: Omit<RejectedRequest, "says">, error: unknow
 }
 
 function isRetryDue(last: RejectionRecord, seen: AttemptContext): boolean {
-  const backoffMillis = Math.min(initialBackoffMillis * 2 ** (last.tries - 1), maxBackoffMillis);
+  const backoffMillis = exponentialDelay(initialBackoffMillis, last.tries - 1, maxBackoffMillis);
   // A previous attempt that lies in the future means that the clock has been set back.
   return seen.generation !== last.generation || Math.abs(seen.now - last.now) >= backoffMillis;
 }

@@ -1,3 +1,4 @@
+import { exponentialDelay } from "../../lib/backoff.ts";
 import type { Clock } from "../clock.ts";
 
 /**
@@ -17,7 +18,7 @@ export function createBackoff(
   let failures = 0;
   return {
     next() {
-      const delay = Math.min(limits.maxMillis, limits.firstMillis * 2 ** Math.min(failures, 30));
+      const delay = exponentialDelay(limits.firstMillis, failures, limits.maxMillis);
       failures += 1;
       return delay * (0.5 + 0.5 * clock.random());
     },

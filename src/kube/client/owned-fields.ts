@@ -1,3 +1,5 @@
+import { parseQuantity } from "../../lib/quantity.ts";
+
 /**
  * Paths, such as `["spec", "selector"]`, of maps and lists that the operator owns entirely. An extra entry there counts
  * as a difference.
@@ -85,20 +87,7 @@ function isQuantity(path: Path): boolean {
   return path.some((part) => ["requests", "limits", "capacity", "sizeLimit"].includes(part));
 }
 
-const suffixes: Readonly<Record<string, number>> = {
-  "": 1,
-  ...{ n: 1e-9, u: 1e-6, m: 1e-3, k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15, E: 1e18 },
-  ...{ Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40, Pi: 2 ** 50, Ei: 2 ** 60 },
-};
-
 function sameQuantity(a: unknown, b: unknown): boolean {
-  const [left, right] = [parseQuantityValue(a), parseQuantityValue(b)];
+  const [left, right] = [parseQuantity(String(a)), parseQuantity(String(b))];
   return left !== undefined && right !== undefined && Math.abs(left - right) <= 1e-9 * Math.abs(left);
-}
-
-function parseQuantityValue(quantity: unknown): number | undefined {
-  const match = /^([+-]?\d+(?:\.\d*)?|[+-]?\.\d+)(?:[eE]([+-]?\d+)|([A-Za-z]{0,2}))$/.exec(String(quantity));
-  if (!match) return undefined;
-  const factor = match[2] === undefined ? suffixes[match[3] ?? ""] : 10 ** Number(match[2]);
-  return factor === undefined ? undefined : Number(match[1]) * factor;
 }

@@ -1,3 +1,4 @@
+import { exponentialDelay } from "../../lib/backoff.ts";
 import type { Clock } from "../clock.ts";
 
 /** Computes how long a key waits after consecutive failures. */
@@ -28,7 +29,7 @@ export function createRateLimiter(options: RateLimiterOptions = {}): RateLimiter
       const before = failures.get(key) ?? 0;
       failures.set(key, before + 1);
       // Cap the exponent so that the product cannot become Infinity times 0. 2^30 is far above any maximum.
-      const wait = Math.min(maxMillis, baseMillis * 2 ** Math.min(before, 30));
+      const wait = exponentialDelay(baseMillis, before, maxMillis);
       return wait * (1 - 0.25 * random());
     },
     forget: (key) => void failures.delete(key),

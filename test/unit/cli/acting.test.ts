@@ -55,7 +55,7 @@ describe("stop and start", () => {
     const refused = await api.plugin("start", "orders", "--replicas=5");
     expect(refused).toMatchObject({
       code: 1,
-      complained: expect.stringContaining("kubectl scale jetcluster orders -n shop --replicas=5"),
+      complained: expect.stringMatching(/kubectl --kubeconfig\S* ?\S* scale jetcluster orders -n shop --replicas=5/),
     });
     expect(writes()).toEqual([]);
   });

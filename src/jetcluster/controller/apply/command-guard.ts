@@ -16,9 +16,9 @@ export function guardCommands(engine: EngineCommands, mayCommand: () => boolean)
       requireLeadership(`cluster state ${to}`);
       await engine.changeState(observation, to, signal);
     },
-    async suspendJob(observation, job, signal) {
-      requireLeadership(`suspend job ${job}`);
-      await engine.suspendJob(observation, job, signal);
+    async suspendJob(observation, which, signal) {
+      requireLeadership(`suspend job ${which.job}`);
+      await engine.suspendJob(observation, which, signal);
     },
     async resumeJob(observation, job, signal) {
       requireLeadership(`resume job ${job}`);

@@ -22,7 +22,7 @@ export const ownedHazelcastPaths: readonly Path[] = ownedHazelcastKeys.map(({ pa
 export const ownedHazelcastJetPaths: readonly Path[] = ownedHazelcastJetKeys.map(({ path }) => path);
 
 export function isOwnedProperty(name: string): boolean {
-  return name in ownedProperties;
+  return Object.hasOwn(ownedProperties, name);
 }
 
 /**
@@ -39,7 +39,7 @@ export function isEngineMap(pattern: string): boolean {
 
 /** Whether the operator sets this environment variable, or it could override the engine configuration. */
 export function isOwnedEnv(name: string): boolean {
-  return name in ownedEnvironment || name.startsWith(ownedEnvironmentPrefix) || name === jetScriptLicenseVariable;
+  return Object.hasOwn(ownedEnvironment, name) || name.startsWith(ownedEnvironmentPrefix) || name === jetScriptLicenseVariable;
 }
 
 /** The start script of version 4.x uses this spelling. */
