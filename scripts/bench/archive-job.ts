@@ -5,7 +5,7 @@ import type { V1Container } from "@kubernetes/client-node";
 import type { ArchiveJobResult } from "../../src/archive/job/result.ts";
 import { type ArchiveTask, archiveJob } from "../../src/jetcluster/core/desired/archive/archive-job.ts";
 import { operatorImageConfig } from "../../test/images/operator.ts";
-import { desiredContext } from "../../test/unit/core/desired/desired-fixture.ts";
+import { desiredContext } from "../../test/unit/jetcluster/core/desired/desired-fixture.ts";
 import { operatorBundle } from "../bundle.ts";
 import { type Measured, runMeasured } from "./measured-process.ts";
 

@@ -6,7 +6,7 @@ import { readProtocolHeader } from "../../test/fake-enterprise/listener.ts";
 import { Member } from "../../test/fake-enterprise/member.ts";
 import { createRest } from "../../test/fake-enterprise/rest.ts";
 import type { Reply } from "../../test/unit/engine/fake-member.ts";
-import { metricsBlob } from "../../test/unit/engine/metrics-blob.ts";
+import { metricsBlob } from "../../test/unit/engine/metrics/metrics-blob-fixture.ts";
 
 /** The fake members of one JetCluster. */
 interface Engine {

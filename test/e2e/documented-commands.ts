@@ -6,7 +6,7 @@ import { clusterHost } from "../cluster/cluster.ts";
 import { binaryDirectory } from "../cluster/paths.ts";
 import { run } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
-import { type CodeBlock, codeBlocks, top } from "../unit/docs/pages.ts";
+import { type CodeBlock, codeBlocks, repositoryRoot } from "../unit/docs/pages.ts";
 
 /** A shell in the repository root that runs commands as a reader of the documentation would. */
 export interface DocumentationShell {
@@ -47,7 +47,7 @@ export async function createDocumentationShell(namespace: string): Promise<Docum
     PATH: [programs, binaryDirectory, process.env["PATH"]].join(delimiter),
     ...{ HELM_CACHE_HOME: home, HELM_CONFIG_HOME: home, HELM_DATA_HOME: home },
   };
-  const runOptions = { env, cwd: top, timeoutMillis: 590_000 };
+  const runOptions = { env, cwd: repositoryRoot, timeoutMillis: 590_000 };
   await run(["kubectl", "config", "set-context", "--current", `--namespace=${namespace}`], runOptions);
   return {
     run: ({ code }) => run(["bash", "-e", "-c", code], runOptions),

@@ -7,7 +7,7 @@ import { deployPrometheus, type Prometheus } from "../cluster/prometheus.ts";
 import type { PodMonitor } from "../cluster/prometheus-discovery.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
-import { ofKind } from "../unit/chart/manifests.ts";
+import { filterByKind } from "../unit/chart/manifests.ts";
 import { type PodNamespace, podNamespace } from "./busybox-pods.ts";
 import { type EngineClient, startClient } from "./clients.ts";
 import {
@@ -128,7 +128,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     await submitSampleJob(clusterHost, target, { name: "count", rate: 100, keys, snapshotMillis: 500 }, console.log);
     jobReader = await startClient(clusterHost, { namespace: shop, name: "reader", engine: target, labels: client });
     const rendered = await release.rendered(["--set=podMonitor.enabled=true"]);
-    prometheus = await deployPrometheus(clusterHost, ofKind(rendered, "PodMonitor") as unknown as PodMonitor[]);
+    prometheus = await deployPrometheus(clusterHost, filterByKind(rendered, "PodMonitor") as unknown as PodMonitor[]);
   });
 
   const querySamples = async (expression: string) => (await prometheus?.query(expression)) ?? [];
@@ -174,7 +174,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     expression.replaceAll(/\$(namespace|cluster)\b/g, ".*").replaceAll("$__rate_interval", "2m");
 
   test("has a series for each query of the chart's dashboard", { timeout: 900_000 }, async () => {
-    const [shown] = ofKind(await release.rendered(["--set=dashboard.enabled=true"]), "ConfigMap") as unknown as {
+    const [shown] = filterByKind(await release.rendered(["--set=dashboard.enabled=true"]), "ConfigMap") as unknown as {
       data: Record<string, string>;
     }[];
     const { panels } = JSON.parse(shown?.data["jet-operator.json"] ?? "") as { panels: Panel[] };

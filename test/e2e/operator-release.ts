@@ -4,7 +4,7 @@ import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 import { waitForJetClusterApi } from "../integration/api/served.ts";
-import { type Manifest, objectsIn } from "../unit/chart/manifests.ts";
+import { type Manifest, parseManifests } from "../unit/chart/manifests.ts";
 import { type RunningOperator, runningOperator } from "./running-operator.ts";
 
 export interface ReleaseOptions {
@@ -102,7 +102,7 @@ export function releaseHandle({ name, namespace, watches, settings, values }: Kn
     install: () => roll("install", values),
     async rendered(more = []) {
       const all = [...settings, ...values, ...more, "--kube-version=1.34.4"];
-      return objectsIn(await run(["template", name, chart], all));
+      return parseManifests(await run(["template", name, chart], all));
     },
     upgrade: (more) => roll("upgrade", [...values, ...more]),
     async end() {

@@ -4,7 +4,7 @@ import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.t
 import { memoryLimitVariable } from "../../src/jetcluster/core/desired/pod/heap.ts";
 import { passwdPart } from "../../src/jetcluster/core/desired/pod/passwd.ts";
 import { ownedFieldsDiffer } from "../../src/kube/client/owned-fields.ts";
-import { desiredContext } from "../unit/core/desired/desired-fixture.ts";
+import { desiredContext } from "../unit/jetcluster/core/desired/desired-fixture.ts";
 import { serveJars } from "./jar-sources.ts";
 import { disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { waitForBlockerContaining } from "./job-cluster.ts";

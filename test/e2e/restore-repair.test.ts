@@ -2,7 +2,6 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vit
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
-import { signalMembers } from "./member-processes.ts";
 import { shopJar } from "../integration/archive/shop-classes.ts";
 import { type UserShell, userShell } from "../integration/cli/user-shell.ts";
 import { naming } from "../naming.ts";
@@ -12,6 +11,7 @@ import type { EngineClient } from "./clients.ts";
 import { newestEngine } from "./engines.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 import { connectionTarget, smallSpec, waitForBlockerContaining, waitForWarnings } from "./job-cluster.ts";
+import { signalMembers } from "./member-processes.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -109,7 +109,8 @@ test("a stop requires an acceptance before it drops entries that a write-behind 
   await plugin("accept shop lose-data");
   await cluster.waitFor("the archive", ({ status }) => status?.operation?.step === "Halting" || status?.replicas === 0);
   // The member would try to write its queue for several minutes before it exits.
-  const isTerminating = async () => (await cluster.pods()).every(({ metadata }) => metadata?.deletionTimestamp) || undefined;
+  const isTerminating = async () =>
+    (await cluster.pods()).every(({ metadata }) => metadata?.deletionTimestamp) || undefined;
   await until("the pod to terminate", isTerminating, { timeoutMillis: 120_000 });
   signalMembers(await cluster.pods(), "SIGKILL");
   const dropped = naming("unwritten entries/queued", "map/loaded");

@@ -4,7 +4,13 @@ import type { Socket } from "node:net";
 import { type Field, intField, longField, uuidField } from "../../src/engine/protocol/fields.ts";
 import type { Incoming } from "../../src/engine/protocol/message.ts";
 import { partitionForKey } from "../../src/engine/protocol/serialization.ts";
-import { answer, membersReplyOf, type Reply, serveProtocol, summary } from "../unit/engine/fake-member.ts";
+import {
+  membersReplyWithAddresses,
+  type Reply,
+  sendReply,
+  serveProtocol,
+  summary,
+} from "../unit/engine/fake-member.ts";
 import { executeCommand } from "./commands.ts";
 import { clusterStates, type Job, jobStatuses } from "./facts.ts";
 import { configData, metricsData, recordData, suspensionData } from "./job-bytes.ts";
@@ -21,8 +27,8 @@ const serverVersion = "5.7.0";
 export function serveClient(member: Member, socket: Socket, more?: ReadonlyMap<number, Reply>): void {
   serveProtocol(socket, (request) => {
     const given = more?.get(request.type);
-    if (given) answer(socket, request, given);
-    else void replyTo(member, request).then((reply) => answer(socket, request, reply));
+    if (given) sendReply(socket, request, given);
+    else void replyTo(member, request).then((reply) => sendReply(socket, request, reply));
   });
 }
 
@@ -74,7 +80,9 @@ const handlers: ReadonlyMap<number, Handler> = new Map<number, Handler>([
 ]);
 
 function members(member: Member, request: Incoming): Reply {
-  return membersReplyOf(member.view.map(({ uuid, address }) => ({ uuid, ...parseMemberAddress(address) })))(request);
+  return membersReplyWithAddresses(member.view.map(({ uuid, address }) => ({ uuid, ...parseMemberAddress(address) })))(
+    request,
+  );
 }
 
 function metadata(member: Member): Reply {

@@ -38,27 +38,27 @@ const allowed: Record<string, readonly string[]> = {
 
 const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
 
-function partOf(file: string): string {
+function partForFile(file: string): string {
   return /^(?:jetcluster\/)?[^/.]+/.exec(file)?.[0] ?? "";
 }
 
-function importsOf(file: string): { specifier: string; typeOnly: boolean }[] {
+function readImports(file: string): { specifier: string; typeOnly: boolean }[] {
   const text = readFileSync(join(source, file), "utf8");
   const pattern = /^(import|export)\s+(type\s+)?(?:[^"';]*?\sfrom\s+)?"([^"]+)"/gm;
   return [...text.matchAll(pattern)].map((m) => ({ specifier: m[3] ?? "", typeOnly: m[2] !== undefined }));
 }
 
-test("what a cluster's state is kept on is asked for in one file, and all others ask what follows from that", () => {
+test("only one file compares the lossless restart mode; all others use its derived properties", () => {
   const comparing = files.filter((file) =>
     /\bmode\s*[!=]==\s*"(Disabled|HotRestart|Archive)"/.test(readFileSync(join(source, file), "utf8")),
   );
   expect(comparing).toEqual(["api/jetcluster/spec/lossless-restart.ts"]);
 });
 
-const pureFiles = files.filter((file) => ["jetcluster/core", "lib"].includes(partOf(file)));
+const pureFiles = files.filter((file) => ["jetcluster/core", "lib"].includes(partForFile(file)));
 
 test("every listed part exists", () => {
-  expect([...new Set(files.map(partOf))].sort()).toEqual(Object.keys(allowed).sort());
+  expect([...new Set(files.map(partForFile))].sort()).toEqual(Object.keys(allowed).sort());
 });
 
 test("no folder has more than 20 files", () => {
@@ -67,19 +67,19 @@ test("no folder has more than 20 files", () => {
 });
 
 describe("imports", () => {
-  test.each(files)("%s imports only what its part may", (file) => {
-    const part = partOf(file);
+  test.each(files)("%s imports only from the allowed parts", (file) => {
+    const part = partForFile(file);
     expect(allowed, `src/${part} is not a known part`).toHaveProperty(part);
-    const wrong = importsOf(file)
+    const wrong = readImports(file)
       .filter(({ specifier }) => specifier.startsWith(".") && !specifier.endsWith(".json"))
-      .map(({ specifier }) => partOf(relative(source, resolve(dirname(join(source, file)), specifier))))
+      .map(({ specifier }) => partForFile(relative(source, resolve(dirname(join(source, file)), specifier))))
       .filter((target) => target !== part && target !== "lib" && !allowed[part]?.includes(target));
     expect(wrong).toEqual([]);
   });
 
   test.each(pureFiles)("%s is pure: no I/O, no clock, no randomness", (file) => {
     const text = readFileSync(join(source, file), "utf8");
-    const runtime = importsOf(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
+    const runtime = readImports(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
     const pure = ["zod", "yaml", "node:crypto"];
     expect(runtime.map((i) => i.specifier).filter((s) => !pure.includes(s))).toEqual([]);
     expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\./);

@@ -1,5 +1,5 @@
-import { exponentialDelay } from "../../lib/backoff.ts";
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
+import { exponentialDelay } from "../../lib/backoff.ts";
 
 export interface RetryPolicy {
   /** The maximum number of attempts for one request. */

@@ -1,5 +1,5 @@
-import { exponentialDelay } from "../../lib/backoff.ts";
 import { AlreadyExistsError, isWriteRejection } from "../../kube/errors.ts";
+import { exponentialDelay } from "../../lib/backoff.ts";
 import type { Millis, RejectedRequest } from "../core/model/observation.ts";
 import { CommandRefused } from "./apply/engine-commands.ts";
 

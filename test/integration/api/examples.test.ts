@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { group, kind } from "../../../src/api/jetcluster/names.ts";
-import { codeBlocks, exampleManifests, read, top, userPages } from "../../unit/docs/pages.ts";
+import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
 import { type JetClusterServer, jetCluster, startJetClusterServer } from "./jet-cluster-server.ts";
 
 let api: JetClusterServer;
@@ -31,7 +31,7 @@ describe("the example", () => {
   test.each(exampleManifests())(
     "%s is accepted by the API server unchanged and sets CPU and memory limits",
     async (file) => {
-      const output = await api.server.kubectl(["apply", "--validate=strict", "-f", join(top, file)]);
+      const output = await api.server.kubectl(["apply", "--validate=strict", "-f", join(repositoryRoot, file)]);
       const objects = parseManifests(read(file));
       expect(output.trim().split("\n")).toEqual(objects.map(() => expect.stringMatching(/ created$/)));
       for (const object of objects.filter((each) => each.kind === kind || each.spec?.["template"])) {

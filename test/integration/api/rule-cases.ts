@@ -11,7 +11,7 @@ import {
   ownedJvmOptions,
   ownedProperties,
 } from "../../../src/api/jetcluster/owned-settings.ts";
-import { agreeingSpecs } from "../../unit/api/agreeing-specs.ts";
+import { agreeingSpecs } from "../../unit/api/jetcluster/agreeing-specs.ts";
 import type { Json } from "./jet-cluster-server.ts";
 import { acceptedPodSpecs, rejectedPodCases } from "./pod-rule-cases.ts";
 

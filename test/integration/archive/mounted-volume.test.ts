@@ -2,8 +2,8 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { naming } from "../../naming.ts";
-import { temporaryDirectory } from "../../unit/archive/map-files.ts";
-import type { Attempt } from "../../unit/archive/work/attempt.ts";
+import { temporaryDirectory } from "../../unit/archive/format/map-file-fixture.ts";
+import type { Attempt } from "../../unit/archive/job/attempt-task.ts";
 import { runScenarioOnTmpfs } from "./file-system.ts";
 
 const parent = temporaryDirectory();

@@ -6,7 +6,7 @@ import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
 import { allStateKept } from "../../../src/jetcluster/core/status/conditions/all-state-kept.ts";
 import { jobsProtected } from "../../../src/jetcluster/core/status/conditions/jobs-protected.ts";
-import { observe } from "../../unit/core/observation-fixture.ts";
+import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { eventually } from "../engine/eventually.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";
 import { createTestJobObserver } from "../engine/seen-jobs.ts";

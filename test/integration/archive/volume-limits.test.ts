@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { run } from "../../cluster/run.ts";
 import { operatorImageConfig } from "../../images/operator.ts";
 import { naming } from "../../naming.ts";
-import { temporaryDirectory } from "../../unit/archive/map-files.ts";
+import { temporaryDirectory } from "../../unit/archive/format/map-file-fixture.ts";
 import { runScenarioOnTmpfs } from "./file-system.ts";
 
 const parent = temporaryDirectory();

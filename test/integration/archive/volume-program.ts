@@ -15,8 +15,8 @@ import {
 } from "../../../src/archive/volume/generations.ts";
 import { requireVerified } from "../../../src/archive/volume/verify.ts";
 import { claimVolume } from "../../../src/archive/volume/volume.ts";
-import { manifestOf } from "../../unit/archive/manifest-fixture.ts";
-import { attemptRestore, attemptSave } from "../../unit/archive/work/attempt.ts";
+import { sampleManifest } from "../../unit/archive/format/manifest-fixture.ts";
+import { attemptRestore, attemptSave } from "../../unit/archive/job/attempt-task.ts";
 
 /**
  * Tests run this program in a separate process, with its own file system if the scenario needs one. It prints the
@@ -55,7 +55,7 @@ async function saveSampleArchive(volume: string, bytes: number, valueBytes = sta
   const file = await writeMap(generation, bytes, valueBytes);
   const { number, nonce } = generation;
   const map = { name: "prices", kind: "user" as const, entries: file.entries, bytes: file.bytes, files: [file] };
-  const manifest = manifestOf({ generation: { number, nonce }, maps: [map] });
+  const manifest = sampleManifest({ generation: { number, nonce }, maps: [map] });
   const digest = await completeGeneration(generation, manifest);
   await requireVerified(generation, manifest);
   await markVerified(generation, digest);
@@ -86,7 +86,7 @@ async function fullVolume(volume: string) {
   const generation = await createGeneration(volume);
   const rest = join(volume, "rest");
   await describeOutcome(async () => fillFileSystem(rest));
-  const manifest = manifestOf({ generation: { number: generation.number, nonce: generation.nonce } });
+  const manifest = sampleManifest({ generation: { number: generation.number, nonce: generation.nonce } });
   const noManifest = await describeOutcome(() => completeGeneration(generation, manifest));
   const afterManifest = await describeGenerations(volume);
   rmSync(rest);

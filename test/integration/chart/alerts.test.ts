@@ -9,7 +9,7 @@ import { createMetrics } from "../../../src/observability/metrics.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { type PrometheusPrograms, prometheusPrograms } from "../../cluster/prometheus-package.ts";
 import { run } from "../../cluster/run.ts";
-import { objectsIn, ofKind } from "../../unit/chart/manifests.ts";
+import { filterByKind, parseManifests } from "../../unit/chart/manifests.ts";
 
 interface Rules {
   readonly groups: readonly { readonly rules: readonly { readonly alert: string; readonly expr: string }[] }[];
@@ -23,8 +23,10 @@ let rules: Rules;
 beforeAll(async () => {
   programs = await prometheusPrograms();
   const values = join(chart, "ci/everything-values.yaml");
-  const rendered = objectsIn(await helm(["template", "blue", chart, "--kube-version=1.30.0", `--values=${values}`]));
-  rules = (ofKind(rendered, "PrometheusRule")[0] as unknown as { spec: Rules }).spec;
+  const rendered = parseManifests(
+    await helm(["template", "blue", chart, "--kube-version=1.30.0", `--values=${values}`]),
+  );
+  rules = (filterByKind(rendered, "PrometheusRule")[0] as unknown as { spec: Rules }).spec;
   writeFileSync(rulesFile, stringify(rules));
 });
 

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { manifestOutputs } from "../../../scripts/generate/manifests.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { CommandFailed } from "../../cluster/run.ts";
-import { objectsIn, ofKind } from "../../unit/chart/manifests.ts";
+import { filterByKind, parseManifests } from "../../unit/chart/manifests.ts";
 
 const repositoryRoot = join(import.meta.dirname, "../../..");
 const repositoryFlag = "--set=image.repository=registry.example.com/jet-operator";
@@ -14,7 +14,7 @@ const repositoryFlag = "--set=image.repository=registry.example.com/jet-operator
 const template = (...args: string[]) => helm(["template", "blue", chart, "--kube-version=1.30.0", ...args]);
 
 const deploymentWith = async (...args: string[]) =>
-  ofKind(objectsIn(await template(repositoryFlag, ...args)), "Deployment")[0] as unknown as V1Deployment;
+  filterByKind(parseManifests(await template(repositoryFlag, ...args)), "Deployment")[0] as unknown as V1Deployment;
 
 async function renderErrorOutput(...args: string[]): Promise<string> {
   try {
@@ -33,7 +33,7 @@ describe("the chart", () => {
   });
 
   test.each(readdirSync(join(chart, "ci")))("renders every object once, with %s", async (values) => {
-    const objects = objectsIn(await template("--include-crds", `--values=${join(chart, "ci", values)}`));
+    const objects = parseManifests(await template("--include-crds", `--values=${join(chart, "ci", values)}`));
     const names = objects.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? ""}/${metadata.name}`);
     expect(new Set(names).size).toBe(names.length);
     expect(names).toContain("CustomResourceDefinition /jetclusters.jet-operator.io");
@@ -54,7 +54,7 @@ describe("the chart", () => {
       "--set=jet-operator.image.repository=example.com/operator",
     ];
     const rendered = await helm(["template", "blue", parent, "--kube-version=1.30.0", ...values]);
-    expect(ofKind(objectsIn(rendered), "Deployment")).toHaveLength(operators);
+    expect(filterByKind(parseManifests(rendered), "Deployment")).toHaveLength(operators);
   });
 
   test("requires Kubernetes 1.30", async () => {
@@ -78,7 +78,7 @@ describe("the chart", () => {
 
   test("generates valid names even for the longest release name", async () => {
     const longest = "r".repeat(53);
-    const rendered = objectsIn(await helm(["template", longest, chart, repositoryFlag, "--kube-version=1.30.0"]));
+    const rendered = parseManifests(await helm(["template", longest, chart, repositoryFlag, "--kube-version=1.30.0"]));
     const services = rendered.filter(({ kind }) => kind === "Service").map(({ metadata }) => metadata?.name ?? "");
     expect(services).toEqual([expect.stringMatching(/^r{53}.{0,2}-metrics$/)]);
   });
@@ -111,18 +111,23 @@ describe("the chart", () => {
   });
 
   test("denies all access to the metrics when no client is declared", async () => {
-    const objects = objectsIn(await template(repositoryFlag, "--set-json=metrics.clients=[]"));
-    expect(ofKind(objects, "NetworkPolicy")[0]).toMatchObject({ spec: { policyTypes: ["Ingress"], ingress: [] } });
+    const objects = parseManifests(await template(repositoryFlag, "--set-json=metrics.clients=[]"));
+    expect(filterByKind(objects, "NetworkPolicy")[0]).toMatchObject({
+      spec: { policyTypes: ["Ingress"], ingress: [] },
+    });
   });
 
   test("treats a list whose entries are all commented out as empty", async () => {
-    const [deployment] = ofKind(objectsIn(await template(repositoryFlag, "--set=metrics.clients=null")), "Deployment");
+    const [deployment] = filterByKind(
+      parseManifests(await template(repositoryFlag, "--set=metrics.clients=null")),
+      "Deployment",
+    );
     expect(JSON.stringify(deployment)).toContain("--metrics-clients=[]");
   });
 
   test("renders numeric namespace and release names as strings", async () => {
     const values = ["--namespace=2024", "--set-string=scope.namespaces={1234}", "--set=podMonitor.enabled=true"];
-    const objects = objectsIn(await template(repositoryFlag, ...values));
+    const objects = parseManifests(await template(repositoryFlag, ...values));
     const namespaces = objects.map(({ metadata }) => metadata.namespace).filter((namespace) => namespace !== undefined);
     expect(new Set(namespaces)).toEqual(new Set(["2024", "1234"]));
     expect(JSON.stringify(objects)).not.toMatch(/[[:,](2024|1234)[\],}]/);

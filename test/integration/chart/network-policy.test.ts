@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { chart, helm } from "../../cluster/helm.ts";
-import { objectsIn } from "../../unit/chart/manifests.ts";
-import { installation, reaching } from "../../unit/network-policy/installation.ts";
+import { parseManifests } from "../../unit/chart/manifests.ts";
+import { allowedSources, installation } from "../../unit/network-policy/installation.ts";
 
 async function renderInstallation(...values: string[]) {
   const image = "--set=image.repository=registry.example.com/jet-operator";
   const namespace = "--namespace=jet-operator";
   const yaml = await helm(["template", "blue", chart, "--kube-version=1.30.0", namespace, image, ...values]);
-  return installation(objectsIn(yaml), {});
+  return installation(parseManifests(yaml), {});
 }
 
 test("an operator with restricted egress reaches members, DNS and the API server, and nothing else", async () => {
@@ -15,7 +15,7 @@ test("an operator with restricted egress reaches members, DNS and the API server
     "--set=networkPolicy.egress.enabled=true",
     "--set=networkPolicy.egress.apiServerCIDRs={10.0.0.1/32}",
   );
-  const reached = ([to, port]: readonly [string, number]) => reaching(topology, to, port).includes("operator");
+  const reached = ([to, port]: readonly [string, number]) => allowedSources(topology, to, port).includes("operator");
   const allowedTargets = [
     ["member", 5701],
     ["archive pod", 8081],
@@ -39,12 +39,12 @@ test("the chart's metrics clients reach both the operator and the members", asyn
   const clients = JSON.stringify([{ podSelector: { matchLabels: { role: "client" } }, namespaceSelector: {} }]);
   const topology = await renderInstallation(`--set-json=metrics.clients=${clients}`);
   const expected = ["client", "client elsewhere"];
-  expect(reaching(topology, "operator", 8080)).toEqual(expected);
-  expect(reaching(topology, "member", 8080)).toEqual(expected);
+  expect(allowedSources(topology, "operator", 8080)).toEqual(expected);
+  expect(allowedSources(topology, "member", 8080)).toEqual(expected);
 });
 
 test("nothing can read the metrics when there are no metrics clients", async () => {
   const topology = await renderInstallation("--set-json=metrics.clients=[]");
-  expect(reaching(topology, "operator", 8080)).toEqual([]);
-  expect(reaching(topology, "member", 8080)).toEqual([]);
+  expect(allowedSources(topology, "operator", 8080)).toEqual([]);
+  expect(allowedSources(topology, "member", 8080)).toEqual([]);
 });

@@ -13,8 +13,8 @@ import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import { ConflictError } from "../../../src/kube/errors.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import { until } from "../../cluster/run.ts";
-import { desiredContext, hotRestart } from "../../unit/core/desired/desired-fixture.ts";
-import { formed, now, observe } from "../../unit/core/observation-fixture.ts";
+import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
+import { formedLedger, now, observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { crdFile } from "../api/jet-cluster-server.ts";
 import { waitForJetClusterApi } from "../api/served.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
@@ -81,7 +81,7 @@ async function createCluster(namespace: string, policy: Policy): Promise<JetClus
 /** Returns the operator's observation of a steady-state cluster with `size` members. */
 async function observeSteadyState(cluster: JetCluster, size: number): Promise<Observation> {
   const claims = claimFacts(cluster, await listPvcs(cluster.metadata.namespace));
-  return { ...observe({ size, ledger: formed(size, { uid: cluster.metadata.uid }) }), cluster, claims };
+  return { ...observe({ size, ledger: formedLedger(size, { uid: cluster.metadata.uid }) }), cluster, claims };
 }
 
 describe("the members' PVCs", () => {

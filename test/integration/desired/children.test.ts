@@ -17,7 +17,7 @@ import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import { ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
 import { InvalidError } from "../../../src/kube/errors.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
-import { desiredContext, everyFlavour, hotRestart } from "../../unit/core/desired/desired-fixture.ts";
+import { desiredContext, hotRestart, podVariants } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;
@@ -63,7 +63,7 @@ const asKubeObject = (object: object) => object as KubeObject;
 const differs = (child: Child, live: KubeObject) => ownedFieldsDiffer(child.object, live, child.ownedWhole);
 
 const cases: readonly (readonly [string, DesiredContext])[] = [
-  ...everyFlavour,
+  ...podVariants,
   ["5.7.0 with a closed gate", desiredContext({ clientAccess: "closed" })],
   [
     "5.7.0 with declared clients and a load balancer",

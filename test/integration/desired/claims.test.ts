@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/children.ts";
 import { statefulSet } from "../../../src/jetcluster/core/desired/stateful-set.ts";
 import { until } from "../../cluster/run.ts";
-import { desiredContext, hotRestart } from "../../unit/core/desired/desired-fixture.ts";
+import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;

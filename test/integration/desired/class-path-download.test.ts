@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { classPathParts } from "../../../src/jetcluster/core/desired/pod/class-path.ts";
-import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
+import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 
 /** Runs the init container's command with a PATH that has neither curl nor wget, against servers on the loopback address. */
 

@@ -10,8 +10,13 @@ import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import { ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
 import { type KubeObject, resources } from "../../../src/kube/objects.ts";
 import { until } from "../../cluster/run.ts";
-import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
-import { backupSource, helperKinds, helperPod, withAllHelpers } from "../../unit/core/desired/helper-pods.ts";
+import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
+import {
+  backupSource,
+  helperKinds,
+  helperPod,
+  withAllHelpers,
+} from "../../unit/jetcluster/core/desired/helper-pod-fixture.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;

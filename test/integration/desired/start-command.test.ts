@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { afterAll, expect, test } from "vitest";
 import { startCommand, terminationLog } from "../../../src/jetcluster/core/desired/pod/start-command.ts";
 import { extractTerminationCause } from "../../../src/jetcluster/core/messages/termination-message.ts";
-import { desiredContext, hotRestart } from "../../unit/core/desired/desired-fixture.ts";
+import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-start-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -4,7 +4,7 @@ import { currentBackupCount } from "../../../src/jetcluster/core/model/membershi
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
 import { partitionsSafe } from "../../../src/jetcluster/core/status/conditions/partitions-safe.ts";
-import { observe } from "../../unit/core/observation-fixture.ts";
+import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { createJobControl } from "../archive/jobs.ts";
 import { eventually } from "./eventually.ts";
 import { type ClusterOptions, enginesToTest, startCluster, type TestCluster } from "./members.ts";

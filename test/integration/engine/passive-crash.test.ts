@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import { startCommand } from "../../../src/jetcluster/core/desired/pod/start-command.ts";
-import { desiredContext } from "../../unit/core/desired/desired-fixture.ts";
+import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, startCluster, type TestMember } from "./members.ts";
 

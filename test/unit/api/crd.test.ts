@@ -2,39 +2,41 @@ import { describe, expect, test } from "vitest";
 import { crdOutputs, customResourceDefinition, jetClusterSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 
-interface Node {
+interface SchemaNode {
   readonly path: string;
   readonly schema: Structural;
-  /** Root, list item and map value have no name to describe. */
+  /** Whether the node is a named property. The root, list items and map values are not, and need no description. */
   readonly property: boolean;
-  /** Inside a list whose items are not told apart, or a map. */
+  /** Whether the node is inside a list without map keys, where the API server cannot correlate old and new items. */
   readonly uncorrelated: boolean;
 }
 
-function nodes(schema: Structural, at: Omit<Node, "schema">): Node[] {
+function flattenSchema(schema: Structural, at: Omit<SchemaNode, "schema">): SchemaNode[] {
   const { path, uncorrelated } = at;
   const properties = Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
-    nodes(child, { path: `${path}.${name}`, property: true, uncorrelated }),
+    flattenSchema(child, { path: `${path}.${name}`, property: true, uncorrelated }),
   );
   const atomic = uncorrelated || schema["x-kubernetes-list-type"] !== "map";
-  const items = schema.items ? nodes(schema.items, { path: `${path}[]`, property: false, uncorrelated: atomic }) : [];
+  const items = schema.items
+    ? flattenSchema(schema.items, { path: `${path}[]`, property: false, uncorrelated: atomic })
+    : [];
   const values = schema.additionalProperties
-    ? nodes(schema.additionalProperties, { path: `${path}{}`, property: false, uncorrelated })
+    ? flattenSchema(schema.additionalProperties, { path: `${path}{}`, property: false, uncorrelated })
     : [];
   return [{ ...at, schema }, ...properties, ...items, ...values];
 }
 
 const root = jetClusterSchema();
-const all = nodes(root, { path: "", property: false, uncorrelated: false });
-/** What Kubernetes itself bounds and describes. */
+const all = flattenSchema(root, { path: "", property: false, uncorrelated: false });
+/** The nodes below spec and status. Kubernetes itself bounds and describes the others. */
 const own = all.filter(({ path }) => path.startsWith(".spec") || path.startsWith(".status"));
-/** Below `config.hazelcast`: whatever it holds, the engine judges it. */
-const isTheEngines = ({ schema }: Node) =>
+/** Whether the node is an untyped value below `config.hazelcast`, which only the engine validates. */
+const isValidatedByEngine = ({ schema }: SchemaNode) =>
   schema["x-kubernetes-preserve-unknown-fields"] === true && schema.type === undefined;
-const pathsOf = (found: readonly Node[]) => found.map(({ path }) => path);
+const nodePaths = (found: readonly SchemaNode[]) => found.map(({ path }) => path);
 
 describe("the schema", () => {
-  test("has all of the API: more than two hundred fields", () => {
+  test("covers the whole API, with more than 200 fields", () => {
     expect(own.filter(({ property }) => property).length).toBeGreaterThan(200);
   });
 
@@ -43,82 +45,84 @@ describe("the schema", () => {
     const untyped = all.filter(({ schema }) =>
       schema["x-kubernetes-int-or-string"] ? schema.type !== undefined : !types.includes(schema.type ?? ""),
     );
-    expect(pathsOf(untyped.filter((node) => !isTheEngines(node)))).toEqual([]);
-    expect(pathsOf(untyped.filter(({ path }) => !/^\.spec\.config\.hazelcast(Jet)?\./.test(path)))).toEqual([]);
+    expect(nodePaths(untyped.filter((node) => !isValidatedByEngine(node)))).toEqual([]);
+    expect(nodePaths(untyped.filter(({ path }) => !/^\.spec\.config\.hazelcast(Jet)?\./.test(path)))).toEqual([]);
   });
 
   test("describes each field in a sentence", () => {
-    const silent = all.filter(({ property, path }) => property && path !== ".metadata");
-    expect(pathsOf(silent.filter(({ schema }) => !/^[A-Z`].{3,}[.…]$/s.test(schema.description ?? "")))).toEqual([]);
+    const describable = all.filter(({ property, path }) => property && path !== ".metadata");
+    expect(nodePaths(describable.filter(({ schema }) => !/^[A-Z`].{3,}[.…]$/s.test(schema.description ?? "")))).toEqual(
+      [],
+    );
   });
 
-  test("bounds each text, list, map, open object and number", () => {
-    const endless = own.filter((node) => {
+  test("bounds every string, list, map, open object and number", () => {
+    const unbounded = own.filter((node) => {
       const { schema } = node;
-      if (isTheEngines(node)) return false;
+      if (isValidatedByEngine(node)) return false;
       const { type, enum: words, maxLength, maxItems, maxProperties, minimum, maximum, format } = schema;
       if (schema["x-kubernetes-int-or-string"]) return maxLength === undefined;
       if (type === "string") return words === undefined && maxLength === undefined;
       if (type === "array") return maxItems === undefined;
       if (type === "integer")
-        return format === "int32" && (minimum === undefined || maximum === undefined) && !forbidden(schema);
+        return format === "int32" && (minimum === undefined || maximum === undefined) && !isOwnedKey(schema);
       const open = schema.additionalProperties ?? schema["x-kubernetes-preserve-unknown-fields"];
       return open !== undefined && maxProperties === undefined;
     });
-    expect(pathsOf(endless)).toEqual([]);
+    expect(nodePaths(unbounded)).toEqual([]);
   });
 
-  test("says of each list how two managers share it, by keys that every item has", () => {
+  test("gives every list a list type, and uses only map keys that every item has", () => {
     const lists = own.filter(({ schema }) => schema.type === "array");
-    expect(pathsOf(lists.filter(({ schema }) => schema["x-kubernetes-list-type"] === undefined))).toEqual([]);
+    expect(nodePaths(lists.filter(({ schema }) => schema["x-kubernetes-list-type"] === undefined))).toEqual([]);
     const keyless = lists.filter(({ schema }) =>
       (schema["x-kubernetes-list-map-keys"] ?? []).some(
         (key) => !schema.items?.required?.includes(key) && schema.items?.properties?.[key]?.default === undefined,
       ),
     );
-    expect(pathsOf(keyless)).toEqual([]);
+    expect(nodePaths(keyless)).toEqual([]);
   });
 
-  test("is either a list of known fields or a map, never both", () => {
-    expect(pathsOf(all.filter(({ schema }) => schema.properties && schema.additionalProperties))).toEqual([]);
+  test("never combines properties with additionalProperties", () => {
+    expect(nodePaths(all.filter(({ schema }) => schema.properties && schema.additionalProperties))).toEqual([]);
   });
 
-  test("requires only fields that it has", () => {
+  test("requires only fields that it declares", () => {
     const missing = all.filter(({ schema }) =>
       schema.required?.some((name) => schema.properties?.[name] === undefined),
     );
-    expect(pathsOf(missing)).toEqual([]);
+    expect(nodePaths(missing)).toEqual([]);
   });
 
-  test("fills in nothing in status, but that nobody has seen the JetCluster yet", () => {
-    const filled = own.filter(({ path, schema }) => path.startsWith(".status") && "default" in schema);
-    expect(pathsOf(filled)).toEqual([".status"]);
-    expect(filled[0]?.schema.default).toEqual({ observedGeneration: -1 });
+  test("has no status defaults except observedGeneration -1", () => {
+    const withDefault = own.filter(({ path, schema }) => path.startsWith(".status") && "default" in schema);
+    expect(nodePaths(withDefault)).toEqual([".status"]);
+    expect(withDefault[0]?.schema.default).toEqual({ observedGeneration: -1 });
   });
 
-  test("has patterns that span the whole text and need no backtracking", () => {
+  test("has only anchored patterns that need no backtracking", () => {
     const patterns = own.flatMap(({ schema }) => schema.pattern ?? []);
     expect(patterns.length).toBeGreaterThan(20);
     expect(patterns.filter((pattern) => !/^\^.*\$$/s.test(pattern) || /\(\?[=!<]|\\[1-9]/.test(pattern))).toEqual([]);
   });
 
-  test("compares with the old value only where old and new can be told to be the same thing", () => {
-    const comparing = all.filter(({ schema }) =>
+  test("uses oldSelf only where the API server can correlate old and new values", () => {
+    const withTransitionRules = all.filter(({ schema }) =>
       schema["x-kubernetes-validations"]?.some(({ rule }) => rule.includes("oldSelf")),
     );
-    expect(comparing.length).toBeGreaterThan(2);
-    expect(pathsOf(comparing.filter(({ uncorrelated }) => uncorrelated))).toEqual([]);
+    expect(withTransitionRules.length).toBeGreaterThan(2);
+    expect(nodePaths(withTransitionRules.filter(({ uncorrelated }) => uncorrelated))).toEqual([]);
   });
 
-  test("has a message in plain words for each rule", () => {
+  test("has a readable message for every rule", () => {
     const rules = all.flatMap(({ schema }) => schema["x-kubernetes-validations"] ?? []);
     expect(rules.length).toBeGreaterThan(100);
     expect(rules.filter(({ message }) => message.length < 15 || /\bself\.|has\(/.test(message))).toEqual([]);
   });
 });
 
-/** Owned keys of the engine's configuration: their value does not matter. */
-function forbidden(schema: Structural): boolean {
+/** Returns whether the schema is that of an operator-owned engine key. The value of such a key needs no bounds. */
+function isOwnedKey(schema: Structural): boolean {
   return /^(Not allowed|Managed by the operator)/.test(schema.description ?? "");
 }
 
@@ -137,18 +141,18 @@ describe("the CustomResourceDefinition", () => {
     });
   });
 
-  test("is scaled by fields that exist", () => {
+  test("has a scale subresource whose paths exist", () => {
     expect(version!.subresources.scale).toEqual({
       specReplicasPath: ".spec.replicas",
       statusReplicasPath: ".status.replicas",
       labelSelectorPath: ".status.selector",
     });
-    for (const path of Object.values(version!.subresources.scale)) expect(pathsOf(own)).toContain(path);
+    for (const path of Object.values(version!.subresources.scale)) expect(nodePaths(own)).toContain(path);
   });
 
-  test("prints fields that exist", () => {
+  test("has printer columns whose paths exist", () => {
     const paths = version!.additionalPrinterColumns.map(({ jsonPath }) => jsonPath.replace(/\[.*\]/, "[]"));
-    for (const path of paths.filter((p) => !p.startsWith(".metadata"))) expect(pathsOf(own)).toContain(path);
+    for (const path of paths.filter((p) => !p.startsWith(".metadata"))) expect(nodePaths(own)).toContain(path);
   });
 
   test("fits into the 256 KiB of annotations, where a client-side apply stores a copy of it", () => {

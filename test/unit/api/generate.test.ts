@@ -12,14 +12,17 @@ import { staleFiles, writeGeneratedFile } from "../../../scripts/generate/files.
 import { metricsDocsOutputs } from "../../../scripts/generate/metrics-docs.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 
-const top = join(import.meta.dirname, "../../..");
+const repositoryRoot = join(import.meta.dirname, "../../..");
 
-test("what the repository has is what the schema makes", async () => {
-  const stale = await staleFiles([...crdOutputs, ...apiDocsOutputs, ...engineKeysOutputs, ...metricsDocsOutputs], top);
+test("the generated files in the repository are up to date", async () => {
+  const stale = await staleFiles(
+    [...crdOutputs, ...apiDocsOutputs, ...engineKeysOutputs, ...metricsDocsOutputs],
+    repositoryRoot,
+  );
   expect(stale.map(({ file, why }) => `${file} ${why}`)).toEqual([]);
 });
 
-describe("a made file", () => {
+describe("a generated file", () => {
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "jet-generate-"));
@@ -31,7 +34,7 @@ describe("a made file", () => {
     { file: "two.md", content: async () => "two\n" },
   ];
 
-  test("is named while it is missing, and not once it is written", async () => {
+  test("is reported as stale while it is missing, but not after it is written", async () => {
     const stale = await staleFiles(outputs, directory);
     expect(stale).toEqual([
       { file: "a/b/one.yaml", wanted: "one\n", why: "is missing" },
@@ -42,7 +45,7 @@ describe("a made file", () => {
     expect(readFileSync(join(directory, "a/b/one.yaml"), "utf8")).toBe("one\n");
   });
 
-  test("is named when somebody edits it", async () => {
+  test("is reported as stale after a manual edit", async () => {
     for (const file of await staleFiles(outputs, directory)) writeGeneratedFile(file, directory);
     writeFileSync(join(directory, "two.md"), "two\nby hand\n");
     expect(await staleFiles(outputs, directory)).toEqual([{ file: "two.md", wanted: "two\n", why: "is not current" }]);
@@ -52,18 +55,19 @@ describe("a made file", () => {
 describe("a file that needs Java or Helm to be generated", () => {
   const output = { file: "made.yaml", content: () => "made\n", inputs: ["chart"] };
   let directory: string;
-  const put = (file: string, wanted: string) => writeGeneratedFile({ file, wanted, why: "is missing" }, directory);
+  const writeFixture = (file: string, wanted: string) =>
+    writeGeneratedFile({ file, wanted, why: "is missing" }, directory);
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "jet-generate-"));
-    put("chart/templates/one.yaml", "one\n");
-    put("made.yaml", "made\n");
-    put(digestsFile, "{}");
+    writeFixture("chart/templates/one.yaml", "one\n");
+    writeFixture("made.yaml", "made\n");
+    writeFixture(digestsFile, "{}");
     recordDigest(output, directory);
   });
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  test("matches its digest while nothing changes, whatever Finder leaves in the folder", () => {
-    put("chart/.DS_Store", "anything");
+  test("matches its digest while nothing changes, ignoring .DS_Store files", () => {
+    writeFixture("chart/.DS_Store", "anything");
     expect(matchesDigest(output, directory)).toBe(true);
   });
 
@@ -72,7 +76,7 @@ describe("a file that needs Java or Helm to be generated", () => {
     ["an input is added", "chart/templates/two.yaml"],
     ["it is edited by hand", "made.yaml"],
   ])("is stale when %s", (_, file) => {
-    put(file, "changed\n");
+    writeFixture(file, "changed\n");
     expect(matchesDigest(output, directory)).toBe(false);
   });
 
@@ -82,8 +86,8 @@ describe("a file that needs Java or Helm to be generated", () => {
   });
 });
 
-test("npm run generate refuses an option that it does not know", async () => {
-  const run = promisify(execFile)(process.execPath, ["scripts/generate.ts", "--cheque"], { cwd: top });
+test("npm run generate rejects an unknown option", async () => {
+  const run = promisify(execFile)(process.execPath, ["scripts/generate.ts", "--cheque"], { cwd: repositoryRoot });
   await expect(run).rejects.toMatchObject({
     code: 2,
     stderr: expect.stringContaining('"--cheque" is not known; accepted is --check'),
@@ -91,33 +95,33 @@ test("npm run generate refuses an option that it does not know", async () => {
 }, 120_000);
 
 describe("docs/api.md", () => {
-  const page = readFileSync(join(top, "docs/api.md"), "utf8");
+  const page = readFileSync(join(repositoryRoot, "docs/api.md"), "utf8");
 
-  function fields(schema: Structural, path: string): string[] {
+  function fieldPaths(schema: Structural, path: string): string[] {
     if (schema["x-kubernetes-preserve-unknown-fields"]) return [];
     const inside = schema.items ?? schema;
     const prefix = path === "" ? "" : `${path}${schema.items ? "[]" : ""}.`;
     return Object.entries(inside.properties ?? {}).flatMap(([name, child]) => [
       `${prefix}${name}`,
-      ...fields(child, `${prefix}${name}`),
+      ...fieldPaths(child, `${prefix}${name}`),
     ]);
   }
 
   test.each(["spec", "status"])("has a row for every field of %s", (part) => {
-    const all = fields(jetClusterSchema().properties![part]!, "");
+    const all = fieldPaths(jetClusterSchema().properties![part]!, "");
     expect(all.length).toBeGreaterThan(40);
     expect(all.filter((path) => !page.includes(`| \`${path}\` |`))).toEqual([]);
   });
 
-  function messages(schema: Structural): string[] {
+  function ruleMessages(schema: Structural): string[] {
     const children = [...Object.values(schema.properties ?? {}), schema.items, schema.additionalProperties];
     return [
       ...(schema["x-kubernetes-validations"] ?? []).map(({ message }) => message),
-      ...children.flatMap((child) => (child ? messages(child) : [])),
+      ...children.flatMap((child) => (child ? ruleMessages(child) : [])),
     ];
   }
 
   test("has the message of every rule", () => {
-    expect(messages(jetClusterSchema()).filter((message) => !page.includes(`\`: ${message}`))).toEqual([]);
+    expect(ruleMessages(jetClusterSchema()).filter((message) => !page.includes(`\`: ${message}`))).toEqual([]);
   });
 });

@@ -21,35 +21,36 @@ const partitionCount = 5;
 type Expiry = ExpiringEntry["expiry"];
 
 /**
- * A cluster in memory that has the engine's traps: at every call its clean-up deletes the snapshot maps that have a proxy
- * and whose job has no record; a record is looked at only if its map has a proxy; and a record without an execution record
- * starts its job from nothing.
+ * An in-memory cluster that reproduces the engine's pitfalls:
+ * - On every call, its cleanup deletes the snapshot maps that have a proxy and whose job has no record.
+ * - It reads a record only if the record's map has a proxy.
+ * - It starts a job without state if the job has a record but no execution record.
  */
 export class FakeCluster {
   readonly contents = new Map<string, Map<string, RawEntry>>();
   readonly structures = new FakeStructures();
   readonly proxies = new Set<string>();
   readonly startedFromNothing = new Set<JobId>();
-  /** Jobs as the master knows them. */
+  /** The jobs that the master knows. */
   readonly jobs = new Map<JobId, JobStatus>();
-  /** Jobs among them that the engine keeps no record of. */
+  /** The light jobs among them, for which the engine keeps no record. */
   readonly light = new Set<JobId>();
-  /** Why nobody but members can read what jobs are configured with; undefined: everybody can. */
+  /** The reason why clients cannot read job configurations, or undefined if they can. */
   configsUnread: UnknownCause | undefined;
-  /** Jobs that the master leaves out of its list. */
+  /** Jobs that the master omits from its job list. */
   readonly unlisted = new Set<JobId>();
-  /** Of values in Compact form, by id. */
+  /** Compact schemas by ID. */
   readonly schemas = new Map<bigint, CompactSchema>();
   readonly added: CompactSchema[] = [];
   sight: ClusterView;
-  /** Throws at this call, counted from 0, and at every later one. */
+  /** The zero-based index of the first call that throws. All later calls throw too. */
   failsAt = Number.POSITIVE_INFINITY;
   calls = 0;
-  /** What goes on in it beside each call. */
+  /** Runs on every call to simulate concurrent activity in the cluster. */
   meanwhile: (call: number) => void = () => {};
   readonly configs: StructureConfig[] = [];
   forgets = false;
-  /** Of entries that end, by map and key in hexadecimal. */
+  /** The expiry of each expiring entry, by map name and hexadecimal key. */
   readonly expiry = new Map<string, Map<string, Expiry>>();
   readonly #giveUp = new AbortController();
 
@@ -76,7 +77,7 @@ export class FakeCluster {
     for (const { key, expiry } of entries) times.set(key.toString("hex"), expiry);
   }
 
-  /** Everything in it, to be compared. */
+  /** Returns the contents of all non-empty maps in a form that tests can compare. */
   text(): Record<string, string[]> {
     const filled = [...this.contents].filter(([, map]) => map.size > 0);
     return Object.fromEntries(
@@ -130,16 +131,18 @@ export class FakeCluster {
     const called = () => this.#called();
     const partition = (name: string, index: number) =>
       [...this.map(name).values()].filter(({ key }) => partitionForKey(key, partitionCount) === index);
-    const aged = (name: string, entries: readonly RawEntry[]): EntriesByExpiry => {
-      const dated = entries.map((entry) => ({
+    const groupByExpiry = (name: string, entries: readonly RawEntry[]): EntriesByExpiry => {
+      const withExpiry = entries.map((entry) => ({
         ...entry,
         expiry: this.expiry.get(name)?.get(entry.key.toString("hex")),
       }));
-      const isOver = ({ expiry }: { expiry: Expiry | undefined }) => (expiry?.ttlMillis ?? 0) < 0;
+      const isExpired = ({ expiry }: { expiry: Expiry | undefined }) => (expiry?.ttlMillis ?? 0) < 0;
       return {
-        permanent: dated.filter(({ expiry }) => !expiry),
-        expiring: dated.flatMap((each) => (each.expiry && !isOver(each) ? [{ ...each, expiry: each.expiry }] : [])),
-        expired: dated.filter(isOver).length,
+        permanent: withExpiry.filter(({ expiry }) => !expiry),
+        expiring: withExpiry.flatMap((each) =>
+          each.expiry && !isExpired(each) ? [{ ...each, expiry: each.expiry }] : [],
+        ),
+        expired: withExpiry.filter(isExpired).length,
         [Symbol.dispose]: () => {},
       };
     };
@@ -179,7 +182,7 @@ export class FakeCluster {
         async *partition(index) {
           called();
           const entries = partition(name, index);
-          if (entries.length > 0) yield inMemoryOfTheirOwn(entries);
+          if (entries.length > 0) yield copyToOwnedEntries(entries);
         },
       }),
       writer: (name) => ({
@@ -196,7 +199,7 @@ export class FakeCluster {
           called();
           const all = partition(name, index);
           for (let at = 0; at === 0 || at < all.length; at += most) {
-            yield aged(name, all.slice(at, at + most));
+            yield groupByExpiry(name, all.slice(at, at + most));
           }
         },
         put: async (entries) => {
@@ -248,14 +251,14 @@ export class FakeCluster {
     } as const;
     const { configsUnread: why } = this;
     const read = why === undefined ? ({ known: true, value: config } as const) : unknown(why, "not read");
-    const recordOf = (id: JobId) => {
+    const readRecord = (id: JobId) => {
       const entry = this.map("__jet.executionRecords").get(serializeLong(parseJobId(id)).toString("hex"));
       return { known: true, value: entry && readExecutionRecord(entry.value) } as const;
     };
     const some: Partial<EngineJobs> = {
       details: async (_, ids) => {
         this.#called();
-        const details = ids.map((id) => [id, { config: read, record: recordOf(id) }] as const);
+        const details = ids.map((id) => [id, { config: read, record: readRecord(id) }] as const);
         return { known: true, value: new Map(details) };
       },
       list: async () => {
@@ -267,7 +270,7 @@ export class FakeCluster {
   }
 }
 
-/** The record's bytes as the engine writes them, with this snapshot. */
+/** Creates an execution record with the given snapshot, serialized as the engine does it. */
 export function executionRecord(id: JobId, snapshotId: number, chunks: number, quorum = 0, dataMapIndex = 0): RawEntry {
   const head = Buffer.alloc(17);
   head.writeInt32BE(-2, 4);
@@ -296,8 +299,8 @@ export function executionRecord(id: JobId, snapshotId: number, chunks: number, q
   return { key: serializeLong(parseJobId(id)), value };
 }
 
-/** Whoever looks at them after they were disposed of finds something else. */
-function inMemoryOfTheirOwn(entries: readonly RawEntry[]): OwnedEntries {
+/** Copies the entries into buffers that are overwritten on disposal, so that tests detect any use after disposal. */
+function copyToOwnedEntries(entries: readonly RawEntry[]): OwnedEntries {
   const copies = entries.map(({ key, value }) => ({ key: Buffer.from(key), value: Buffer.from(value) }));
   const dispose = () => {
     for (const { key, value } of copies) for (const bytes of [key, value]) bytes.fill(0xdb);

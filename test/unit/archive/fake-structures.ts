@@ -1,15 +1,15 @@
 import type { ClusterStructures, NamedStructure } from "../../../src/engine/maps/client.ts";
 
-const mostItems = 7;
+const batchSize = 7;
 
-/** Structures in memory: what is put into one twice is there twice. Entries with keys are written `key=value`. */
+/** In-memory data structures that keep duplicates. Entries with keys are written as `key=value`. */
 export class FakeStructures {
   readonly contents = new Map<string, { readonly structure: NamedStructure; items: string[] }>();
-  /** Items that one of them takes at most. */
+  /** The maximum number of items in one structure. */
   room = Number.POSITIVE_INFINITY;
 
   readonly #ringbufferWrites = new Map<string, number>();
-  /** Names of those whose content is in a store. */
+  /** The names of the structures that are backed by an external store. */
   readonly stored = new Set<string>();
 
   hold(structure: NamedStructure, items: readonly string[]): void {
@@ -20,21 +20,21 @@ export class FakeStructures {
     return Object.fromEntries([...this.contents].map(([name, { items }]) => [name, items]));
   }
 
-  /** @param called at each call, before anything happens */
+  /** @param called runs on every call, before the call has any effect */
   open(called: () => void): ClusterStructures {
-    const itemsOf = ({ kind, name }: NamedStructure) => this.contents.get(`${kind} ${name}`)?.items ?? [];
+    const getItems = ({ kind, name }: NamedStructure) => this.contents.get(`${kind} ${name}`)?.items ?? [];
     return {
       size: async (structure) => {
         called();
-        return itemsOf(structure).length;
+        return getItems(structure).length;
       },
       ringbufferWrites: async (name) => this.#ringbufferWrites.get(name) ?? 0,
       stores: async () => Object.fromEntries([...this.stored].map((name) => [name, true])),
       async *read(structure) {
         called();
-        const items = itemsOf(structure);
-        for (let at = 0; at < items.length; at += mostItems) {
-          const batch = items.slice(at, at + mostItems).map(entryOf);
+        const items = getItems(structure);
+        for (let at = 0; at < items.length; at += batchSize) {
+          const batch = items.slice(at, at + batchSize).map(parseEntry);
           yield Object.assign(batch, { [Symbol.dispose]: () => {} });
         }
       },
@@ -45,8 +45,8 @@ export class FakeStructures {
       },
       append: async (structure, entries) => {
         const added = Array.from(entries, ({ key, value }) => (key.length > 0 ? `${key}=${value}` : String(value)));
-        // The engine may have taken them although nobody hears its answer.
-        const items = itemsOf(structure);
+        // The engine may have added the items even if its response is lost.
+        const items = getItems(structure);
         if (structure.kind === "ringbuffer") {
           items.push(...added);
           this.#ringbufferWrites.set(structure.name, (this.#ringbufferWrites.get(structure.name) ?? 0) + added.length);
@@ -58,7 +58,7 @@ export class FakeStructures {
   }
 }
 
-function entryOf(item: string) {
+function parseEntry(item: string) {
   const [value = "", key = ""] = item.split("=").reverse();
   return { key: Buffer.from(key), value: Buffer.from(value) };
 }

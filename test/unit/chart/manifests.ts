@@ -20,8 +20,8 @@ export interface Manifest {
   readonly rules?: readonly Rule[];
 }
 
-/** Objects of YAML with several documents. */
-export function objectsIn(yaml: string): Manifest[] {
+/** Parses the objects of a multi-document YAML string. */
+export function parseManifests(yaml: string): Manifest[] {
   return parseAllDocuments(yaml)
     .map((document) => {
       const [error] = document.errors;
@@ -31,8 +31,11 @@ export function objectsIn(yaml: string): Manifest[] {
     .filter((object) => object !== null);
 }
 
-/** Of `manifests/`, which the real Helm has rendered (test/integration/chart proves that they are current). */
+/**
+ * Reads a file in `manifests/`. Helm rendered these files, and test/integration/chart checks that they are up to date.
+ */
 export const readManifests = (file: "install" | "install-namespaced") =>
-  objectsIn(readFileSync(join(import.meta.dirname, "../../../manifests", `${file}.yaml`), "utf8"));
+  parseManifests(readFileSync(join(import.meta.dirname, "../../../manifests", `${file}.yaml`), "utf8"));
 
-export const ofKind = (objects: readonly Manifest[], kind: string) => objects.filter((object) => object.kind === kind);
+export const filterByKind = (objects: readonly Manifest[], kind: string) =>
+  objects.filter((object) => object.kind === kind);

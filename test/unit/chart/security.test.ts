@@ -1,15 +1,16 @@
 import type { V1Deployment, V1NetworkPolicy } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { type Manifest, ofKind, type Rule, readManifests } from "./manifests.ts";
+import { filterByKind, type Manifest, type Rule, readManifests } from "./manifests.ts";
 
 const installations = [
   ["cluster-wide", readManifests("install")],
   ["namespaced", readManifests("install-namespaced")],
 ] as const;
 
-const deploymentOf = (objects: readonly Manifest[]) => ofKind(objects, "Deployment")[0] as unknown as V1Deployment;
+const findDeployment = (objects: readonly Manifest[]) =>
+  filterByKind(objects, "Deployment")[0] as unknown as V1Deployment;
 
-/** Rules of the operator itself: those for people carry an aggregation label. */
+/** Returns the RBAC rules of the operator itself. Roles for users carry an aggregation label and are left out. */
 function operatorRules(objects: readonly Manifest[]): Rule[] {
   return objects
     .filter(({ kind }) => kind === "Role" || kind === "ClusterRole")
@@ -20,16 +21,16 @@ function operatorRules(objects: readonly Manifest[]): Rule[] {
 const verbsOn = (rules: readonly Rule[], resource: string) =>
   rules.filter(({ resources }) => resources.includes(resource)).flatMap(({ verbs }) => verbs);
 
-describe.each(installations)("rights of the %s operator", (_, objects) => {
+describe.each(installations)("the RBAC rules of the %s operator", (_, objects) => {
   const rules = operatorRules(objects);
 
-  test("name every group, resource and verb", () => {
+  test("use no wildcard for a group, resource or verb", () => {
     const words = rules.flatMap(({ apiGroups, resources, verbs }) => [...apiGroups, ...resources, ...verbs]);
     expect(words.filter((word) => word.includes("*"))).toEqual([]);
     expect(rules.length).toBeGreaterThan(5);
   });
 
-  test("hold nothing that reads secrets, runs programs, or gives rights", () => {
+  test("do not allow reading Secrets, executing commands or granting permissions", () => {
     const forbidden = [
       "secrets",
       "pods/exec",
@@ -53,7 +54,7 @@ describe.each(installations)("rights of the %s operator", (_, objects) => {
   });
 
   test.each(["statefulsets", "persistentvolumeclaims", "jetclusters", "services", "configmaps"])(
-    "cannot delete %s",
+    "do not allow deleting %s",
     (resource) => {
       const verbs = verbsOn(rules, resource);
       expect(verbs).toContain("watch");
@@ -61,35 +62,35 @@ describe.each(installations)("rights of the %s operator", (_, objects) => {
     },
   );
 
-  test("create no pods but by the Job that saves and restores, and delete no claim", () => {
+  test("allow creating pods only through the archive Job, and do not allow deleting PVCs", () => {
     expect(verbsOn(rules, "pods")).not.toContain("create");
     expect(verbsOn(rules, "jobs")).toEqual(["get", "list", "watch", "create", "delete"]);
     expect(verbsOn(rules, "persistentvolumeclaims")).not.toContain("delete");
   });
 
-  test("reach only the one Lease", () => {
+  test("give access only to the operator's own Lease", () => {
     const leases = rules.filter(({ resources }) => resources.includes("leases"));
     expect(leases.filter(({ resourceNames }) => resourceNames === undefined).map(({ verbs }) => verbs)).toEqual([
       ["create"],
     ]);
     const [name] = leases.flatMap(({ resourceNames = [] }) => resourceNames);
-    const { args = [] } = deploymentOf(objects).spec?.template.spec?.containers[0] ?? {};
+    const { args = [] } = findDeployment(objects).spec?.template.spec?.containers[0] ?? {};
     expect(args).toContain(`--leader-election-name=${name}`);
   });
 });
 
-test("an operator for named namespaces has no right outside of them", () => {
+test("a namespaced operator has no permissions outside its namespaces", () => {
   const objects = readManifests("install-namespaced");
   expect(objects.filter(({ kind }) => kind.startsWith("ClusterRole"))).toEqual([]);
-  const places = ofKind(objects, "RoleBinding").map(({ metadata }) => metadata.namespace);
-  expect(new Set(places)).toEqual(new Set(["jet-operator"]));
+  const namespaces = filterByKind(objects, "RoleBinding").map(({ metadata }) => metadata.namespace);
+  expect(new Set(namespaces)).toEqual(new Set(["jet-operator"]));
 });
 
 describe.each(installations)("the pod of the %s operator", (_, objects) => {
-  const pod = deploymentOf(objects).spec!.template.spec!;
+  const pod = findDeployment(objects).spec!.template.spec!;
   const container = pod.containers[0]!;
 
-  test("is what Pod Security calls restricted, with a read-only root", () => {
+  test("meets the restricted Pod Security Standard and has a read-only root file system", () => {
     expect(pod.containers).toHaveLength(1);
     expect(pod.initContainers).toBeUndefined();
     expect(pod.securityContext).toMatchObject({ runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } });
@@ -104,13 +105,13 @@ describe.each(installations)("the pod of the %s operator", (_, objects) => {
     expect(container.ports?.every(({ hostPort }) => hostPort === undefined)).toBe(true);
   });
 
-  test("lives in a namespace that enforces it", () => {
-    const [namespace] = ofKind(objects, "Namespace");
+  test("runs in a namespace that enforces the restricted standard", () => {
+    const [namespace] = filterByKind(objects, "Namespace");
     expect(namespace?.metadata.labels).toMatchObject({ "pod-security.kubernetes.io/enforce": "restricted" });
-    expect(deploymentOf(objects).metadata?.namespace).toBe(namespace?.metadata.name);
+    expect(findDeployment(objects).metadata?.namespace).toBe(namespace?.metadata.name);
   });
 
-  test("asks for resources and is bounded, with the heap well below the memory limit", () => {
+  test("has resource requests and limits, with the heap well below the memory limit", () => {
     expect(container.resources?.requests).toHaveProperty("cpu");
     const { memory = "" } = container.resources?.limits ?? {};
     const limit = Number(/^(\d+)Mi$/.exec(memory)?.[1]);
@@ -120,13 +121,13 @@ describe.each(installations)("the pod of the %s operator", (_, objects) => {
     expect(heap / limit).toBeLessThan(0.65);
   });
 
-  test("runs a named version of its image and holds no secret", () => {
+  test("runs a versioned image and references no Secret", () => {
     expect(container.image).toMatch(/:\d+\.\d+\.\d+$/);
     expect(JSON.stringify(container.env)).not.toMatch(/secretKeyRef/);
     expect(pod.enableServiceLinks).toBe(false);
   });
 
-  test("is probed on the port that serves nothing else", () => {
+  test("is probed on the dedicated health port", () => {
     for (const probe of [container.startupProbe, container.livenessProbe, container.readinessProbe]) {
       expect(probe?.httpGet?.port).toBe("health");
       expect(probe?.timeoutSeconds).toBeGreaterThanOrEqual(5);
@@ -135,22 +136,22 @@ describe.each(installations)("the pod of the %s operator", (_, objects) => {
     expect(container.readinessProbe?.httpGet?.path).toBe("/readyz");
   });
 
-  test("is reached by declared clients on the metrics port only", () => {
-    const [policy] = ofKind(objects, "NetworkPolicy") as unknown as V1NetworkPolicy[];
-    expect(policy?.spec?.podSelector?.matchLabels).toEqual(deploymentOf(objects).spec?.selector.matchLabels);
+  test("accepts traffic from declared clients on the metrics port only", () => {
+    const [policy] = filterByKind(objects, "NetworkPolicy") as unknown as V1NetworkPolicy[];
+    expect(policy?.spec?.podSelector?.matchLabels).toEqual(findDeployment(objects).spec?.selector.matchLabels);
     expect(policy?.spec?.policyTypes).toEqual(["Ingress"]);
     expect(policy?.spec?.ingress?.map(({ ports }) => ports)).toEqual([[{ port: "metrics", protocol: "TCP" }]]);
   });
 });
 
-test("what people may do with JetClusters joins the roles that Kubernetes has for them", () => {
-  const roles = ofKind(readManifests("install"), "ClusterRole");
-  const labelled = (key: string) =>
+test("user permissions for JetClusters are aggregated into the built-in view, edit and admin roles", () => {
+  const roles = filterByKind(readManifests("install"), "ClusterRole");
+  const aggregatedTo = (key: string) =>
     roles.filter(({ metadata }) => metadata.labels?.[`rbac.authorization.k8s.io/aggregate-to-${key}`] === "true");
-  const viewing = labelled("view").flatMap(({ rules = [] }) => rules.flatMap(({ verbs }) => verbs));
+  const viewing = aggregatedTo("view").flatMap(({ rules = [] }) => rules.flatMap(({ verbs }) => verbs));
   expect(new Set(viewing)).toEqual(new Set(["get", "list", "watch"]));
-  expect(labelled("edit")).toEqual(labelled("admin"));
-  const editing = labelled("edit").flatMap(({ rules = [] }) => rules);
+  expect(aggregatedTo("edit")).toEqual(aggregatedTo("admin"));
+  const editing = aggregatedTo("edit").flatMap(({ rules = [] }) => rules);
   expect(verbsOn(editing, "jetclusters/scale")).toEqual(["update", "patch"]);
   expect(verbsOn(editing, "jetclusters/status")).toEqual([]);
 });

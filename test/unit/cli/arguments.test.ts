@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { commands } from "../../../src/cli/command-list.ts";
 import { exitCodes } from "../../../src/cli/help.ts";
-import { type ApiServer, apiServer } from "./api-server.ts";
-import { cluster } from "./clusters.ts";
+import { cluster } from "./cluster-fixture.ts";
+import { type ApiServer, apiServer } from "./fake-api-server.ts";
 
 let api: ApiServer;
 beforeAll(async () => {
@@ -15,8 +15,10 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-/** What is given, and two things that the error names: what was wrong, and what is accepted. */
-const wrong: readonly (readonly [argv: readonly string[], given: string, accepted: string])[] = [
+/**
+ * Each case has the arguments and two texts that the error must contain: the invalid input and the valid alternatives.
+ */
+const invalidArguments: readonly (readonly [argv: readonly string[], given: string, accepted: string])[] = [
   [[], "status", "status, why, plan"],
   [["stauts"], '"stauts"', "status, why, plan"],
   [["stop"], "NAME", "--help"],
@@ -48,8 +50,8 @@ const wrong: readonly (readonly [argv: readonly string[], given: string, accepte
   [["report", "orders", "--operator-namespace", "a/b"], '"a/b"', "a-z"],
 ];
 
-test.each(wrong)(
-  "%j ends with 2 and names what is accepted; the API server is asked for nothing",
+test.each(invalidArguments)(
+  "%j exits with 2 and lists the valid input without contacting the API server",
   async (argv, given, accepted) => {
     const before = api.requests.length;
     const { code, printed, complained } = await api.plugin(...argv.map((word) => word.replace("DIR", api.directory)));
@@ -61,22 +63,25 @@ test.each(wrong)(
 );
 
 describe("help", () => {
-  test("names all commands and exit codes", async () => {
+  test("lists all commands and exit codes", async () => {
     const { code, printed } = await api.plugin("--help");
     expect(code).toBe(0);
     for (const { name, about } of commands) expect(printed).toMatch(new RegExp(`^  ${name} +${about}$`, "m"));
     for (const [exitCode] of exitCodes) expect(printed).toMatch(new RegExp(`^  ${exitCode}  `, "m"));
   });
 
-  test.each(commands.map(({ name }) => name))("%s has its own, whatever else is given", async (name) => {
-    const { code, printed } = await api.plugin(...name.split(" "), "--help");
-    expect(code).toBe(0);
-    expect(printed).toContain(`Usage: kubectl jet ${name}`);
-  });
+  test.each(commands.map(({ name }) => name))(
+    "%s prints its own help, even without its required arguments",
+    async (name) => {
+      const { code, printed } = await api.plugin(...name.split(" "), "--help");
+      expect(code).toBe(0);
+      expect(printed).toContain(`Usage: kubectl jet ${name}`);
+    },
+  );
 });
 
 describe("the kubeconfig", () => {
-  test("of several files is read as kubectl reads them: the first has the say, and one that is missing is none", async () => {
+  test("is merged from several files as in kubectl: the first value wins and missing files are ignored", async () => {
     const { readKubeConfig } = await import("../../../src/cli/kubeconfig.ts");
     const file = (name: string, server: string, more: object) => {
       const path = join(api.directory, name);
@@ -104,14 +109,14 @@ describe("the kubeconfig", () => {
     );
   });
 
-  test("gives the namespace, which -n replaces", async () => {
-    const asked = async (...argv: string[]) => {
+  test("provides the default namespace, which -n overrides", async () => {
+    const requestedNamespace = async (...argv: string[]) => {
       await api.plugin(...argv);
       return /namespaces\/([^/]+)/.exec(api.requests.at(-1)!)?.[1];
     };
-    expect(await asked("status")).toBe("shop");
-    expect(await asked("status", "--context", "prod eu")).toBe("default");
-    expect(await asked("status", "-n", "other")).toBe("other");
-    expect(await asked("status", "-A")).toBeUndefined();
+    expect(await requestedNamespace("status")).toBe("shop");
+    expect(await requestedNamespace("status", "--context", "prod eu")).toBe("default");
+    expect(await requestedNamespace("status", "-n", "other")).toBe("other");
+    expect(await requestedNamespace("status", "-A")).toBeUndefined();
   });
 });

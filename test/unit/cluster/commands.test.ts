@@ -10,6 +10,6 @@ test.each([
   [["up", "--nodes"], /^--nodes is ""; accepted are 1, 2 and 3$/],
   [["up", "--fresh"], /^up: "--fresh" is not known; accepted is --nodes with 1, 2 or 3$/],
   [["down", "now"], /^down: "now" is not known; accepted is --purge$/],
-])("the command line %j is refused before anything is done", async (line, message) => {
-  await expect(runCommand(line)).rejects.toThrow(message);
+])("rejects the command line %j before doing anything", async (argv, message) => {
+  await expect(runCommand(argv)).rejects.toThrow(message);
 });

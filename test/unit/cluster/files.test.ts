@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { writeIfChanged } from "../../cluster/files.ts";
 
-test("a file with the same content is not touched, one with another is replaced as a whole", () => {
+test("leaves a file with the same content untouched, and replaces a file with different content atomically", () => {
   const directory = mkdtempSync(join(tmpdir(), "files-"));
   try {
     const file = join(directory, "deeper", "file");

@@ -3,15 +3,15 @@ import { type NetworkPolicy, type Pod, rulesetFor } from "../../cluster/network-
 
 const metadata = { uid: "u", resourceVersion: "1" };
 
-interface PodTraits {
+interface PodOptions {
   namespace?: string;
   phase?: string;
   hostNetwork?: boolean;
   ports?: { name: string; containerPort: number; protocol?: string }[];
 }
 
-function pod(podIP: string, labels: Record<string, string>, traits: PodTraits = {}): Pod {
-  const { namespace = "shop", phase = "Running", hostNetwork = false, ports = [] } = traits;
+function pod(podIP: string, labels: Record<string, string>, options: PodOptions = {}): Pod {
+  const { namespace = "shop", phase = "Running", hostNetwork = false, ports = [] } = options;
   return {
     metadata: { ...metadata, name: podIP, namespace, labels },
     spec: { hostNetwork, containers: [{ ports }] },
@@ -21,8 +21,8 @@ function pod(podIP: string, labels: Record<string, string>, traits: PodTraits = 
 
 const member = pod("10.244.0.5", { app: "engine" }, { ports: [{ name: "member", containerPort: 5701 }] });
 const client = pod("10.244.0.6", { role: "client" });
-const stranger = pod("10.244.0.7", { role: "stranger" }, { namespace: "elsewhere" });
-const all = [member, client, stranger];
+const unrelatedPod = pod("10.244.0.7", { role: "stranger" }, { namespace: "elsewhere" });
+const all = [member, client, unrelatedPod];
 
 const namespaces = ["shop", "elsewhere", "kube-system"].map((name) => ({
   metadata: { ...metadata, name, labels: { "kubernetes.io/metadata.name": name } },
@@ -37,7 +37,7 @@ function rules(spec: NetworkPolicy["spec"], pods: readonly Pod[] = all): string 
   return rulesetFor({ policies: [policy(spec)], pods, namespaces, dnsAddress: "10.89.0.2" });
 }
 
-/** The lines of one chain between the rule for the pod itself and the final drop. */
+/** Returns the rules of one chain, without the first rule (for the pod itself) and the final drop. */
 function chain(ruleset: string, name: string): string[] | undefined {
   const body = new RegExp(`chain ${name} \\{\\n([^}]*(?:\\{[^}]*\\}[^}]*)*?)\\n  \\}`).exec(ruleset)?.[1];
   const lines = body?.split("\n").map((line) => line.trim());
@@ -52,7 +52,7 @@ describe("isolation", () => {
   test("no table remains when no pod is selected", () => {
     const removal = "table ip netpol\ndelete table ip netpol\n";
     expect(rules({ podSelector: { matchLabels: { app: "other" } } })).toBe(removal);
-    expect(rules({}, [client, stranger])).toBe(removal);
+    expect(rules({}, [client, unrelatedPod])).toBe(removal);
   });
 
   test.each<[string, NetworkPolicy["spec"], { in: boolean; out: boolean }]>([
@@ -65,7 +65,7 @@ describe("isolation", () => {
     expect({ in: chain(ruleset, ingress) !== undefined, out: chain(ruleset, egress) !== undefined }).toEqual(expected);
   });
 
-  test("an empty selector takes every pod of the policy's namespace and of no other", () => {
+  test("an empty selector selects every pod in the policy's namespace and no others", () => {
     const ruleset = rules({ podSelector: {} });
     expect(ruleset).toContain(
       "ip daddr vmap { 10.244.0.5 : jump ingress_10_244_0_5, 10.244.0.6 : jump ingress_10_244_0_6 }",
@@ -73,13 +73,13 @@ describe("isolation", () => {
     expect(ruleset).not.toContain("10.244.0.7");
   });
 
-  test("pods that ended or use the node's network are left alone", () => {
+  test("ignores pods that have terminated or use the host network", () => {
     const ended = pod("10.244.0.8", { app: "engine" }, { phase: "Succeeded" });
     const onNode = pod("10.89.0.2", { app: "engine" }, { hostNetwork: true });
     expect(rules({}, [ended, onNode])).toBe("table ip netpol\ndelete table ip netpol\n");
   });
 
-  test("answers pass, connections from the node are never judged, and a pod may reach itself", () => {
+  test("allows replies, connections from the node and connections from a pod to itself", () => {
     const ruleset = rules({});
     expect(ruleset).toContain("type filter hook forward priority -5; policy accept;\n    ct direction reply return");
     expect(ruleset).toContain("type filter hook input priority -5; policy accept;\n    ct direction reply return");
@@ -88,7 +88,7 @@ describe("isolation", () => {
   });
 });
 
-describe("what ingress rules admit", () => {
+describe("ingress rules allow", () => {
   test.each<[string, NonNullable<NetworkPolicy["spec"]["ingress"]>[number], string[]]>([
     ["everything, by an empty rule", {}, ["return"]],
     ["a port for everybody", { ports: [{ port: 5701 }] }, ["tcp dport 5701 return"]],
@@ -128,7 +128,7 @@ describe("what ingress rules admit", () => {
     ["NotIn", ["client"], ["10.244.0.5", "10.244.0.7"]],
     ["Exists", undefined, ["10.244.0.6", "10.244.0.7"]],
     ["DoesNotExist", undefined, ["10.244.0.5"]],
-  ])("pods by the expression %s", (operator, values, expected) => {
+  ])("pods that match an expression with the operator %s", (operator, values, expected) => {
     const expression = { key: "role", operator, ...(values && { values }) };
     const from = [{ namespaceSelector: {}, podSelector: { matchExpressions: [expression] } }];
     const sources = expected.join(", ");
@@ -146,31 +146,31 @@ describe("what ingress rules admit", () => {
   });
 });
 
-describe("what egress rules admit", () => {
+describe("egress rules allow", () => {
   const toDns = {
     to: [{ namespaceSelector: {}, podSelector: { matchLabels: { "k8s-app": "kube-dns" } } }],
   };
-  const only = (rule: NonNullable<NetworkPolicy["spec"]["egress"]>[number]) =>
+  const egressChainFor = (rule: NonNullable<NetworkPolicy["spec"]["egress"]>[number]) =>
     chain(rules({ policyTypes: ["Egress"], egress: [rule] }), egress);
 
-  test("name resolution by the usual rule, and nothing else of the node", () => {
+  test("DNS through the usual kube-dns rule, but nothing else on the node", () => {
     const udp = "ip daddr 10.89.0.2 udp dport 53 return";
     const tcp = "ip daddr 10.89.0.2 tcp dport 53 return";
-    expect(only(toDns)).toEqual([tcp, udp]);
-    expect(only({ ...toDns, ports: [{ port: 53, protocol: "UDP" }] })).toEqual([udp]);
-    expect(only({ ...toDns, ports: [{ port: 1, endPort: 100, protocol: "TCP" }] })).toEqual([tcp]);
-    expect(only({ ...toDns, ports: [{ protocol: "UDP" }] })).toEqual([udp]);
-    expect(only({ ...toDns, ports: [{ port: "dns-tcp", protocol: "TCP" }] })).toEqual([tcp]);
-    expect(only({ ...toDns, ports: [{ port: 6443 }] })).toEqual([]);
+    expect(egressChainFor(toDns)).toEqual([tcp, udp]);
+    expect(egressChainFor({ ...toDns, ports: [{ port: 53, protocol: "UDP" }] })).toEqual([udp]);
+    expect(egressChainFor({ ...toDns, ports: [{ port: 1, endPort: 100, protocol: "TCP" }] })).toEqual([tcp]);
+    expect(egressChainFor({ ...toDns, ports: [{ protocol: "UDP" }] })).toEqual([udp]);
+    expect(egressChainFor({ ...toDns, ports: [{ port: "dns-tcp", protocol: "TCP" }] })).toEqual([tcp]);
+    expect(egressChainFor({ ...toDns, ports: [{ port: 6443 }] })).toEqual([]);
   });
 
   test("the API server by its address and port", () => {
-    expect(only({ to: [{ ipBlock: { cidr: "10.89.0.2/32" } }], ports: [{ port: 6443 }] })).toEqual([
+    expect(egressChainFor({ to: [{ ipBlock: { cidr: "10.89.0.2/32" } }], ports: [{ port: 6443 }] })).toEqual([
       "ip daddr 10.89.0.2/32 tcp dport 6443 return",
     ]);
   });
 
-  test("a named port by each receiving pod's own number", () => {
+  test("a named port, resolved separately for each destination pod", () => {
     const one = pod("10.244.0.8", { app: "web" }, { ports: [{ name: "http", containerPort: 8080 }] });
     const two = pod("10.244.0.9", { app: "web" }, { ports: [{ name: "http", containerPort: 80 }] });
     const to = [{ podSelector: { matchLabels: { app: "web" } } }];

@@ -33,7 +33,7 @@ const monitor = (spec: Partial<PodMonitor["spec"]> = {}): PodMonitor => ({
 const engine = pod("orders-0", "shop", { app: "engine", "jet-operator.io/cluster": "orders" });
 
 describe("a pod is a target", () => {
-  test("at the port that a container declares under the endpoint's name, with prometheus-operator's labels", () => {
+  test("on the container port that the endpoint names, with the labels that prometheus-operator sets", () => {
     const podTargetLabels = ["jet-operator.io/cluster", "absent"];
     expect(targetsFor([monitor({ podTargetLabels })], [engine])).toEqual([
       {
@@ -64,7 +64,7 @@ describe("a pod is a target", () => {
   });
 });
 
-describe("a monitor with a field that is not understood is refused", () => {
+describe("a monitor is rejected for an unsupported field", () => {
   test.each([
     ["of the endpoint", { podMetricsEndpoints: [{ port: "metrics", relabelings: [] }] }, "relabelings"],
     ["of the monitor", { sampleLimit: 5 }, "sampleLimit"],
@@ -72,7 +72,7 @@ describe("a monitor with a field that is not understood is refused", () => {
     expect(() => requireSupportedFields(monitor(spec as Partial<PodMonitor["spec"]>))).toThrow(field);
   });
 
-  test("and one with the fields of our chart is not", () => {
+  test("but not for the fields that the chart uses", () => {
     expect(() =>
       requireSupportedFields(monitor({ podMetricsEndpoints: [{ port: "metrics", path: "/", interval: "30s" }] })),
     ).not.toThrow();
@@ -86,21 +86,21 @@ describe("discovery", () => {
     stream: () => Promise.reject(new Error("not asked for")),
   });
 
-  test("has a scrape job for each endpoint, with its own targets and its own say about labels", async () => {
+  test("has one scrape job per endpoint, each with its own targets and honorLabels setting", async () => {
     const discovery = await startDiscovery(api([engine]), [own], "127.0.0.1");
     try {
       expect(discovery.jobs.map(({ name, honorLabels }) => [name, honorLabels])).toEqual([
         ["podMonitor/jet-operator/members/metrics", true],
         ["podMonitor/jet-operator/members/member", false],
       ]);
-      const answers = await Promise.all(discovery.jobs.map(async ({ url }) => (await fetch(url)).json()));
-      expect(answers).toMatchObject([[{ targets: ["10.244.0.5:8080"] }], [{ targets: ["10.244.0.5:5701"] }]]);
+      const responses = await Promise.all(discovery.jobs.map(async ({ url }) => (await fetch(url)).json()));
+      expect(responses).toMatchObject([[{ targets: ["10.244.0.5:8080"] }], [{ targets: ["10.244.0.5:5701"] }]]);
     } finally {
       await discovery.stop();
     }
   });
 
-  test("fails while the API server does, so that Prometheus keeps its targets", async () => {
+  test("fails while the API server is down, so that Prometheus keeps its targets", async () => {
     const broken = { ...api([]), request: () => Promise.reject(new Error("down")) };
     const discovery = await startDiscovery(broken, [own], "127.0.0.1");
     try {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../cluster/volumes.ts";
 import { isReleased, pendingExpansion, quantityToBytes, volumeDirectory, volumeFor } from "../../cluster/volumes.ts";
 
-interface ClaimTraits {
+interface PvcOptions {
   node?: string;
   storageClassName?: string;
   volumeName?: string;
@@ -10,8 +10,8 @@ interface ClaimTraits {
   capacity?: string;
 }
 
-function claim(traits: ClaimTraits = {}): PersistentVolumeClaim {
-  const { node, storageClassName = "standard", volumeName, wanted = "1Gi", capacity } = traits;
+function pvc(options: PvcOptions = {}): PersistentVolumeClaim {
+  const { node, storageClassName = "standard", volumeName, wanted = "1Gi", capacity } = options;
   return {
     metadata: {
       name: "data-orders-0",
@@ -30,8 +30,8 @@ function claim(traits: ClaimTraits = {}): PersistentVolumeClaim {
   };
 }
 
-function volume(traits: { phase?: string; by?: string; policy?: string; capacity?: string } = {}): PersistentVolume {
-  const { phase = "Bound", by = "jet.local/directory", policy = "Delete", capacity = "1Gi" } = traits;
+function volume(options: { phase?: string; by?: string; policy?: string; capacity?: string } = {}): PersistentVolume {
+  const { phase = "Bound", by = "jet.local/directory", policy = "Delete", capacity = "1Gi" } = options;
   const annotations = { "pv.kubernetes.io/provisioned-by": by };
   return {
     metadata: { name: "pvc-u1", uid: "v1", resourceVersion: "1", annotations },
@@ -40,25 +40,27 @@ function volume(traits: { phase?: string; by?: string; policy?: string; capacity
   };
 }
 
-describe("a volume is made", () => {
-  test("on the node that the scheduler chose, for this claim only", () => {
-    const made = volumeFor(claim({ node: "jet-node2", wanted: "2Gi" }), "/volumes");
-    expect(made?.spec.local.path).toBe("/volumes/pvc-u1");
-    expect(made?.spec.capacity.storage).toBe("2Gi");
-    expect(made?.spec.claimRef).toMatchObject({ namespace: "shop", name: "data-orders-0", uid: "u1" });
-    expect(made?.spec.nodeAffinity.required.nodeSelectorTerms[0]?.matchExpressions[0]?.values).toEqual(["jet-node2"]);
+describe("a volume is provisioned", () => {
+  test("on the node that the scheduler selected, reserved for its PVC", () => {
+    const provisioned = volumeFor(pvc({ node: "jet-node2", wanted: "2Gi" }), "/volumes");
+    expect(provisioned?.spec.local.path).toBe("/volumes/pvc-u1");
+    expect(provisioned?.spec.capacity.storage).toBe("2Gi");
+    expect(provisioned?.spec.claimRef).toMatchObject({ namespace: "shop", name: "data-orders-0", uid: "u1" });
+    expect(provisioned?.spec.nodeAffinity.required.nodeSelectorTerms[0]?.matchExpressions[0]?.values).toEqual([
+      "jet-node2",
+    ]);
   });
 
   test.each([
-    ["no pod uses the claim yet", claim()],
-    ["the claim is bound", claim({ node: "jet-node", volumeName: "pvc-u1" })],
-    ["the claim is of another class", claim({ node: "jet-node", storageClassName: "fast" })],
-  ])("not when %s", (_, waiting) => {
-    expect(volumeFor(waiting, "/volumes")).toBeUndefined();
+    ["no pod uses the claim yet", pvc()],
+    ["the claim is bound", pvc({ node: "jet-node", volumeName: "pvc-u1" })],
+    ["the claim is of another class", pvc({ node: "jet-node", storageClassName: "fast" })],
+  ])("not when %s", (_, pendingPvc) => {
+    expect(volumeFor(pendingPvc, "/volumes")).toBeUndefined();
   });
 });
 
-describe("a volume goes with its claim", () => {
+describe("a volume is deleted with its PVC", () => {
   test.each([
     ["its claim is gone", volume({ phase: "Released" }), true],
     ["it is in use", volume(), false],
@@ -68,23 +70,23 @@ describe("a volume goes with its claim", () => {
     expect(isReleased(candidate)).toBe(released);
   });
 
-  test("and only our own directory is removed, whatever path the object names", () => {
+  test("and only the provisioner's own directory is removed, whatever path the volume specifies", () => {
     expect(volumeDirectory(volume(), "/volumes")).toBe("/volumes/pvc-u1");
   });
 });
 
-describe("growing a claim", () => {
+describe("PVC expansion", () => {
   test.each([
-    ["the claim asks for more", claim({ wanted: "2Gi", capacity: "1Gi" }), volume(), "2Gi"],
-    ["only the volume was updated", claim({ wanted: "2Gi", capacity: "1Gi" }), volume({ capacity: "2Gi" }), "2Gi"],
-    ["both say the size already", claim({ wanted: "1024Mi", capacity: "1Gi" }), volume(), undefined],
-    ["the claim is not bound", claim({ wanted: "2Gi" }), volume(), undefined],
-    ["the volume is not ours", claim({ wanted: "2Gi", capacity: "1Gi" }), volume({ by: "other" }), undefined],
-  ])("%s", (_, asking, present, expected) => {
-    expect(pendingExpansion(asking, present)).toBe(expected);
+    ["the claim asks for more", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume(), "2Gi"],
+    ["only the volume was updated", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume({ capacity: "2Gi" }), "2Gi"],
+    ["both say the size already", pvc({ wanted: "1024Mi", capacity: "1Gi" }), volume(), undefined],
+    ["the claim is not bound", pvc({ wanted: "2Gi" }), volume(), undefined],
+    ["the volume is not ours", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume({ by: "other" }), undefined],
+  ])("%s", (_, requestingPvc, existingVolume, expected) => {
+    expect(pendingExpansion(requestingPvc, existingVolume)).toBe(expected);
   });
 
-  test("understands the units of Kubernetes and names a wrong one", () => {
+  test("parses Kubernetes quantities and reports an invalid one", () => {
     expect(quantityToBytes("1Gi")).toBe(1_073_741_824);
     expect(quantityToBytes("1.5G")).toBe(1_500_000_000);
     expect(() => quantityToBytes("1Gb")).toThrow('volume size "1Gb"');

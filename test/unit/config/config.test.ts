@@ -2,12 +2,12 @@ import { describe, expect, test } from "vitest";
 import { ConfigError, loadConfig, usage } from "../../../src/config.ts";
 import { naming } from "../../naming.ts";
 
-const needed = { JET_OPERATOR_POD_NAME: "jet-operator-abc", JET_OPERATOR_POD_NAMESPACE: "jet-system" };
+const requiredEnvironment = { JET_OPERATOR_POD_NAME: "jet-operator-abc", JET_OPERATOR_POD_NAMESPACE: "jet-system" };
 
 const load = (argv: string[] = [], environment: Record<string, string> = {}) =>
-  loadConfig(argv, { ...needed, ...environment });
+  loadConfig(argv, { ...requiredEnvironment, ...environment });
 
-function problemsOf(argv: string[], environment: Record<string, string> = {}): readonly string[] {
+function configProblems(argv: string[], environment: Record<string, string> = {}): readonly string[] {
   try {
     load(argv, environment);
   } catch (error) {
@@ -18,7 +18,7 @@ function problemsOf(argv: string[], environment: Record<string, string> = {}): r
 }
 
 describe("configuration", () => {
-  test("needs only the operator's own pod and namespace", () => {
+  test("requires only the operator's pod name and namespace", () => {
     expect(load()).toEqual({
       watchNamespaces: [],
       kubeconfig: undefined,
@@ -53,27 +53,27 @@ describe("configuration", () => {
   });
 
   test.each(["jet-operator:0.1.0", "localhost:5000/jet-operator:0.1.0", "registry.example.com/a/b@sha256:"])(
-    "takes the operator's own image as the chart's schema does: %s",
+    "accepts the operator images that the chart's schema accepts: %s",
     (image) => {
       const archiveImage = image.endsWith(":") ? image + "0".repeat(64) : image;
       expect(load([`--archive-image=${archiveImage}`]).archiveImage).toBe(archiveImage);
     },
   );
 
-  test("takes a flag over a variable over the default", () => {
+  test("prefers a flag to an environment variable, and a variable to the default", () => {
     const environment = { JET_OPERATOR_WORKERS: "12" };
     expect(load([], environment).workers).toBe(12);
     expect(load(["--workers=16"], environment).workers).toBe(16);
     expect(load(["--workers", "2"], environment).workers).toBe(2);
   });
 
-  test("is frozen through and through", () => {
+  test("is deeply frozen", () => {
     const config = load();
     expect(() => Object.assign(config.leaderElection, { name: "other" })).toThrow(TypeError);
     expect(() => (config.metricsClients as unknown[]).push({})).toThrow(TypeError);
   });
 
-  test("reads namespaces in any order, with doubles and blanks", () => {
+  test("sorts and trims namespaces, and removes duplicates", () => {
     expect(load(["--watch-namespaces= shop, bank,shop,"]).watchNamespaces).toEqual(["bank", "shop"]);
   });
 
@@ -81,18 +81,18 @@ describe("configuration", () => {
     ["127.0.0.1:9000", { host: "127.0.0.1", port: 9000 }],
     ["[::1]:9000", { host: "::1", port: 9000 }],
     [":0", { host: undefined, port: 0 }],
-  ])("listens at %s", (text, address) => {
+  ])("parses the bind address %s", (text, address) => {
     expect(load([`--metrics-bind-address=${text}`]).metrics).toEqual(address);
   });
 
   test.each([
     ["500ms", 500],
     ["3s", 3_000],
-  ])("reads the duration %s", (text, millis) => {
+  ])("parses the duration %s", (text, millis) => {
     expect(load([`--leader-election-retry-period=${text}`]).leaderElection.retryPeriodMillis).toBe(millis);
   });
 
-  test("reads the operator's labels and the pods that scrape", () => {
+  test("parses the operator's pod labels and the metrics clients", () => {
     const config = load([
       "--pod-labels=app.kubernetes.io/name=jet-operator,app.kubernetes.io/instance=blue",
       '--metrics-clients=[{"namespaceSelector":{"matchLabels":{"team":"sre"}}}]',
@@ -105,7 +105,7 @@ describe("configuration", () => {
   });
 });
 
-describe("a wrong setting is refused with its name, value and what is accepted", () => {
+describe("an invalid setting is rejected with its name, its value and the accepted values", () => {
   test.each([
     ["--workers=0", /^--workers "0": .*\b1\b.*\b64\b/],
     ["--workers=4x", /^--workers "4x": .*\b64\b/],
@@ -118,20 +118,20 @@ describe("a wrong setting is refused with its name, value and what is accepted",
     ["--hazelcast-image=hazelcast/hazelcast:5.7.0", /^--hazelcast-image "hazelcast\/hazelcast:5\.7\.0": /],
     ["--leader-election-lease-duration=15", /^--leader-election-lease-duration "15": .*\b15s\b/],
   ])("%s", (flag, problem) => {
-    expect(problemsOf([flag])).toEqual([expect.stringMatching(problem)]);
+    expect(configProblems([flag])).toEqual([expect.stringMatching(problem)]);
   });
 
   test.each(["{", "{}", "[{}]", '[{"ipBlock":{"cidr":"0.0.0.0/0"}}]', '[{"podSelector":{"matchLabel":{}}}]'])(
     "--metrics-clients=%s",
     (text) => {
-      const [problem, ...others] = problemsOf([`--metrics-clients=${text}`]);
+      const [problem, ...others] = configProblems([`--metrics-clients=${text}`]);
       expect(problem).toEqual(naming(`--metrics-clients "${text}": `, "JSON"));
       expect(others).toEqual([]);
     },
   );
 
-  test("a variable is named by its own name", () => {
-    expect(problemsOf([], { JET_OPERATOR_LOG_FORMAT: "xml" })).toEqual([
+  test("an environment variable is reported under its own name", () => {
+    expect(configProblems([], { JET_OPERATOR_LOG_FORMAT: "xml" })).toEqual([
       naming(/^JET_OPERATOR_LOG_FORMAT "xml": .*\bjson\b.*\btext\b/),
     ]);
   });
@@ -142,11 +142,11 @@ describe("a wrong setting is refused with its name, value and what is accepted",
     [["--workers=1", "--workers=2"], /^--workers: /],
     [["serve"], /"serve": .*--option=value/],
   ])("%j", (argv, problem) => {
-    expect(problemsOf(argv).join()).toMatch(problem);
+    expect(configProblems(argv).join()).toMatch(problem);
   });
 
-  test("all problems come at once", () => {
-    const problems = problemsOf(["--workers=x", "--log-level=x"], { JET_OPERATOR_POD_NAME: "x y" });
+  test("all problems are reported at once", () => {
+    const problems = configProblems(["--workers=x", "--log-level=x"], { JET_OPERATOR_POD_NAME: "x y" });
     expect(problems.map((problem) => problem.split(" ")[0])).toEqual([
       "JET_OPERATOR_POD_NAME",
       "--log-level",
@@ -161,18 +161,18 @@ describe("a wrong setting is refused with its name, value and what is accepted",
   });
 });
 
-describe("a leader stops before others may begin", () => {
+describe("the leader must stop before another candidate can take over", () => {
   test.each([
     [["--leader-election-renew-deadline=15s"], /^--leader-election-renew-deadline .*\b15000 ms\b.*\b15000 ms\b/],
     [["--leader-election-retry-period=6s"], /^--leader-election-retry-period .*\b6000 ms\b.*\b10000 ms\b/],
     [["--leader-election-lease-duration=15500ms"], /^--leader-election-lease-duration .*\b15500 ms\b/],
     [["--health-bind-address=:8080"], /^--health-bind-address .*\b8080\b.*--metrics-bind-address\b/],
-  ])("%j is refused", (argv, accepted) => {
-    expect(problemsOf(argv).join()).toMatch(accepted);
+  ])("%j is rejected", (argv, accepted) => {
+    expect(configProblems(argv).join()).toMatch(accepted);
   });
 });
 
-test("the usage names every option with its variable and default", () => {
+test("the usage text lists every option with its environment variable and default", () => {
   expect(usage()).toContain("--leader-election-retry-period  (JET_OPERATOR_LEADER_ELECTION_RETRY_PERIOD)");
   expect(usage()).toMatch(/ 2s$/m);
 });

@@ -9,7 +9,7 @@ import { parseArguments } from "../../../src/cli/arguments.ts";
 import { commands } from "../../../src/cli/command-list.ts";
 import { exitCodes } from "../../../src/cli/help.ts";
 import { actionDescriptions } from "../../../src/cli/views/acceptances.ts";
-import { codeBlocks, inlineCode, read, tableRows, top, userPages } from "./pages.ts";
+import { codeBlocks, inlineCode, read, repositoryRoot, tableRows, userPages } from "./pages.ts";
 
 /**
  * Checks the commands and field names in the manual against the product, without a cluster.
@@ -55,7 +55,7 @@ describe("shell blocks", () => {
   test("refer only to files that exist", () => {
     const files = captures(shellLines, /[ =]((?:examples|charts|manifests)\/[\w./-]+)/g);
     expect(files).toContain("examples/orders.yaml");
-    expect(files.filter((file) => !file.includes("/target/") && !existsSync(join(top, file)))).toEqual([]);
+    expect(files.filter((file) => !file.includes("/target/") && !existsSync(join(repositoryRoot, file)))).toEqual([]);
   });
 
   test("set only chart values that exist", () => {

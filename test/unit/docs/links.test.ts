@@ -1,15 +1,15 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "vitest";
-import { exampleManifests, read, top, userPages } from "./pages.ts";
+import { exampleManifests, read, repositoryRoot, userPages } from "./pages.ts";
 
 interface Link {
   readonly file: string;
   readonly anchor: string;
 }
 
-/** Relative links, outside of code. */
-function linksOf(page: string): Link[] {
+/** Returns the relative links of a page, ignoring code blocks and code spans. */
+function relativeLinks(page: string): Link[] {
   const text = read(page).replaceAll(/```[\s\S]*?```|`[^`]*`/g, "");
   const targets = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map((match) => match[1] ?? "");
   return targets
@@ -20,8 +20,8 @@ function linksOf(page: string): Link[] {
     });
 }
 
-/** As GitHub makes them. */
-function anchorsOf(page: string): string[] {
+/** Returns the anchors that GitHub generates for the headings of a page. */
+function headingAnchors(page: string): string[] {
   const text = read(page).replaceAll(/```[\s\S]*?```/g, "");
   return [...text.matchAll(/^#+ (.+)$/gm)].map((match) =>
     (match[1] ?? "")
@@ -31,33 +31,34 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-describe("every link leads somewhere", () => {
+describe("every link resolves", () => {
   test.each([...userPages, "examples/README.md"])("in %s", (page) => {
-    const broken = linksOf(page).filter(
+    const broken = relativeLinks(page).filter(
       ({ file, anchor }) =>
-        !existsSync(join(top, file)) ||
-        (anchor !== "" && (statSync(join(top, file)).isDirectory() || !anchorsOf(file).includes(anchor))),
+        !existsSync(join(repositoryRoot, file)) ||
+        (anchor !== "" &&
+          (statSync(join(repositoryRoot, file)).isDirectory() || !headingAnchors(file).includes(anchor))),
     );
     expect(broken).toEqual([]);
   });
 });
 
-test("every page can be reached from another one", () => {
+test("every page is linked from another page", () => {
   const reached = userPages.flatMap((page) =>
-    linksOf(page)
+    relativeLinks(page)
       .map(({ file }) => file)
       .filter((file) => file !== page),
   );
   expect(userPages.filter((page) => page !== "README.md" && !reached.includes(page))).toEqual([]);
 });
 
-test("examples/README.md has a line for each example", () => {
-  const named = linksOf("examples/README.md").map(({ file }) => file);
+test("examples/README.md links to every example", () => {
+  const named = relativeLinks("examples/README.md").map(({ file }) => file);
   const missing = exampleManifests().filter((file) => !named.includes(file) && !named.includes(dirname(file)));
   expect(missing).toEqual([]);
 });
 
 test("the README links to every page", () => {
-  const linked = linksOf("README.md").map(({ file }) => file);
+  const linked = relativeLinks("README.md").map(({ file }) => file);
   expect(userPages.filter((page) => page !== "README.md" && !linked.includes(page))).toEqual([]);
 });

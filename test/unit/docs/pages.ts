@@ -1,24 +1,27 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 
-export const top = resolve(import.meta.dirname, "../../..");
+export const repositoryRoot = resolve(import.meta.dirname, "../../..");
 
-/** What a user reads: README and the pages below docs/, without the decisions. Paths from the top of the repository. */
+/**
+ * The user documentation: the README and the pages in docs/, without the decision records. Paths are relative to the
+ * repository root.
+ */
 export const userPages: readonly string[] = [
   "README.md",
-  ...readdirSync(join(top, "docs"))
+  ...readdirSync(join(repositoryRoot, "docs"))
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),
 ];
 
-export const read = (page: string) => readFileSync(join(top, page), "utf8");
+export const read = (page: string) => readFileSync(join(repositoryRoot, page), "utf8");
 
-/** A fenced block of a page. */
+/** A fenced code block in a page. */
 export interface CodeBlock {
   readonly page: string;
-  /** Line of its first content, for the reader of a failed test. */
+  /** The line number of the block's first line of code, for use in test titles and failures. */
   readonly line: number;
-  /** The heading that it is below. */
+  /** The closest heading above the block. */
   readonly heading: string;
   readonly language: string;
   readonly code: string;
@@ -35,12 +38,12 @@ export function codeBlocks(page: string): CodeBlock[] {
   });
 }
 
-/** Every YAML file below examples/, by its path from the top of the repository. */
+/** Returns every YAML file below examples/, relative to the repository root. */
 export function exampleManifests(): string[] {
-  const directory = join(top, "examples");
+  const directory = join(repositoryRoot, "examples");
   return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".yaml") && !name.includes("target/"))
-    .map((name) => relative(top, join(directory, name)))
+    .map((name) => relative(repositoryRoot, join(directory, name)))
     .sort();
 }
 

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { blockReasons } from "../../../src/jetcluster/core/plan/step/block-reasons.ts";
 import { eventReasons } from "../../../src/jetcluster/core/status/effect-events.ts";
-import { read, tableRows, top } from "./pages.ts";
+import { read, repositoryRoot, tableRows } from "./pages.ts";
 
-const core = join(top, "src/jetcluster/core");
+const core = join(repositoryRoot, "src/jetcluster/core");
 const page = "docs/troubleshooting.md";
 
-function textsBelow(directory: string): string[] {
+function readSources(directory: string): string[] {
   const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
   return files.map((file) => readFileSync(join(directory, file), "utf8"));
 }
@@ -18,13 +18,16 @@ const captures = (texts: readonly string[], pattern: RegExp) =>
 
 /** Every reason with which the archive Job can fail, read from the source. */
 function archiveErrors(): string[] {
-  const thrown = captures(textsBelow(join(top, "src/archive")), /new ArchiveRefusedError\(\s*"([A-Za-z]+)"/g);
+  const thrown = captures(
+    readSources(join(repositoryRoot, "src/archive")),
+    /new ArchiveRefusedError\(\s*"([A-Za-z]+)"/g,
+  );
   return [...new Set(thrown)].sort();
 }
 
 /** Every reason that the planner or a condition can report, read from the source. */
 function statusReasons(): string[] {
-  const literals = captures(textsBelow(core), /(?:\bcheck:|\breason:|Reason =) "([A-Za-z]+)"/g);
+  const literals = captures(readSources(core), /(?:\bcheck:|\breason:|Reason =) "([A-Za-z]+)"/g);
   const ready = readFileSync(join(core, "status/conditions/ready.ts"), "utf8");
   const operations = captures([ready], /^ {2}[A-Z][a-z]+: "([A-Z][a-z]+)",$/gm);
   return [...new Set([...literals, ...operations])].sort();
@@ -33,7 +36,10 @@ function statusReasons(): string[] {
 /** The reasons of events that report an action rather than a changed condition. */
 function eventOnlyReasons(): string[] {
   const steps = readFileSync(join(core, "plan/step/step.ts"), "utf8");
-  const emitted = captures(textsBelow(join(top, "src/jetcluster/controller")), /\breason: "([A-Z][A-Za-z]+)"/g);
+  const emitted = captures(
+    readSources(join(repositoryRoot, "src/jetcluster/controller")),
+    /\breason: "([A-Z][A-Za-z]+)"/g,
+  );
   const warnings = captures(captures([steps], /^export type Warning = (.*);$/gm), /"([A-Za-z]+)"/g);
   return [...eventReasons, ...emitted, ...warnings].sort();
 }
@@ -86,7 +92,7 @@ describe("docs/troubleshooting.md", () => {
   });
 
   test("has a row for every condition, and no other", () => {
-    const types = captures(textsBelow(join(core, "status")), /\btype(?: =|:) "(?!Normal|Warning)(\w+)"/g);
+    const types = captures(readSources(join(core, "status")), /\btype(?: =|:) "(?!Normal|Warning)(\w+)"/g);
     expect(namesIn("Conditions").sort()).toEqual([...new Set(types)].sort());
   });
 

@@ -3,14 +3,14 @@ import { describe, expect, test, vi } from "vitest";
 import type { Ledger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { formatKill, type Kill, planKills, scheduleKills, type Victim } from "../../e2e/archive-killing.ts";
 
-/** `Stop/Saving`, or at work. */
-function ledgerAt(place?: string): Ledger {
-  const [kind, step] = place?.split("/") ?? [];
-  return (place === undefined ? {} : { operation: { kind, step } }) as Ledger;
+/** Returns a ledger at an operation step such as `Stop/Saving`, or without an operation if none is given. */
+function ledgerAt(operationStep?: string): Ledger {
+  const [kind, step] = operationStep?.split("/") ?? [];
+  return (operationStep === undefined ? {} : { operation: { kind, step } }) as Ledger;
 }
 
-/** Kills at these steps, with everybody there but those who are `away`. */
-function hunting(steps: Partial<Record<string, Victim[]>>, more: { millis?: number; isOnce?: boolean } = {}) {
+/** Schedules kills at these steps. Every victim exists unless the test adds it to `away`. */
+function setUpKills(steps: Partial<Record<string, Victim[]>>, more: { millis?: number; isOnce?: boolean } = {}) {
   const left: Kill[] = Object.entries(steps).flatMap(([step, victims = []]) =>
     victims.map((victim) => ({ step, victim, late: 0 })),
   );
@@ -19,17 +19,17 @@ function hunting(steps: Partial<Record<string, Victim[]>>, more: { millis?: numb
   const { millis = 0, ...rest } = more;
   const hunted = scheduleKills(left, { strike, delay: () => millis, restMillis: 1, ...rest });
   const killed = () => hunted.told.map(({ victim, step }) => `${victim} at ${step}`);
-  const see = (...places: (string | undefined)[]) => {
-    for (const place of places) hunted.see(ledgerAt(place));
+  const see = (...operationSteps: (string | undefined)[]) => {
+    for (const operationStep of operationSteps) hunted.see(ledgerAt(operationStep));
   };
   return { left, away, strike, hunted, killed, see };
 }
 
-/** On a machine that has other things to do. */
-const soon = (check: () => void) => vi.waitFor(check, { timeout: 20_000, interval: 5 });
+/** Retries a check until it passes, with a timeout that is long enough for a busy machine. */
+const eventually = (check: () => void) => vi.waitFor(check, { timeout: 20_000, interval: 5 });
 
-describe("kills of a sweep", () => {
-  test("each victim has its steps, the first one of a step comes first", () => {
+describe("the kills of a sweep", () => {
+  test("are planned for each victim's steps, in the order of the victims", () => {
     const { save, restore } = planKills(["worker", "operator"]);
     expect(save.map(({ victim, step }) => `${victim} ${step}`)).toEqual([
       ...["worker Preparing", "worker SuspendingJobs", "worker Quiescing", "worker Saving"],
@@ -39,11 +39,11 @@ describe("kills of a sweep", () => {
     expect(planKills(["most"])).toMatchObject({ save: [{ step: "SuspendingJobs" }], restore: [{ step: "Releasing" }] });
   });
 
-  test("come in the very instant in which a step is seen, each once, and say where it went from there", async () => {
-    const { left, strike, hunted, killed, see } = hunting({ Quiescing: ["member"] });
+  test("happen once, as soon as their step is observed, and record the steps that follow", async () => {
+    const { left, strike, hunted, killed, see } = setUpKills({ Quiescing: ["member"] });
     see("Stop/SuspendingJobs", "Stop/Quiescing");
     expect(strike).toHaveBeenCalledOnce();
-    await soon(() => expect(killed()).toEqual(["member at Quiescing"]));
+    await eventually(() => expect(killed()).toEqual(["member at Quiescing"]));
     see("Stop/Reactivating", "Stop/Reactivating", undefined, "Stop/Quiescing");
     expect(strike).toHaveBeenCalledOnce();
     expect(left).toEqual([]);
@@ -52,42 +52,42 @@ describe("kills of a sweep", () => {
     );
   });
 
-  test("do not come after their step, whatever was waited for: it is met sooner the next time", async () => {
-    const { left, strike, see } = hunting({ Releasing: ["everybody"] }, { millis: 10 });
+  test("are marked late instead of happening after their step has ended, so that the next attempt comes sooner", async () => {
+    const { left, strike, see } = setUpKills({ Releasing: ["everybody"] }, { millis: 10 });
     see("Start/Releasing", undefined);
-    await soon(() => expect(left).toEqual([{ step: "Releasing", victim: "everybody", late: 1 }]));
+    await eventually(() => expect(left).toEqual([{ step: "Releasing", victim: "everybody", late: 1 }]));
     expect(strike).not.toHaveBeenCalled();
   });
 
-  test("wait for who is not there, and meanwhile another victim of the step has its turn", async () => {
-    const { away, killed, see } = hunting({ Saving: ["worker", "operator"] });
+  test("wait for an absent victim, and meanwhile kill another victim of the same step", async () => {
+    const { away, killed, see } = setUpKills({ Saving: ["worker", "operator"] });
     away.add("worker");
     see("Stop/Saving");
-    await soon(() => expect(killed()).toEqual(["operator at Saving"]));
+    await eventually(() => expect(killed()).toEqual(["operator at Saving"]));
     away.delete("worker");
-    await soon(() => expect(killed()).toEqual(["operator at Saving", "worker at Saving"]));
+    await eventually(() => expect(killed()).toEqual(["operator at Saving", "worker at Saving"]));
   });
 
-  test("wait for the worker of a step that starts it, and leave the operator alone so long", async () => {
-    const { away, killed, strike, see } = hunting({ Loading: ["worker", "operator"] });
+  test("wait for the worker in a step that starts it, and do not kill the operator before then", async () => {
+    const { away, killed, strike, see } = setUpKills({ Loading: ["worker", "operator"] });
     away.add("worker");
     see("Start/Loading");
-    await soon(() => expect(strike.mock.calls.length).toBeGreaterThan(1));
+    await eventually(() => expect(strike.mock.calls.length).toBeGreaterThan(1));
     expect(killed()).toEqual([]);
     away.delete("worker");
-    await soon(() => expect(killed()).toEqual(["worker at Loading", "operator at Loading"]));
+    await eventually(() => expect(killed()).toEqual(["worker at Loading", "operator at Loading"]));
   });
 
-  test("at the end of a save are none where pods go for another reason", async () => {
-    const { killed, see } = hunting({ Halting: ["master"] });
+  test("do not happen at Halting unless a save preceded it", async () => {
+    const { killed, see } = setUpKills({ Halting: ["master"] });
     see("Start/Joining", "Stop/Halting", undefined);
     expect(killed()).toEqual([]);
     see("Stop/Saving", "Stop/Halting");
-    await soon(() => expect(killed()).toEqual(["master at Halting"]));
+    await eventually(() => expect(killed()).toEqual(["master at Halting"]));
   });
 
-  test.each(["ended", "done with the first"])("are over when the hunt is %s", async (how) => {
-    const { hunted, killed, see } = hunting({ Saving: ["everybody"], Halting: ["everybody"] }, { isOnce: true });
+  test.each(["ended", "done with the first"])("stop when the schedule is %s", async (how) => {
+    const { hunted, killed, see } = setUpKills({ Saving: ["everybody"], Halting: ["everybody"] }, { isOnce: true });
     if (how === "ended") hunted.end();
     see("Stop/Saving");
     await sleep(5);

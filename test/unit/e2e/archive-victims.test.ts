@@ -9,8 +9,11 @@ test.each([
   ["most", ["vault-0", "vault-2"]],
   ["master", ["vault-1"]],
   ["member", ["vault-0"]],
-] as const)("%s of three, the second being the master", (victim, names) => {
-  const chosen = chosenMembers(victim, members, { size: 3, master: "vault-1" });
-  expect(chosen.map(({ metadata }) => metadata.name)).toEqual(names);
-  expect(chosenMembers(victim, members.slice(1), { size: 3, master: "vault-1" })).toEqual([]);
-});
+] as const)(
+  "selects the pods for the victim '%s' among three members, of which the second is the master",
+  (victim, names) => {
+    const chosen = chosenMembers(victim, members, { size: 3, master: "vault-1" });
+    expect(chosen.map(({ metadata }) => metadata.name)).toEqual(names);
+    expect(chosenMembers(victim, members.slice(1), { size: 3, master: "vault-1" })).toEqual([]);
+  },
+);

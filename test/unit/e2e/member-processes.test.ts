@@ -7,8 +7,8 @@ import { engineProcesses } from "../../e2e/member-processes.ts";
 const proc = mkdtempSync(join(tmpdir(), "proc-"));
 afterAll(() => rmSync(proc, { recursive: true }));
 
-/** As the kernel tells of a process in this container; `inside` is its id there. */
-function running(pid: number, container: string, inside: number, state = "S (sleeping)"): void {
+/** Writes the /proc entry of a process in this container. `inside` is its PID in the container's namespace. */
+function addProcess(pid: number, container: string, inside: number, state = "S (sleeping)"): void {
   const groups = `8:pids:/jet/kubepods/burstable/pod1f2e/${container}\n7:blkio:/\n`;
   mkdirSync(join(proc, String(pid)));
   writeFileSync(join(proc, String(pid), "cgroup"), groups);
@@ -27,13 +27,13 @@ const pod = (containerID?: string) => ({
   },
 });
 
-test("an engine's first process is found by its container, and none unless all that are asked for run", () => {
+test("finds the first process of each engine container, and returns none unless all requested engines are running", () => {
   mkdirSync(join(proc, "self"));
-  running(40, "51de", 1);
-  running(41, "aaaa", 1);
-  running(42, "aaaa", 17);
-  running(51, "bbbb", 1, "T (stopped)");
-  running(61, "cccc", 1, "Z (zombie)");
+  addProcess(40, "51de", 1);
+  addProcess(41, "aaaa", 1);
+  addProcess(42, "aaaa", 17);
+  addProcess(51, "bbbb", 1, "T (stopped)");
+  addProcess(61, "cccc", 1, "Z (zombie)");
   expect(engineProcesses([pod("bbbb"), pod("aaaa")], proc)).toEqual([51, 41]);
   for (const other of [pod("cccc"), pod("dddd"), pod(), { status: {} }]) {
     expect(engineProcesses([pod("aaaa"), other], proc)).toBeUndefined();

@@ -8,22 +8,28 @@ import { type Incoming, readIncoming } from "../../../src/engine/protocol/messag
 export const memberUuid = "a1b2c3d4-0000-4000-8000-00000000000a";
 export const clusterId = "c1c2c3c4-0000-4000-8000-00000000000c";
 
-/** What the fake answers with: fixed results and fields, an exception, or whatever a test does with the socket itself. */
+/**
+ * A response of the fake member: fixed-size values and fields, an exception, or a function that uses the socket
+ * directly.
+ */
 export type Reply =
   | { readonly fixed?: readonly Buffer[]; readonly fields?: readonly Field[]; readonly events?: readonly Buffer[] }
   | { readonly error: { readonly className: string; readonly message: string | null } }
-  | { readonly raw: (socket: Socket, question: Incoming) => void };
+  | { readonly raw: (socket: Socket, request: Incoming) => void };
 
 export interface FakeMember extends AsyncDisposable {
   readonly address: MemberAddress;
-  /** Types of the questions that came, over all connections. */
+  /** The message types of the requests received on all connections. */
   readonly asked: number[];
   allClosed(): Promise<void>;
 }
 
-/** A member on loopback that speaks the protocol and answers as told, by message type. Lets everybody in unless told. */
+/**
+ * Starts a loopback member that speaks the client protocol and sends the given reply for each message type. It
+ * authenticates every client by default.
+ */
 export async function fakeMember(
-  replies: Readonly<Record<number, Reply | ((question: Incoming) => Reply)>>,
+  replies: Readonly<Record<number, Reply | ((request: Incoming) => Reply)>>,
   serverVersion = "5.7.0",
 ): Promise<FakeMember> {
   const asked: number[] = [];
@@ -32,10 +38,11 @@ export async function fakeMember(
     open.add(socket);
     socket.on("error", () => {});
     socket.once("close", () => open.delete(socket));
-    serveProtocol(socket, (question) => {
-      asked.push(question.type);
-      const reply = replies[question.type] ?? (question.type === 0x000100 ? welcome(serverVersion) : unrecognized);
-      answer(socket, question, typeof reply === "function" ? reply(question) : reply);
+    serveProtocol(socket, (request) => {
+      asked.push(request.type);
+      const reply =
+        replies[request.type] ?? (request.type === 0x000100 ? authenticationReply(serverVersion) : unrecognized);
+      sendReply(socket, request, typeof reply === "function" ? reply(request) : reply);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -56,8 +63,8 @@ const unrecognized: Reply = {
   error: { className: "java.lang.UnsupportedOperationException", message: "Unrecognized client message received" },
 };
 
-/** Reads a client's greeting and its questions; a client that sends anything else is cut off. */
-export function serveProtocol(socket: Socket, onQuestion: (question: Incoming) => void): void {
+/** Reads a client's protocol header and requests, and closes the connection on any other input. */
+export function serveProtocol(socket: Socket, onRequest: (request: Incoming) => void): void {
   const reader = new MessageReader(1 << 24);
   let greeting = "";
   socket.on("data", (chunk: Buffer) => {
@@ -69,38 +76,38 @@ export function serveProtocol(socket: Socket, onQuestion: (question: Incoming) =
       if (!"CP2".startsWith(greeting)) return void socket.destroy();
     }
     try {
-      for (const message of reader.push(rest)) onQuestion(readIncoming(message));
+      for (const message of reader.push(rest)) onRequest(readIncoming(message));
     } catch {
       socket.destroy();
     }
   });
 }
 
-export function answer(socket: Socket, question: Incoming, reply: Reply): void {
+export function sendReply(socket: Socket, request: Incoming, reply: Reply): void {
   if ("raw" in reply) {
-    reply.raw(socket, question);
+    reply.raw(socket, request);
   } else if ("error" in reply) {
-    socket.write(encodeFrames(errorFrames(question, reply.error)));
+    socket.write(encodeFrames(errorFrames(request, reply.error)));
   } else {
     for (const event of reply.events ?? []) socket.write(event);
-    socket.write(encodeFrames(replyFrames(question, reply.fixed ?? [], reply.fields ?? [])));
+    socket.write(encodeFrames(replyFrames(request, reply.fixed ?? [], reply.fields ?? [])));
   }
 }
 
-export function replyFrames(question: Incoming, fixed: readonly Buffer[], fields: readonly Field[]): Frame[] {
-  return messageFrames(question.type + 1, question.correlation, [Buffer.alloc(1), ...fixed], fields, flag.unfragmented);
+export function replyFrames(request: Incoming, fixed: readonly Buffer[], fields: readonly Field[]): Frame[] {
+  return messageFrames(request.type + 1, request.correlation, [Buffer.alloc(1), ...fixed], fields, flag.unfragmented);
 }
 
 function errorFrames(
-  question: Incoming,
+  request: Incoming,
   { className, message }: { className: string; message: string | null },
 ): Frame[] {
   const text = message === null ? null : Buffer.from(message);
   const holder = [intField(1), Buffer.from(className), text, []];
-  return messageFrames(0, question.correlation, [Buffer.alloc(1)], [[holder]], flag.unfragmented);
+  return messageFrames(0, request.correlation, [Buffer.alloc(1)], [[holder]], flag.unfragmented);
 }
 
-/** An event as a listener gets it. */
+/** Encodes an event for a listener. */
 function eventBytes(type: number, correlation: bigint, fixed: readonly Buffer[], fields: readonly Field[]): Buffer {
   const padding = Buffer.alloc(4);
   return encodeFrames(messageFrames(type, correlation, [padding, ...fixed], fields, flag.unfragmented | flag.event));
@@ -114,18 +121,18 @@ function messageFrames(
   flags: number,
 ): Frame[] {
   const head = Buffer.concat([intField(type), longField(correlation), ...fixed]);
-  return [{ flags, content: head }, ...fields.flatMap(framesOf)];
+  return [{ flags, content: head }, ...fields.flatMap(fieldFrames)];
 }
 
-function framesOf(field: Field): Frame[] {
+function fieldFrames(field: Field): Frame[] {
   const bare = (flags: number) => ({ flags, content: Buffer.alloc(0) });
   if (field === null) return [bare(flag.null)];
   if (Buffer.isBuffer(field)) return [{ flags: 0, content: field }];
-  return [bare(flag.structBegin), ...(field as readonly Field[]).flatMap(framesOf), bare(flag.structEnd)];
+  return [bare(flag.structBegin), ...(field as readonly Field[]).flatMap(fieldFrames), bare(flag.structEnd)];
 }
 
-/** Lets everybody in. */
-export function welcome(serverVersion: string, uuid = memberUuid, partitions = 271): Reply {
+/** Builds a successful authentication response. */
+export function authenticationReply(serverVersion: string, uuid = memberUuid, partitions = 271): Reply {
   const status = Buffer.from([0]);
   const serialization = Buffer.from([1]);
   return {
@@ -134,9 +141,9 @@ export function welcome(serverVersion: string, uuid = memberUuid, partitions = 2
   };
 }
 
-/** The answer to the members' listener: its event first, as real members send it. */
-export function membersReply(uuids: readonly string[]): (question: Incoming) => Reply {
-  return membersReplyOf(addressed(uuids));
+/** Builds the response to a membership listener registration. The event comes first, as from a real member. */
+export function membersReply(uuids: readonly string[]): (request: Incoming) => Reply {
+  return membersReplyWithAddresses(withAddresses(uuids));
 }
 
 interface ListedMember {
@@ -145,24 +152,24 @@ interface ListedMember {
   readonly port: number;
 }
 
-/** The same with the members' addresses. */
-export function membersReplyOf(members: readonly ListedMember[]): (question: Incoming) => Reply {
-  return ({ correlation }) => ({ events: [membersOf(correlation, members)] });
+/** Like `membersReply`, but with explicit member addresses. */
+export function membersReplyWithAddresses(members: readonly ListedMember[]): (request: Incoming) => Reply {
+  return ({ correlation }) => ({ events: [membersEvent(correlation, members)] });
 }
 
-/** The same, followed by who owns each partition, as real members send it once the partitions have been dealt out. */
-export function viewReply(uuids: readonly string[], owners: readonly string[]): (question: Incoming) => Reply {
+/** Like `membersReply`, followed by the partition owners, which real members send once partitions are assigned. */
+export function viewReply(uuids: readonly string[], owners: readonly string[]): (request: Incoming) => Reply {
   return ({ correlation }) => ({
-    events: [membersOf(correlation, addressed(uuids)), partitionsOf(correlation, uuids, owners)],
+    events: [membersEvent(correlation, withAddresses(uuids)), partitionsEvent(correlation, uuids, owners)],
   });
 }
 
-/** Members of which only the uuid matters. */
-function addressed(uuids: readonly string[]): ListedMember[] {
+/** Assigns arbitrary addresses to members of which only the UUID matters. */
+function withAddresses(uuids: readonly string[]): ListedMember[] {
   return uuids.map((uuid, index) => ({ uuid, host: `10.0.0.${index + 1}`, port: 5701 }));
 }
 
-function membersOf(correlation: bigint, members: readonly ListedMember[]): Buffer {
+function membersEvent(correlation: bigint, members: readonly ListedMember[]): Buffer {
   const listed = members.map(({ uuid, host, port }) => [
     Buffer.concat([uuidField(uuid), Buffer.from([0])]),
     [intField(port), Buffer.from(host)],
@@ -173,7 +180,7 @@ function membersOf(correlation: bigint, members: readonly ListedMember[]): Buffe
   return eventBytes(0x000302, correlation, [intField(1)], [listed]);
 }
 
-function partitionsOf(correlation: bigint, uuids: readonly string[], owners: readonly string[]): Buffer {
+function partitionsEvent(correlation: bigint, uuids: readonly string[], owners: readonly string[]): Buffer {
   const partitions = (uuid: string) => owners.flatMap((owner, index) => (owner === uuid ? [intField(index)] : []));
   const lists = uuids.map((uuid) => Buffer.concat(partitions(uuid)));
   return eventBytes(0x000303, correlation, [intField(1)], [lists, Buffer.concat(uuids.map(uuidField))]);
@@ -190,7 +197,7 @@ export interface SummaryFields {
   readonly light?: boolean;
 }
 
-/** One job as 5.3 and newer list it. */
+/** Encodes a job summary in the format of 5.3 and later. */
 export function summary(job: SummaryFields): Field {
   const { id, name, status, cause = null, failure = null, submittedAt = 1_000, light = false } = job;
   const times = [longField(BigInt(submittedAt)), longField(0n)];

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { releaseMemory } from "../../../src/engine/release-memory.ts";
 
-test("a large buffer that is freed is empty, and so is every view of it", () => {
+test("releasing a large buffer empties it and all its views", () => {
   const buffer = Buffer.alloc(100_000, 1);
   const view = buffer.subarray(10, 20);
   releaseMemory(buffer.subarray(50));
@@ -9,7 +9,7 @@ test("a large buffer that is freed is empty, and so is every view of it", () => 
   expect(() => buffer.subarray(1)).toThrow(TypeError);
 });
 
-test("a small buffer, which shares its memory with others, stays as it is", () => {
+test("a small buffer that shares pooled memory is not released", () => {
   const [one, other] = [Buffer.from("one"), Buffer.from("other")];
   expect(one.buffer).toBe(other.buffer);
   releaseMemory(one);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { engineFiles } from "../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
 import { readConfiguration } from "../../fake-enterprise/configuration.ts";
-import { desiredContext, hotRestart } from "../core/desired/desired-fixture.ts";
+import { desiredContext, hotRestart } from "../jetcluster/core/desired/desired-fixture.ts";
 
 let directory: string;
 beforeEach(() => {
@@ -20,7 +20,7 @@ function read(text: string, env: Readonly<Record<string, string>> = { HZ_LICENSE
   return readConfiguration({ HAZELCAST_CONFIG: file, JAVA_OPTS: "-Dhazelcast.local.localAddress=127.0.0.1", ...env });
 }
 
-test("the operator's configuration of a HotRestart cluster is taken as it is", () => {
+test("accepts the operator's configuration for a HotRestart cluster unchanged", () => {
   expect(read(rendered())).toMatchObject({
     host: "127.0.0.1",
     port: 5701,
@@ -31,17 +31,17 @@ test("the operator's configuration of a HotRestart cluster is taken as it is", (
   });
 });
 
-test("without a license key nothing starts", () => {
+test("refuses to start without a license key", () => {
   expect(() => read(rendered(), {})).toThrow(/License Key not configured/);
   expect(() => read(rendered(), { HZ_LICENSEKEY: " " })).toThrow(/License Key not configured/);
 });
 
-test("a key of persistence that the engine does not know is refused by its name", () => {
+test("rejects an unknown persistence key and names it", () => {
   const wrong = rendered().replace("base-dir:", "base-directory:");
   expect(() => read(wrong)).toThrow(/hazelcast\.persistence: .*base-directory/);
 });
 
-test("jobs that would not be persisted are refused, both ways round", () => {
+test("rejects lossless restart without persistence, and persistence without lossless restart", () => {
   const jobsAlone = rendered().replace(/(persistence:\n(?:.*\n)*?\s+enabled: )true/, "$1false");
   expect(() => read(jobsAlone)).toThrow(/lossless-restart-enabled needs persistence/);
   const dataAlone = rendered().replace("lossless-restart-enabled: true", "lossless-restart-enabled: false");

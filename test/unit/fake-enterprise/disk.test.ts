@@ -31,30 +31,30 @@ function factsWith(job: Job): Facts {
   return { ...newFacts("cluster", members[0]!), members, jobs: [job] };
 }
 
-const diskOf = (uuid: string) => new Disk(join(directory, uuid));
+const diskFor = (uuid: string) => new Disk(join(directory, uuid));
 
-test("a job's count is whole again only with the part of every member", () => {
-  for (const uuid of uuids) diskOf(uuid).write(uuid, factsWith(jobWith(4, 1_000)));
-  const parts = uuids.map((uuid) => diskOf(uuid).read()!.shares);
+test("restores a job's count only from the shares of all members", () => {
+  for (const uuid of uuids) diskFor(uuid).write(uuid, factsWith(jobWith(4, 1_000)));
+  const parts = uuids.map((uuid) => diskFor(uuid).read()!.shares);
   expect(assembleJobState(jobWith(4, -1), parts).snapshot?.value).toBe(1_000);
   expect(() => assembleJobState(jobWith(4, -1), [...parts.slice(1), {}])).toThrow(/corrupted/);
 });
 
-test("a snapshot that not all have saved yet gives way to the one before it", () => {
-  for (const uuid of uuids) diskOf(uuid).write(uuid, factsWith(jobWith(4, 1_000)));
-  for (const uuid of uuids.slice(1)) diskOf(uuid).write(uuid, factsWith(jobWith(5, 2_000)));
-  const parts = uuids.map((uuid) => diskOf(uuid).read()!.shares);
+test("falls back to the previous snapshot if not all members have saved the latest one", () => {
+  for (const uuid of uuids) diskFor(uuid).write(uuid, factsWith(jobWith(4, 1_000)));
+  for (const uuid of uuids.slice(1)) diskFor(uuid).write(uuid, factsWith(jobWith(5, 2_000)));
+  const parts = uuids.map((uuid) => diskFor(uuid).read()!.shares);
   expect(assembleJobState(jobWith(5, -1), parts).snapshot).toMatchObject({ id: 4, value: 1_000 });
 });
 
-test("a first snapshot that not all have saved is none", () => {
-  for (const uuid of uuids.slice(1)) diskOf(uuid).write(uuid, factsWith(jobWith(0, 10)));
-  const parts = [{}, ...uuids.slice(1).map((uuid) => diskOf(uuid).read()!.shares)];
+test("restores no snapshot if not all members have saved the first one", () => {
+  for (const uuid of uuids.slice(1)) diskFor(uuid).write(uuid, factsWith(jobWith(0, 10)));
+  const parts = [{}, ...uuids.slice(1).map((uuid) => diskFor(uuid).read()!.shares)];
   expect(assembleJobState(jobWith(0, 10), parts)).not.toHaveProperty("snapshot");
 });
 
-test("an empty volume has nobody on it, and a wiped one nobody any more", () => {
-  const disk = diskOf(uuids[0]!);
+test("reads no member from an empty or wiped volume", () => {
+  const disk = diskFor(uuids[0]!);
   expect(disk.read()).toBeUndefined();
   disk.write(uuids[0]!, factsWith(jobWith(1, 1)));
   expect(disk.read()).toMatchObject({ uuid: uuids[0], facts: { clusterId: "cluster" } });

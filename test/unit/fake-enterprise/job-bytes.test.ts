@@ -26,7 +26,7 @@ const job: Job = {
   resumes: 0,
 };
 
-test("a configuration has the very bytes of the real engine's for the same job", () => {
+test("serializes a job config to the same bytes as the real engine", () => {
   expect(configData(job).toString("base64")).toBe(recorded["protected"]!.config);
   const nameless: Job = { ...job, guarantee: "NONE", protection: false, intervalMillis: 10_000 };
   delete nameless.name;
@@ -37,18 +37,18 @@ test("a configuration has the very bytes of the real engine's for the same job",
   });
 });
 
-test("a record has the real engine's length, and is read as what it says", () => {
+test("serializes an execution record with the real engine's length, and reads it back", () => {
   expect(recordData(job).length).toBe(Buffer.from(recorded["protected"]!.record, "base64").length);
   expect(readExecutionRecord(recordData(job))).toMatchObject({
     quorumSize: 2,
     executed: true,
     snapshot: { id: 5, stats: { keys: 10, startedAt: 1_000, endedAt: 1_002 } },
   });
-  const { snapshot: _, ...young } = job;
-  expect(readExecutionRecord(recordData(young)).snapshot).toBeUndefined();
+  const { snapshot: _, ...withoutSnapshot } = job;
+  expect(readExecutionRecord(recordData(withoutSnapshot)).snapshot).toBeUndefined();
 });
 
-test("a suspension names the user, or the engine's words", () => {
+test("a suspension identifies the user or carries the engine's cause", () => {
   expect(readExecutionRecord(recordData({ ...job, suspension: "" })).suspension).toEqual({ by: "User" });
   expect(readSuspensionCause(suspensionData({ ...job, suspension: "broken" })!)).toEqual({
     by: "Engine",
@@ -57,7 +57,7 @@ test("a suspension names the user, or the engine's words", () => {
   expect(suspensionData(job)).toBeUndefined();
 });
 
-test("metrics name every member's part of what was given to snapshots", () => {
+test("metrics report each member's share of the entries emitted to snapshots", () => {
   const members = ["a", "b"].map((uuid) => ({ uuid, address: "[10.0.0.1]:5701", boot: uuid }));
   const counts = readJobMetrics(metricsData(job, members)).map(({ measurements: [one] }) => [
     one!.tags.get("member"),

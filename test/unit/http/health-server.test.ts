@@ -7,19 +7,19 @@ import { startHealthServer } from "../../../src/http/health-server.ts";
 import type { HttpListener } from "../../../src/http/listener.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
 import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
-import { exchange, get, silent, statusOf } from "./sockets.ts";
+import { exchange, get, openIdleConnection, statusLine } from "./sockets.ts";
 
 const loopback = { host: "127.0.0.1", port: 0 };
 const running: HttpListener[] = [];
 
-function operator() {
+function fakeOperator() {
   const state = { now: 0, synced: false, stopping: false };
   const checks = healthChecks({ synced: () => state.synced, stopping: () => state.stopping }, () => state.now);
   return { state, checks };
 }
 
 async function serve() {
-  const { state, checks } = operator();
+  const { state, checks } = fakeOperator();
   const server = await startHealthServer(loopback, checks, () => undefined);
   running.push(server);
   const ask = async (path: string) => {
@@ -35,7 +35,7 @@ afterEach(async () => {
 });
 
 describe("readiness", () => {
-  test("comes with filled caches, whoever leads, and goes when the process is told to end", async () => {
+  test("succeeds once the caches have synced, regardless of leadership, and fails during shutdown", async () => {
     const { state, ask } = await serve();
     expect(await ask("/readyz")).toEqual({
       status: 503,
@@ -47,7 +47,7 @@ describe("readiness", () => {
     expect(await ask("/readyz")).toMatchObject({ status: 503, body: expect.stringContaining("[-]not-stopping ") });
   });
 
-  test("stays while caches are being filled again", async () => {
+  test("keeps succeeding while the caches resync", async () => {
     const { state, ask } = await serve();
     state.synced = true;
     await ask("/readyz");
@@ -57,7 +57,7 @@ describe("readiness", () => {
 });
 
 describe("liveness", () => {
-  test("lets a start take its time, and fails when the caches were never filled", async () => {
+  test("allows time for startup, and fails if the caches never sync", async () => {
     const { state, ask } = await serve();
     expect((await ask("/healthz")).status).toBe(200);
     state.now = 600_000;
@@ -67,7 +67,7 @@ describe("liveness", () => {
     });
   });
 
-  test("does not fail for caches that were filled once, nor while the process ends", async () => {
+  test("does not fail once the caches have synced, even during shutdown", async () => {
     const { state, ask } = await serve();
     state.synced = true;
     await ask("/healthz");
@@ -75,12 +75,12 @@ describe("liveness", () => {
     expect(await ask("/healthz")).toEqual({ status: 200, body: "ok\n" });
   });
 
-  test("gives no answer while the event loop is stuck", async () => {
+  test("does not respond while the event loop is blocked", async () => {
     const program = join(import.meta.dirname, "stuck-server.ts");
     const child = spawn(process.execPath, [program], { stdio: ["pipe", "pipe", "inherit"] });
     try {
       const [port] = (await once(child.stdout, "data")) as [Buffer];
-      expect(statusOf(await exchange(Number(port), get("/healthz")))).toBe("HTTP/1.1 200 OK");
+      expect(statusLine(await exchange(Number(port), get("/healthz")))).toBe("HTTP/1.1 200 OK");
       child.stdin.write("stick\n");
       await once(child.stdout, "data");
       expect((await exchange(Number(port), get("/healthz"), 3_000)).text).toBe("");
@@ -90,19 +90,19 @@ describe("liveness", () => {
   });
 });
 
-test("probes are answered while somebody holds every connection of the metrics server", async () => {
+test("answers probes while all connections of the metrics server are in use", async () => {
   const { ask } = await serve();
   const metrics = await startMetricsServer(loopback, new StreamingRegistry(), () => undefined);
   running.push(metrics);
-  const held = await Promise.all(Array.from({ length: 200 }, () => silent(metrics.port)));
+  const held = await Promise.all(Array.from({ length: 200 }, () => openIdleConnection(metrics.port)));
   expect((await ask("/healthz")).status).toBe(200);
   for (const socket of held) socket.destroy();
 });
 
-test("nothing but probes is answered on their port, and nothing is changed there", async () => {
+test("serves only read-only probes on the health port", async () => {
   const { ask, port } = await serve();
   expect((await ask("/metrics")).status).toBe(404);
-  expect(statusOf(await exchange(port, get("/healthz").replace("GET", "POST")))).toBe(
+  expect(statusLine(await exchange(port, get("/healthz").replace("GET", "POST")))).toBe(
     "HTTP/1.1 405 Method Not Allowed",
   );
 });

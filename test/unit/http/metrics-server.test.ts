@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { HttpListener } from "../../../src/http/listener.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
 import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
-import { exchange, get, silent, statusOf } from "./sockets.ts";
+import { exchange, get, openIdleConnection, statusLine } from "./sockets.ts";
 
 const loopback = { host: "127.0.0.1", port: 0 };
 const running: HttpListener[] = [];
@@ -15,7 +15,7 @@ async function serve(registry = new StreamingRegistry()) {
   return { port: server.port, faults };
 }
 
-function counted(): StreamingRegistry {
+function registryWithCounter(): StreamingRegistry {
   const registry = new StreamingRegistry();
   new Counter({ name: "seen_total", help: "Seen.", registers: [registry] }).inc(3);
   return registry;
@@ -27,7 +27,7 @@ afterEach(async () => {
 
 describe("/metrics", () => {
   test("is served in the text format that Prometheus accepts", async () => {
-    const { port } = await serve(counted());
+    const { port } = await serve(registryWithCounter());
     const { text } = await exchange(port, get("/metrics"));
     expect(text).toMatch(/^HTTP\/1\.1 200 OK\r\n/);
     expect(text).toMatch(/content-type: text\/plain; (charset=utf-8; )?version=0\.0\.4/i);
@@ -35,27 +35,27 @@ describe("/metrics", () => {
   });
 
   test("answers HEAD without a body", async () => {
-    const { port } = await serve(counted());
+    const { port } = await serve(registryWithCounter());
     const { text } = await exchange(port, get("/metrics").replace("GET", "HEAD"));
     expect(text).toMatch(/^HTTP\/1\.1 200 /);
     expect(text.endsWith("\r\n\r\n")).toBe(true);
   });
 
-  test("says 500 without details when it cannot be rendered, tells the operator's log, and recovers", async () => {
-    const registry = counted();
+  test("returns 500 without details when rendering fails, logs the error and recovers", async () => {
+    const registry = registryWithCounter();
     const render = registry.parts.bind(registry);
     registry.parts = () => Promise.reject(new Error("secret detail"));
     const { port, faults } = await serve(registry);
     const failed = await exchange(port, get("/metrics"));
-    expect(statusOf(failed)).toBe("HTTP/1.1 500 Internal Server Error");
+    expect(statusLine(failed)).toBe("HTTP/1.1 500 Internal Server Error");
     expect(failed.text).not.toContain("secret detail");
     expect(faults).toEqual([new Error("secret detail")]);
     registry.parts = render;
-    expect(statusOf(await exchange(port, get("/metrics")))).toBe("HTTP/1.1 200 OK");
+    expect(statusLine(await exchange(port, get("/metrics")))).toBe("HTTP/1.1 200 OK");
   });
 
-  test("is rendered once for scrapes that come together", async () => {
-    const registry = counted();
+  test("is rendered once for concurrent scrapes", async () => {
+    const registry = registryWithCounter();
     let renderings = 0;
     let release: () => void = () => undefined;
     const held = new Promise<void>((resolve) => {
@@ -75,7 +75,7 @@ describe("/metrics", () => {
   });
 });
 
-describe("what else may be sent", () => {
+describe("other requests", () => {
   test.each([
     ["an unknown path", get("/"), "404 Not Found"],
     ["a path in capitals", get("/METRICS"), "404 Not Found"],
@@ -104,29 +104,29 @@ describe("what else may be sent", () => {
       "431 Request Header Fields Too Large",
     ],
     ["no host", "GET /metrics HTTP/1.1\r\nConnection: close\r\n\r\n", "400 Bad Request"],
-  ])("%s gets its answer, and the connection ends", async (_, bytes, status) => {
-    const { port, faults } = await serve(counted());
-    const answer = await exchange(port, bytes);
-    expect(statusOf(answer)).toBe(`HTTP/1.1 ${status}`);
-    expect(answer.closed).toBe(true);
+  ])("%s gets the expected status, and the connection is closed", async (_, bytes, status) => {
+    const { port, faults } = await serve(registryWithCounter());
+    const response = await exchange(port, bytes);
+    expect(statusLine(response)).toBe(`HTTP/1.1 ${status}`);
+    expect(response.closed).toBe(true);
     expect(faults).toEqual([]);
   });
 
-  test("405 says what is allowed; nothing tells the server's make", async () => {
+  test("405 lists the allowed methods, and no header identifies the server software", async () => {
     const { port } = await serve();
     const { text } = await exchange(port, get("/metrics").replace("GET", "PUT"));
     expect(text).toMatch(/allow: GET, HEAD/i);
     expect(text).not.toMatch(/express|x-powered-by|^server:/im);
   });
 
-  test("many requests on one connection are answered in order", async () => {
-    const { port } = await serve(counted());
+  test("pipelined requests are answered in order", async () => {
+    const { port } = await serve(registryWithCounter());
     const one = "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n";
     const { text } = await exchange(port, one.repeat(20) + get("/metrics"));
     expect(text.match(/^HTTP\/1\.1 200 OK/gm)).toHaveLength(21);
   });
 
-  test("a request that never ends is ended", async () => {
+  test("an incomplete request times out", async () => {
     const { port } = await serve();
     const { text, closed } = await exchange(port, "GET /metrics HTTP/1.1\r\nHost: x\r\n", 25_000);
     expect(closed).toBe(true);
@@ -134,17 +134,17 @@ describe("what else may be sent", () => {
   });
 });
 
-test("more connections than it takes are turned away, and those that end make room", async () => {
-  const { port } = await serve(counted());
-  const held = await Promise.all(Array.from({ length: 128 }, () => silent(port)));
+test("rejects connections above the limit, and accepts new ones after others close", async () => {
+  const { port } = await serve(registryWithCounter());
+  const held = await Promise.all(Array.from({ length: 128 }, () => openIdleConnection(port)));
   expect((await exchange(port, get("/metrics"))).text).toBe("");
   for (const socket of held) socket.destroy();
   await expect
-    .poll(async () => statusOf(await exchange(port, get("/metrics"))), { timeout: 20_000 })
+    .poll(async () => statusLine(await exchange(port, get("/metrics"))), { timeout: 20_000 })
     .toBe("HTTP/1.1 200 OK");
 });
 
-test("an address that is taken is named", async () => {
+test("names the address when it is already in use", async () => {
   const { port } = await serve();
   await expect(
     startMetricsServer({ host: "127.0.0.1", port }, new StreamingRegistry(), () => undefined),

@@ -1,12 +1,12 @@
 import { connect, type Socket } from "node:net";
 
-/** What came back on one connection until it was closed, or the time was over. */
+/** The data received on one connection until it was closed or the wait timed out. */
 export interface Exchange {
   readonly text: string;
   readonly closed: boolean;
 }
 
-/** Sends bytes as they are and collects the answer until the server closes the connection. */
+/** Sends raw bytes and collects the response until the server closes the connection. */
 export function exchange(port: number, bytes: string, waitMillis = 20_000): Promise<Exchange> {
   return new Promise((resolve) => {
     const socket = connect({ port, host: "127.0.0.1" });
@@ -28,8 +28,8 @@ export function exchange(port: number, bytes: string, waitMillis = 20_000): Prom
   });
 }
 
-/** A connection that says nothing. */
-export function silent(port: number): Promise<Socket> {
+/** Opens a connection that sends nothing. */
+export function openIdleConnection(port: number): Promise<Socket> {
   return new Promise((resolve) => {
     const socket = connect({ port, host: "127.0.0.1" });
     socket.on("error", () => resolve(socket));
@@ -39,4 +39,4 @@ export function silent(port: number): Promise<Socket> {
 
 export const get = (path: string, more = "") => `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n${more}\r\n`;
 
-export const statusOf = ({ text }: Exchange) => text.slice(0, text.indexOf("\r\n"));
+export const statusLine = ({ text }: Exchange) => text.slice(0, text.indexOf("\r\n"));

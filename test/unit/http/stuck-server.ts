@@ -1,4 +1,6 @@
-/** A health server whose event loop stops for good when a line comes in: for health-server.test.ts. */
+/**
+ * A health server that blocks its event loop forever when it receives a line on stdin. Used by health-server.test.ts.
+ */
 import { healthChecks } from "../../../src/http/health.ts";
 import { startHealthServer } from "../../../src/http/health-server.ts";
 

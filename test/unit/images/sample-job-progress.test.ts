@@ -4,8 +4,8 @@ import { computeJobProgress } from "../../e2e/sample-job.ts";
 const began = 1_700_000_000_000;
 const restarted = began + 60_000;
 
-describe("what the sample job's map says", () => {
-  test("nothing, before the first number", () => {
+describe("the progress computed from the sample job's map", () => {
+  test("is undefined before the first value", () => {
     expect(computeJobProgress([])).toBeUndefined();
   });
 
@@ -29,7 +29,7 @@ describe("what the sample job's map says", () => {
     expect(computeJobProgress(values)).toEqual(said);
   });
 
-  test.each(["", "42", "1:1:fine:5", "1:1:ok", 7])("%s is not the sample job's", (value) => {
+  test.each(["", "42", "1:1:fine:5", "1:1:ok", 7])("rejects %s, which the sample job does not write", (value) => {
     expect(() => computeJobProgress([value])).toThrow("n:count:ok|BAD:origin is expected");
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { apiError, isWriteRejection, type Status, TransportError } from "../../../src/kube/errors.ts";
 
-// Answers of a real API server (1.34), shortened.
+// These are shortened responses from a real API server (1.34).
 test.each<[string, boolean, number, Status]>([
   ["a quota", true, 403, { reason: "Forbidden", message: 'services "x" is forbidden: exceeded quota: few' }],
   ["a missing right", true, 403, { reason: "Forbidden", message: 'User "u" cannot patch resource "services"' }],
@@ -35,10 +35,10 @@ test.each<[string, boolean, number, Status]>([
   ["a token that has run out", false, 401, { reason: "Unauthorized" }],
   ["a busy server", false, 429, { reason: "TooManyRequests" }],
   ["a server that fails", false, 500, { reason: "InternalError", message: "etcdserver: request timed out" }],
-])("%s: refused for good = %s", (_, expected, status, body) => {
+])("%s: is a write rejection = %s", (_, expected, status, body) => {
   expect(isWriteRejection(apiError("PATCH x", status, body))).toBe(expected);
 });
 
-test("no answer is no refusal", () => {
+test("a transport error is not a write rejection", () => {
   expect(isWriteRejection(new TransportError("PATCH x", new Error("reset")))).toBe(false);
 });

@@ -3,7 +3,7 @@ import type { KubeList, KubeObject } from "../../../src/kube/objects.ts";
 
 const unused = () => Promise.reject(new Error("not expected in this test"));
 
-/** A client of which a test gives only the methods that it is about. */
+/** Returns a client with only the given methods. Every other method fails. */
 export function fakeClient(methods: Partial<KubeClient>): KubeClient {
   return {
     get: unused,
@@ -23,12 +23,12 @@ export function fakeClient(methods: Partial<KubeClient>): KubeClient {
 interface OpenWatch {
   readonly query: WatchQuery;
   send(type: WatchEvent<unknown>["type"], object: unknown): void;
-  /** The server ends the watch, or it breaks. */
+  /** Ends the watch normally, or breaks it with an error. */
   end(error?: Error): void;
   readonly aborted: boolean;
 }
 
-/** Lists and watches whose answers a test gives step by step. */
+/** Returns a client whose list responses and watch events the test provides step by step. */
 export function scriptedWatches(list: () => Promise<KubeList<KubeObject>>) {
   const opened: OpenWatch[] = [];
   const client = fakeClient({

@@ -1,13 +1,13 @@
 import type { Clock } from "../../../src/kube/clock.ts";
 
 export interface ManualClock extends Clock {
-  /** Lets time pass: calls back what is due, in order, and lets promises settle in between. */
+  /** Advances the clock. Due timers fire in order, and promises settle between them. */
   pass(millis: number): Promise<void>;
-  /** Time passes, but nothing is called back: the process was stopped. */
+  /** Advances the clock without firing timers, as if the process were paused. */
   freeze(millis: number): void;
 }
 
-/** Time that only a test moves. */
+/** Returns a clock that advances only when the test advances it. */
 export function manualClock(random = 0.5): ManualClock {
   let now = 1_000_000;
   const timers = new Set<{ at: number; callback: () => void }>();
@@ -40,7 +40,7 @@ export function manualClock(random = 0.5): ManualClock {
   };
 }
 
-/** Runs everything that is ready to run. */
+/** Yields to the event loop so that pending callbacks and promises can run. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await new Promise<void>((resolve) => setImmediate(resolve));
 }

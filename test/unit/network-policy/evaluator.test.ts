@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { NetworkPolicy, Pod } from "../../cluster/network-policy-rules.ts";
-import { connects } from "./evaluator.ts";
+import { canConnect } from "./evaluator.ts";
 
 const pod = (namespace: string, app: string, address: string): { pod: Pod } => ({
   pod: {
@@ -21,47 +21,47 @@ const policy = (spec: NetworkPolicy["spec"]): NetworkPolicy => ({
   spec,
 });
 
-const only = { podSelector: { matchLabels: { app: "server" } } };
+const selectServer = { podSelector: { matchLabels: { app: "server" } } };
 
-/** Of client, the client elsewhere and an outside address, those that reach the server's port 8080. */
-function reaching(...policies: NetworkPolicy[]): string[] {
+/** Returns which of the parties `client`, `elsewhere` and `outside` can connect to port 8080 of the server. */
+function allowedSources(...policies: NetworkPolicy[]): string[] {
   const parties = { client, elsewhere, outside };
   return Object.entries(parties)
-    .filter(([, party]) => connects({ policies, namespaces }, party, server, 8080))
+    .filter(([, party]) => canConnect({ policies, namespaces }, party, server, 8080))
     .map(([name]) => name);
 }
 
-describe("who reaches a pod (the rules of the API reference)", () => {
+describe("which sources can connect to a pod, according to the API reference", () => {
   test.each<[string, NetworkPolicy[], string[]]>([
     ["without a policy: everybody", [], ["client", "elsewhere", "outside"]],
-    ["selected without rules: nobody", [policy(only)], []],
+    ["selected without rules: nobody", [policy(selectServer)], []],
     [
       "not selected: everybody",
       [policy({ podSelector: { matchLabels: { app: "x" } } })],
       ["client", "elsewhere", "outside"],
     ],
     ["selected by an empty selector: nobody", [policy({})], []],
-    ["an empty rule: everybody", [policy({ ...only, ingress: [{}] })], ["client", "elsewhere", "outside"]],
+    ["an empty rule: everybody", [policy({ ...selectServer, ingress: [{}] })], ["client", "elsewhere", "outside"]],
     [
       "an empty list of peers: everybody",
-      [policy({ ...only, ingress: [{ from: [] }] })],
+      [policy({ ...selectServer, ingress: [{ from: [] }] })],
       ["client", "elsewhere", "outside"],
     ],
     [
       "an empty pod selector: the own namespace",
-      [policy({ ...only, ingress: [{ from: [{ podSelector: {} }] }] })],
+      [policy({ ...selectServer, ingress: [{ from: [{ podSelector: {} }] }] })],
       ["client"],
     ],
     [
       "an empty namespace selector: all pods, no address",
-      [policy({ ...only, ingress: [{ from: [{ namespaceSelector: {} }] }] })],
+      [policy({ ...selectServer, ingress: [{ from: [{ namespaceSelector: {} }] }] })],
       ["client", "elsewhere"],
     ],
     [
       "both selectors in one peer: both must match",
       [
         policy({
-          ...only,
+          ...selectServer,
           ingress: [
             {
               from: [
@@ -75,30 +75,30 @@ describe("who reaches a pod (the rules of the API reference)", () => {
     ],
     [
       "an address block without a part of it",
-      [policy({ ...only, ingress: [{ from: [{ ipBlock: { cidr: "0.0.0.0/0", except: ["10.1.0.2/32"] } }] }] })],
+      [policy({ ...selectServer, ingress: [{ from: [{ ipBlock: { cidr: "0.0.0.0/0", except: ["10.1.0.2/32"] } }] }] })],
       ["elsewhere", "outside"],
     ],
     [
       "a named port",
-      [policy({ ...only, ingress: [{ ports: [{ port: "web" }] }] })],
+      [policy({ ...selectServer, ingress: [{ ports: [{ port: "web" }] }] })],
       ["client", "elsewhere", "outside"],
     ],
-    ["a name that no container has", [policy({ ...only, ingress: [{ ports: [{ port: "api" }] }] })], []],
-    ["another port", [policy({ ...only, ingress: [{ ports: [{ port: 8081 }] }] })], []],
+    ["a name that no container has", [policy({ ...selectServer, ingress: [{ ports: [{ port: "api" }] }] })], []],
+    ["another port", [policy({ ...selectServer, ingress: [{ ports: [{ port: 8081 }] }] })], []],
     [
       "a range",
-      [policy({ ...only, ingress: [{ ports: [{ port: 8000, endPort: 8090 }] }] })],
+      [policy({ ...selectServer, ingress: [{ ports: [{ port: 8000, endPort: 8090 }] }] })],
       ["client", "elsewhere", "outside"],
     ],
-    ["the port over UDP", [policy({ ...only, ingress: [{ ports: [{ port: 8080, protocol: "UDP" }] }] })], []],
+    ["the port over UDP", [policy({ ...selectServer, ingress: [{ ports: [{ port: 8080, protocol: "UDP" }] }] })], []],
     [
       "two policies add up",
-      [policy(only), policy({ ...only, ingress: [{ from: [{ podSelector: {} }] }] })],
+      [policy(selectServer), policy({ ...selectServer, ingress: [{ from: [{ podSelector: {} }] }] })],
       ["client"],
     ],
     [
       "a policy for egress only: everybody",
-      [policy({ ...only, policyTypes: ["Egress"] })],
+      [policy({ ...selectServer, policyTypes: ["Egress"] })],
       ["client", "elsewhere", "outside"],
     ],
     [
@@ -107,6 +107,6 @@ describe("who reaches a pod (the rules of the API reference)", () => {
       ["elsewhere", "outside"],
     ],
   ])("%s", (_, policies, names) => {
-    expect(reaching(...policies)).toEqual(names);
+    expect(allowedSources(...policies)).toEqual(names);
   });
 });

@@ -6,16 +6,16 @@ import type { DesiredContext } from "../../../src/jetcluster/core/desired/contex
 import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import type { NetworkPolicy, Pod } from "../../cluster/network-policy-rules.ts";
 import type { Labels } from "../../cluster/selectors.ts";
-import { type Manifest, ofKind } from "../chart/manifests.ts";
-import { desiredContext } from "../core/desired/desired-fixture.ts";
-import { connects, type Party, type World } from "./evaluator.ts";
+import { filterByKind, type Manifest } from "../chart/manifests.ts";
+import { desiredContext } from "../jetcluster/core/desired/desired-fixture.ts";
+import { canConnect, type Party, type PolicyEnvironment } from "./evaluator.ts";
 
 /**
- * One installed operator, and a cluster `orders` in `shop` whose policy comes from what this operator was told by its
- * own arguments: chart → configuration → policy, nothing of it made up here.
+ * An installed operator and a cluster `orders` in the namespace `shop`. The cluster's policy is built from the
+ * operator's real arguments (chart → configuration → policy), so that no part of it is hard-coded here.
  */
 export interface Installation {
-  readonly world: World;
+  readonly world: PolicyEnvironment;
   readonly parties: Readonly<Record<string, Party>>;
 }
 
@@ -32,7 +32,7 @@ export function installation(
   rendered: readonly Manifest[],
   cluster: Parameters<typeof desiredContext>[0],
 ): Installation {
-  const deployment = ofKind(rendered, "Deployment")[0] as unknown as V1Deployment;
+  const deployment = filterByKind(rendered, "Deployment")[0] as unknown as V1Deployment;
   const { template } = deployment.spec ?? {};
   const config = loadConfig(template?.spec?.containers[0]?.args ?? [], {
     JET_OPERATOR_POD_NAME: "operator",
@@ -43,18 +43,21 @@ export function installation(
     operator: { namespace: config.pod.namespace, podLabels: config.pod.labels },
     metricsClients: config.metricsClients,
   });
-  const own = ofKind(rendered, "NetworkPolicy") as unknown as NetworkPolicy[];
-  return { world: { policies: [...own, ...policiesOf(context)], namespaces }, parties: partiesOf(context, deployment) };
+  const own = filterByKind(rendered, "NetworkPolicy") as unknown as NetworkPolicy[];
+  return {
+    world: { policies: [...own, ...clusterPolicies(context)], namespaces },
+    parties: buildParties(context, deployment),
+  };
 }
 
-const policiesOf = (context: DesiredContext) =>
+const clusterPolicies = (context: DesiredContext) =>
   nonDisruptiveChildren(context, undefined).flatMap(({ resource, object }) =>
     resource === "networkPolicies" ? [object as unknown as NetworkPolicy] : [],
   );
 
-function partiesOf(context: DesiredContext, deployment: V1Deployment): Record<string, Party> {
+function buildParties(context: DesiredContext, deployment: V1Deployment): Record<string, Party> {
   const member = podTemplate(context);
-  const saving = archiveJob(context, {
+  const archiveJobSpec = archiveJob(context, {
     does: "save",
     nonce: "0123456789abcdef",
     size: 1,
@@ -77,7 +80,7 @@ function partiesOf(context: DesiredContext, deployment: V1Deployment): Record<st
   return {
     member: pod("10.244.0.1", "shop", member.metadata?.labels, member.spec),
     operator: pod("10.244.0.2", namespace, operator?.metadata?.labels, operator?.spec),
-    "archive pod": pod("10.244.1.1", "shop", saving?.template.metadata?.labels, saving?.template.spec),
+    "archive pod": pod("10.244.1.1", "shop", archiveJobSpec?.template.metadata?.labels, archiveJobSpec?.template.spec),
     ...Object.fromEntries(others.map(([name, where, labels], i) => [name, pod(`10.244.0.${i + 3}`, where, labels)])),
     outside: { address: "192.0.2.7" },
     "API server": { address: "10.0.0.1" },
@@ -94,9 +97,9 @@ function pod(address: string, namespace: string, labels: Labels = {}, spec?: V1P
   };
 }
 
-/** Names of those that reach `port` of the party `to`. */
-export function reaching({ world, parties }: Installation, to: string, port: number): string[] {
+/** Returns the names of the parties that can connect to `port` of the party `to`. */
+export function allowedSources({ world, parties }: Installation, to: string, port: number): string[] {
   const target = parties[to];
   if (!target) throw new RangeError(`no party is called ${to}`);
-  return Object.keys(parties).filter((name) => connects(world, parties[name] as Party, target, port));
+  return Object.keys(parties).filter((name) => canConnect(world, parties[name] as Party, target, port));
 }

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { readManifests } from "../chart/manifests.ts";
-import { clients, installation, reaching } from "./installation.ts";
+import { allowedSources, clients, installation } from "./installation.ts";
 
 const rendered = readManifests("install");
 const members = ["member", "operator"];
-const everybody = Object.keys(installation(rendered, {}).parties);
+const allParties = Object.keys(installation(rendered, {}).parties);
 
 describe("with the policies of the chart and of a cluster", () => {
   const open = installation(rendered, { spec: { network: { clients } } });
@@ -23,18 +23,18 @@ describe("with the policies of the chart and of a cluster", () => {
     ["any other port of a member", open, "member", 5702, []],
     ["the metrics of the operator", open, "operator", 8080, ["prometheus"]],
     ["the probes of the operator, which only the kubelet needs", open, "operator", 8081, []],
-  ])("%s are reached by those who must, and nobody else", (_, place, target, port, expected) => {
-    expect(reaching(place, target, port)).toEqual(expected);
+  ])("%s: only the intended sources can connect", (_, setup, target, port, expected) => {
+    expect(allowedSources(setup, target, port)).toEqual(expected);
   });
 
-  test("policy None leaves members open to everybody, and the operator closed", () => {
+  test("policy None opens the members to all sources, but still restricts the operator", () => {
     const none = installation(rendered, { spec: { network: { policy: "None" } } });
-    expect(reaching(none, "member", 5701)).toEqual(everybody);
-    expect(reaching(none, "operator", 8080)).toEqual(["prometheus"]);
+    expect(allowedSources(none, "member", 5701)).toEqual(allParties);
+    expect(allowedSources(none, "operator", 8080)).toEqual(["prometheus"]);
   });
 });
 
-describe("of a cluster that is saved to an archive", () => {
+describe("for a cluster that is saved to an archive", () => {
   const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } };
   const archived = installation(rendered, { spec: { losslessRestart, network: { clients } }, clientAccess: "closed" });
 
@@ -43,19 +43,19 @@ describe("of a cluster that is saved to an archive", () => {
     ["how far it is may be asked by the operator alone", "archive pod", 8081, ["operator"]],
     ["nothing else of its pod is reached by anybody", "archive pod", 8080, []],
   ])("%s", (_, target, port, expected) => {
-    expect(reaching(archived, target, port)).toEqual(expected);
+    expect(allowedSources(archived, target, port)).toEqual(expected);
   });
 
-  test("members are so also where it was stopped with an archive, and is to do without from now on", () => {
+  test("the archive pod can still reach the members when the cluster was stopped with an archive and the mode is now Disabled", () => {
     const disabled = { spec: { losslessRestart: { mode: "Disabled" as const } }, clientAccess: "closed" as const };
-    const filled = installation(rendered, { ...disabled, worksOnArchive: true });
-    expect(reaching(filled, "member", 5701)).toEqual([...members, "archive pod"]);
-    expect(reaching(filled, "archive pod", 8081)).toEqual(["operator"]);
-    expect(reaching(installation(rendered, disabled), "member", 5701)).toEqual(members);
+    const restoring = installation(rendered, { ...disabled, worksOnArchive: true });
+    expect(allowedSources(restoring, "member", 5701)).toEqual([...members, "archive pod"]);
+    expect(allowedSources(restoring, "archive pod", 8081)).toEqual(["operator"]);
+    expect(allowedSources(installation(rendered, disabled), "member", 5701)).toEqual(members);
   });
 });
 
-test("clients may be named by namespace, and are not taken for more than they are", () => {
+test("clients can be selected by namespace, without admitting any other pod", () => {
   const spec = {
     network: {
       clients: [
@@ -66,12 +66,12 @@ test("clients may be named by namespace, and are not taken for more than they ar
       ],
     },
   };
-  expect(reaching(installation(rendered, { spec }), "member", 5701)).toEqual([...members, "client elsewhere"]);
+  expect(allowedSources(installation(rendered, { spec }), "member", 5701)).toEqual([...members, "client elsewhere"]);
 });
 
-test("clients outside the cluster are named by their addresses", () => {
+test("clients outside the cluster are selected by address", () => {
   const admitted = (cidr: string, except: string[]) =>
-    reaching(
+    allowedSources(
       installation(rendered, { spec: { network: { clients: [{ ipBlock: { cidr, except } }] } } }),
       "member",
       5701,

@@ -15,16 +15,16 @@ function capture(format: "json" | "text", level: "info" | "debug" = "info") {
 
 type Line = Partial<Record<"message" | "error" | "env" | "reconcileID", unknown>>;
 
-function jsonOf(act: (logger: Logger) => void): Line {
+function captureJsonLine(act: (logger: Logger) => void): Line {
   const { logger, lines } = capture("json");
   act(logger);
   expect(lines).toHaveLength(1);
   return JSON.parse(lines[0]!) as Line;
 }
 
-describe("a line of JSON", () => {
+describe("a JSON log line", () => {
   test("has time, level, message and the fields", () => {
-    expect(jsonOf((logger) => logger.info("started", { workers: 4 }))).toEqual({
+    expect(captureJsonLine((logger) => logger.info("started", { workers: 4 }))).toEqual({
       time: expect.stringMatching(/^\d{4}-\d\d-\d\dT.*Z$/),
       level: "info",
       message: "started",
@@ -32,21 +32,23 @@ describe("a line of JSON", () => {
     });
   });
 
-  test("keeps its own time, level and message whatever the fields are called", () => {
-    expect(jsonOf((logger) => logger.warn("real", { message: "forged", level: "debug", time: 0 }))).toMatchObject({
+  test("does not let fields override its time, level or message", () => {
+    expect(
+      captureJsonLine((logger) => logger.warn("real", { message: "forged", level: "debug", time: 0 })),
+    ).toMatchObject({
       message: "real",
       level: "warn",
       time: expect.stringContaining("T"),
     });
   });
 
-  test("tells an error with its cause, and the stack only of unexpected ones", () => {
+  test("includes an error with its cause, and a stack only for unexpected errors", () => {
     class NotFoundError extends Error {
       override readonly name = "NotFoundError";
       readonly status = 404;
     }
     const expected = new NotFoundError("no pod", { cause: new Error("socket hang up") });
-    expect(jsonOf((logger) => logger.error("failed", { error: expected })).error).toEqual({
+    expect(captureJsonLine((logger) => logger.error("failed", { error: expected })).error).toEqual({
       name: "NotFoundError",
       message: "no pod",
       status: 404,
@@ -54,26 +56,26 @@ describe("a line of JSON", () => {
     });
   });
 
-  test("comes even when a field cannot be read", () => {
+  test("is written even when a field cannot be read", () => {
     const field = Object.defineProperty({}, "bad", {
       enumerable: true,
       get() {
         throw new Error("no");
       },
     });
-    expect(jsonOf((logger) => logger.info("still here", { field }))).toMatchObject({ message: "still here" });
+    expect(captureJsonLine((logger) => logger.info("still here", { field }))).toMatchObject({ message: "still here" });
   });
 
-  test("ends cycles and cuts what is long", () => {
+  test("breaks cycles and truncates long values", () => {
     const loop: { self?: unknown } = {};
     loop.self = loop;
-    const line = jsonOf((logger) => logger.info("x".repeat(100_000), { loop, list: Array(10_000).fill(1) }));
+    const line = captureJsonLine((logger) => logger.info("x".repeat(100_000), { loop, list: Array(10_000).fill(1) }));
     expect(JSON.stringify(line).length).toBeLessThan(12_000);
   });
 });
 
-describe("a line for people", () => {
-  test("has one line of text with the fields after it", () => {
+describe("a text log line", () => {
+  test("has the message followed by the fields, on a single line", () => {
     const { logger, lines } = capture("text");
     logger.info("scaled", { cluster: "shop/orders", to: 5, why: "two words" });
     expect(lines.join("")).toMatch(
@@ -81,7 +83,7 @@ describe("a line for people", () => {
     );
   });
 
-  test("cannot be forged by line ends or terminal codes in what others wrote", () => {
+  test("cannot be forged with newlines or terminal escape codes in untrusted input", () => {
     const { logger, lines } = capture("text");
     logger.info("a\nERROR forged\u001b[31m", { name: "b\nERROR forged\u2028" });
     expect(lines.join("").trimEnd().split("\n")).toHaveLength(1);
@@ -103,19 +105,19 @@ describe.each(["json", "text"] as const)("control characters in the %s format", 
 });
 
 test("a JSON line with escaped control characters parses to the original message", () => {
-  expect(jsonOf((logger) => logger.info("a\\\u009b\u2028\n")).message).toBe("a\\\u009b\u2028\n");
+  expect(captureJsonLine((logger) => logger.info("a\\\u009b\u2028\n")).message).toBe("a\\\u009b\u2028\n");
 });
 
 describe("secrets", () => {
   const jwt = "eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrdWJlIn0.c2lnbmF0dXJl-signature";
-  const licence = "CUSTOM_TRIAL#100Nodes#abcDEF0123456789#10000_1_00";
+  const licenseKey = "CUSTOM_TRIAL#100Nodes#abcDEF0123456789#10000_1_00";
 
   test.each([
     ["a bearer token in a message", `401 for Bearer ${jwt}`, jwt],
     ["a token in the middle of a text", `token is ${jwt}.`, jwt],
     ["a password in a URL", "GET https://admin:hunter22@db/x failed", "hunter22"],
     ["a private key", "-----BEGIN EC PRIVATE KEY-----\nMHcCAQ\n-----END EC PRIVATE KEY-----", "MHcCAQ"],
-    ["a licence key", `licence ${licence} expired`, licence],
+    ["a licence key", `licence ${licenseKey} expired`, licenseKey],
   ])("%s is not logged, in message, field or error", (_, text, secret) => {
     const { logger, lines } = capture("json");
     logger.info(text);
@@ -135,23 +137,25 @@ describe("secrets", () => {
     "license_key",
     "privateKey",
   ])("the value of a field named %s is not logged", (name) => {
-    expect(jsonOf((logger) => logger.info("x", { env: { [name]: "hunter22" } })).env).toEqual({
+    expect(captureJsonLine((logger) => logger.info("x", { env: { [name]: "hunter22" } })).env).toEqual({
       [name]: "[redacted]",
     });
   });
 
-  test("names of Secrets are", () => {
+  test("the name of a referenced Secret is logged", () => {
     const licenseKeySecretRef = { name: "hz-licence", key: "key" };
-    expect(jsonOf((logger) => logger.info("x", { licenseKeySecretRef }))).toMatchObject({ licenseKeySecretRef });
+    expect(captureJsonLine((logger) => logger.info("x", { licenseKeySecretRef }))).toMatchObject({
+      licenseKeySecretRef,
+    });
   });
 });
 
-describe("the logger of one pass", () => {
-  test("puts the object and one id on every line", () => {
+describe("the logger of a reconcile", () => {
+  test("adds the object and the same reconcile ID to every line", () => {
     const { logger, lines } = capture("json");
-    const pass = forReconcile(logger, "jetcluster", "shop/orders");
-    pass.info("one");
-    pass.child({ step: "Form" }).info("two");
+    const reconcileLogger = forReconcile(logger, "jetcluster", "shop/orders");
+    reconcileLogger.info("one");
+    reconcileLogger.child({ step: "Form" }).info("two");
     const [one, two] = lines.map((line) => JSON.parse(line) as Line);
     expect(one).toMatchObject({ controller: "jetcluster", namespace: "shop", name: "orders" });
     expect(two).toMatchObject({ name: "orders", step: "Form", reconcileID: one?.reconcileID });
@@ -159,7 +163,7 @@ describe("the logger of one pass", () => {
   });
 });
 
-test("what is below the level is not logged", () => {
+test("does not log messages below the configured level", () => {
   const { logger, lines } = capture("json", "info");
   logger.debug("quiet");
   expect(lines).toEqual([]);

@@ -39,7 +39,7 @@ describe("controller metrics", () => {
     );
   });
 
-  test("follow the queue and the passes", async () => {
+  test("track the work queue and the reconciles", async () => {
     const { metrics, lines, unfinished } = operatorMetrics();
     metrics.controller.added();
     metrics.controller.depth(3);
@@ -70,7 +70,7 @@ describe("controller metrics", () => {
     );
   });
 
-  test("count requests by answer, and those without one", async () => {
+  test("count requests by status code, including those without a response", async () => {
     const { metrics, lines } = operatorMetrics();
     const request = { method: "GET", resource: "pods", durationMillis: 30 };
     metrics.requests.requestFinished({ ...request, code: "200" });
@@ -85,7 +85,7 @@ describe("controller metrics", () => {
     );
   });
 
-  test("say who leads, also before anybody does", async () => {
+  test("report the leader status, even before the election", async () => {
     const { metrics, lines } = operatorMetrics();
     expect(await lines()).toContain('leader_election_master_status{name="jet-operator"} 0');
     metrics.leading(true);
@@ -94,7 +94,7 @@ describe("controller metrics", () => {
     expect(await lines()).toContain('leader_election_master_status{name="jet-operator"} 0');
   });
 
-  test("belong to their registry: two operators in one process do not meet", async () => {
+  test("are scoped to their registry, so that two operators in one process do not interfere", async () => {
     const one = operatorMetrics();
     const two = operatorMetrics();
     one.metrics.controller.added();

@@ -12,7 +12,7 @@ function capture() {
   return { lines, log: logReflectors(logger) };
 }
 
-test("what cannot be read is said once, with what helps, and once that it can be again", () => {
+test("logs a repeated failure once with a remedy, and logs the recovery once", () => {
   const { lines, log } = capture();
   for (const _ of [1, 2, 3]) log.failed("jetclusters", missing(), 800);
   log.watchStarted("jetclusters");
@@ -23,7 +23,7 @@ test("what cannot be read is said once, with what helps, and once that it can be
   ]);
 });
 
-test("another reason is said as well, and each namespace for itself", () => {
+test("logs a failure with a different cause again, and tracks each namespace separately", () => {
   const { lines, log } = capture();
   log.failed("pods", new ForbiddenError("GET /api/v1/namespaces/a/pods", 403, {}), 800, "a");
   log.watchStarted("pods", "b");

@@ -26,7 +26,7 @@ test("passed and failed tests are counted", () => {
   expect(result.tests[0]).toEqual({ name: "group test 0", passed: true, seconds: 1.5 });
 });
 
-test.each(["skipped", "pending"])("a %s test is a failed one: none may be left out", (state) => {
+test.each(["skipped", "pending"])("a %s test counts as failed, because every test must run", (state) => {
   expect(countLine([fileResult(file(["passed", state]))])).toBe("1 passed, 1 failed");
 });
 
@@ -38,7 +38,7 @@ test("a file that failed outside its tests counts as a failed test, with its mes
 const directory = mkdtempSync(join(tmpdir(), "counts-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test("a run that left nothing has not ended; one that was stopped has the files that had", () => {
+test("a run without a report has not ended, and an interrupted run keeps the files that finished", () => {
   const path = join(directory, "report.json");
   expect(readReport(path)).toEqual({ ended: false, files: [] });
   const report = { ended: false, files: [fileResult(file(["passed"]))] };

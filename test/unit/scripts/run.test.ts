@@ -5,7 +5,9 @@ import { join, resolve } from "node:path";
 import process from "node:process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-/** A fresh clone as far as it matters here, and a machine with the programs that a test puts into `bin`. */
+/**
+ * The tests copy the relevant files from here into a fresh clone, and run with only the programs in `bin` on the PATH.
+ */
 const root = resolve(import.meta.dirname, "../../..");
 let clone: string;
 let bin: string;
@@ -22,17 +24,17 @@ beforeAll(() => {
     cpSync(join(root, file), join(clone, file));
   }
   mkdirSync(bin);
-  for (const program of ["jlink", "mvn", "apt-get"]) put(program, "exit 0");
-  put("npm", "echo packages are installed; exit 1");
+  for (const program of ["jlink", "mvn", "apt-get"]) addProgram(program, "exit 0");
+  addProgram("npm", "echo packages are installed; exit 1");
 });
 afterAll(() => rmSync(clone, { recursive: true }));
 
-function put(program: string, script: string): void {
+function addProgram(program: string, script: string): void {
   writeFileSync(join(bin, program), `#!/bin/sh\n${script}\n`);
   chmodSync(join(bin, program), 0o755);
 }
 
-function runs(...task: string[]): Promise<{ readonly code: unknown; readonly said: string }> {
+function runTask(...task: string[]): Promise<{ readonly code: unknown; readonly said: string }> {
   return new Promise((done) => {
     const argv = [join(clone, "scripts/run.mjs"), ...task];
     execFile(process.execPath, argv, { env: { PATH: bin } }, (error, stdout, stderr) =>
@@ -41,36 +43,39 @@ function runs(...task: string[]): Promise<{ readonly code: unknown; readonly sai
   });
 }
 
-/** On other platforms the platform is all that is named. */
-const lacking =
+/** The expected missing prerequisite. On an unsupported platform, only the platform is reported. */
+const missingPrerequisite =
   process.platform === "linux" && process.arch === "x64"
     ? "Go 1.25 or newer (go not found in PATH), to build Kubernetes from source"
     : "Linux on x86-64";
 
 test.each([["demo"], ["test:cluster"], ["cluster", "up"]])(
-  "%s %s names what the machine lacks before anything is installed",
+  "%s %s reports missing prerequisites before installing anything",
   async (...task) => {
-    const { code, said } = await runs(...task.filter((word) => word !== undefined));
+    const { code, said } = await runTask(...task.filter((word) => word !== undefined));
     expect(code).toBe(2);
     expect(said).toContain("This machine lacks:");
-    expect(said).toContain(lacking);
+    expect(said).toContain(missingPrerequisite);
     expect(said).not.toContain("jlink");
     expect(said).not.toContain("packages are installed");
   },
 );
 
-test.each(["test", "test:unit", "format", "check", "build"])("%s starts without any of it", async (task) => {
-  const { said } = await runs(task);
-  expect(said).not.toContain("This machine lacks:");
-  expect(said).toContain("packages are installed");
-});
+test.each(["test", "test:unit", "format", "check", "build"])(
+  "%s starts without the prerequisites of the test cluster",
+  async (task) => {
+    const { said } = await runTask(task);
+    expect(said).not.toContain("This machine lacks:");
+    expect(said).toContain("packages are installed");
+  },
+);
 
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: Record<string, string> };
 
 test.each(Object.entries(scripts))(
-  "npm run %s begins in a fresh clone, with whatever Node there is",
+  "npm run %s starts in a fresh clone, with any installed Node version",
   async (name, line) => {
     expect(line).toBe(`node scripts/run.mjs ${name}`);
-    expect((await runs(name)).said).not.toContain("unknown task");
+    expect((await runTask(name)).said).not.toContain("unknown task");
   },
 );

@@ -4,29 +4,31 @@ import { expect, test } from "vitest";
 import { select, type Task } from "../../../scripts/test/selection.ts";
 import { fullOnlyFiles, quickFiles, slowFiles } from "../../../scripts/test/tiers.ts";
 
-const filesOf = (task: Task, ...argv: string[]) => select(task, argv).flatMap(({ files }) => files);
+const selectedFiles = (task: Task, ...argv: string[]) => select(task, argv).flatMap(({ files }) => files);
 
-test("npm test runs the checks, the unit tests, a short simulation and one story", () => {
+test("npm test runs the checks, the unit tests, a short simulation and one end-to-end scenario", () => {
   expect(select("test", []).map(({ part }) => part)).toEqual(["check", "unit", "sim", "e2e"]);
-  expect(filesOf("test", "e2e")).toEqual(["test/e2e/main-story.test.ts"]);
+  expect(selectedFiles("test", "e2e")).toEqual(["test/e2e/main-story.test.ts"]);
 });
 
 test.each(["lifecycle", "jet-cluster", "split-brain", "lossless-restart", "archive"])(
-  "%s guards each landing",
+  "test:cluster includes %s",
   (name) => {
-    expect(filesOf("test:cluster")).toContain(`test/e2e/${name}.test.ts`);
+    expect(selectedFiles("test:cluster")).toContain(`test/e2e/${name}.test.ts`);
   },
 );
 
 test("each file runs exactly once: in npm test, in test:cluster, or only in test:full", () => {
-  expect([...filesOf("test"), ...filesOf("test:cluster"), ...fullOnlyFiles].sort()).toEqual(
-    filesOf("test:full").sort(),
+  expect([...selectedFiles("test"), ...selectedFiles("test:cluster"), ...fullOnlyFiles].sort()).toEqual(
+    selectedFiles("test:full").sort(),
   );
 });
 
 test("every listed file exists", () => {
-  const top = join(import.meta.dirname, "../../..");
-  expect([...quickFiles, ...fullOnlyFiles, ...slowFiles].filter((file) => !existsSync(join(top, file)))).toEqual([]);
+  const repositoryRoot = join(import.meta.dirname, "../../..");
+  expect(
+    [...quickFiles, ...fullOnlyFiles, ...slowFiles].filter((file) => !existsSync(join(repositoryRoot, file))),
+  ).toEqual([]);
 });
 
 test("parts and files run in the task's order, and a named file runs whatever its tier", () => {
@@ -37,13 +39,13 @@ test("parts and files run in the task's order, and a named file runs whatever it
 });
 
 test.each(["test/unit/terminal", "test/unit/terminal/", "./test/unit/terminal"])("%s selects a folder", (folder) => {
-  expect(filesOf("test:unit", folder)).toContain("test/unit/terminal/table.test.ts");
-  expect(filesOf("test:unit", folder).filter((file) => !file.startsWith("test/unit/terminal/"))).toEqual([]);
+  expect(selectedFiles("test:unit", folder)).toContain("test/unit/terminal/table.test.ts");
+  expect(selectedFiles("test:unit", folder).filter((file) => !file.startsWith("test/unit/terminal/"))).toEqual([]);
 });
 
 test.each(["e2f", "test/unit/no-such.test.ts", "test/unit/term", ""])(
-  '"%s" is refused with the valid parts',
-  (word) => {
-    expect(() => select("test", [word])).toThrow(`"${word}" is neither a part of test (check, unit, sim, e2e)`);
+  'rejects "%s" and lists the valid parts',
+  (argument) => {
+    expect(() => select("test", [argument])).toThrow(`"${argument}" is neither a part of test (check, unit, sim, e2e)`);
   },
 );

@@ -4,7 +4,7 @@ import { printableJson, printableName, printableText } from "../../../src/termin
 import { table } from "../../../src/terminal/table.ts";
 import { wrap } from "../../../src/terminal/wrap.ts";
 
-test("columns are as wide as they need to be, and no line ends with blanks", () => {
+test("sizes columns to their content, and leaves no trailing spaces", () => {
   expect(
     table([
       ["A", "B"],
@@ -14,12 +14,12 @@ test("columns are as wide as they need to be, and no line ends with blanks", () 
   ).toBe("A     B\nlong\nx     y\n");
 });
 
-test("in a terminal that is too narrow the widest column goes on below", () => {
+test("wraps the widest column in a narrow terminal", () => {
   const text = table([["one", "words that go on below", "z"]], 20);
   expect(text).toBe("one  words that    z\n     go on below\n");
 });
 
-test("a word longer than its column is broken, and nothing of it is lost", () => {
+test("breaks a word that is longer than its column, without losing characters", () => {
   const word = "x".repeat(10_000);
   const lines = table([["a", word]], 80)
     .trimEnd()
@@ -28,7 +28,7 @@ test("a word longer than its column is broken, and nothing of it is lost", () =>
   expect(lines.join("").replaceAll(/[^x]/g, "")).toBe(word);
 });
 
-test("colours take no room, and characters of two columns take two", () => {
+test("counts color codes as zero columns and wide characters as two", () => {
   const red = { text: "no", paint: (text: string) => `\u001b[31m${text}\u001b[39m` };
   expect(
     table([
@@ -43,7 +43,7 @@ test.each([
   ["a command to the terminal", "a\u001b[2J", '"a\\u001b[2J"'],
   ["text written backwards", "a\u202eb", '"a\\u{202e}b"'],
   ["blanks at the end", "a ", '"a "'],
-])("%s is shown so that it can be told apart", (_, name, shown) => {
+])("prints %s unambiguously", (_, name, shown) => {
   expect(printableName(name)).toBe(shown);
 });
 
@@ -51,11 +51,11 @@ test("counts an emoji as two columns", () => {
   expect(wrap("🚀✅ go", 5)).toEqual(["🚀✅", "go"]);
 });
 
-test("a sentence is one line", () => {
+test("prints text on a single line", () => {
   expect(printableText("a\n\tb\u0007 ")).toBe("a b\\u{7}");
 });
 
-test("JSON is the same value after all", () => {
+test("escapes control characters in JSON without changing its value", () => {
   const value = { a: "\u009b\u{e0001}\u001b\n", b: ["é注"] };
   const text = printableJson(value);
   expect(text).not.toMatch(/[^\P{C}\n]/u);

@@ -3,14 +3,14 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { runStorageCommand } from "../../../../src/archive/object-storage/command.ts";
 import { reportsNoBackup } from "../../../../src/jetcluster/core/model/archive/archive.ts";
 import { naming } from "../../../naming.ts";
-import { freshVolume, save } from "../archives.ts";
-import { manifestOf } from "../manifest-fixture.ts";
-import { temporaryDirectory } from "../map-files.ts";
-import { type Asked, FakeS3 } from "./fake-s3.ts";
+import { sampleManifest } from "../format/manifest-fixture.ts";
+import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { freshVolume, saveGeneration } from "../volume/volume-fixture.ts";
+import { FakeS3, type S3Request } from "./fake-s3.ts";
+import { listen } from "./network-fixture.ts";
 import { saveRandom } from "./random-archive.ts";
 import { runCommand } from "./run-command.ts";
-import { signal } from "./stores.ts";
-import { listen } from "./transport.ts";
+import { signal } from "./storage-fixture.ts";
 
 const parent = temporaryDirectory();
 const ownerFile = "demo/orders/volume.json";
@@ -25,13 +25,20 @@ beforeEach(async () => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-const upload = (...more: readonly string[]) => runCommand(store.endpoint, "upload", `--directory=${volume}`, ...more);
-const download = async (...more: readonly string[]) =>
-  runCommand(store.endpoint, "download", `--directory=${await freshVolume(parent)}`, "--owner=demo/orders", ...more);
+const upload = (...extraArgs: readonly string[]) =>
+  runCommand(store.endpoint, "upload", `--directory=${volume}`, ...extraArgs);
+const download = async (...extraArgs: readonly string[]) =>
+  runCommand(
+    store.endpoint,
+    "download",
+    `--directory=${await freshVolume(parent)}`,
+    "--owner=demo/orders",
+    ...extraArgs,
+  );
 
-async function backUp(...more: readonly string[]) {
-  await save(volume);
-  return upload(...more);
+async function backUp(...extraArgs: readonly string[]) {
+  await saveGeneration(volume);
+  return upload(...extraArgs);
 }
 
 function addInterruptedUpload(): string {
@@ -74,7 +81,7 @@ describe("a bucket with a lifecycle rule", () => {
 
   test("still protects another cluster's backups after the owner file has expired", async () => {
     store.objects.delete(ownerFile);
-    await saveRandom(volume, 1, { cluster: { ...manifestOf().cluster, name: "prices", uid: "uid-2" } });
+    await saveRandom(volume, 1, { cluster: { ...sampleManifest().cluster, name: "prices", uid: "uid-2" } });
     const before = store.keys();
     expect(await upload("--keep=1")).toMatchObject({ code: 1, error: naming("prices", "orders", "prefix") });
     expect(store.keys()).toEqual(before);
@@ -82,7 +89,7 @@ describe("a bucket with a lifecycle rule", () => {
 });
 
 describe.each([3, 18])("a store that rejects x-amz-checksum headers, with a backup of %i MB,", (megabytes) => {
-  const hasBody = ({ operation }: Asked) => operation === "put" || operation === "part";
+  const hasBody = ({ operation }: S3Request) => operation === "put" || operation === "part";
 
   beforeEach(async () => {
     store.fault = ({ headers }) =>
@@ -137,8 +144,8 @@ describe("retention", () => {
 });
 
 describe("a bucket in another region", () => {
-  const isSignedForBucket = ({ headers }: Asked) => headers.authorization?.includes("/eu-central-1/s3/");
-  const redirectWith = (status: number, code: string) => (asked: Asked) =>
+  const isSignedForBucket = ({ headers }: S3Request) => headers.authorization?.includes("/eu-central-1/s3/");
+  const redirectWith = (status: number, code: string) => (asked: S3Request) =>
     isSignedForBucket(asked) ? undefined : { status, code, headers: { "x-amz-bucket-region": "eu-central-1" } };
 
   test.each([

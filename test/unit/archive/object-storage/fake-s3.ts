@@ -6,7 +6,7 @@ import { crc32 } from "node:zlib";
 
 export type Operation = "list" | "uploads" | "get" | "put" | "create" | "part" | "complete" | "abort" | "delete";
 
-export interface Asked {
+export interface S3Request {
   readonly operation: Operation;
   readonly key: string;
   readonly headers: IncomingMessage["headers"];
@@ -19,15 +19,15 @@ export type Fault =
       readonly message?: string;
       readonly headers?: Readonly<Record<string, string>>;
     }
-  /** The connection ends before anything is done, after it was done, or in the middle of the answer. */
+  /** The connection is closed before the operation, after it, or in the middle of the response. */
   | "cut before"
   | "cut after"
   | "cut in the answer"
-  /** The connection stays, and nothing more comes. */
+  /** The connection stays open, but the server stops sending. */
   | "silent"
   | "silent in the answer";
 
-interface Stored {
+interface StoredObject {
   readonly bytes: Buffer;
   readonly changedAt: Date;
 }
@@ -43,7 +43,7 @@ interface Identity {
   readonly key: Buffer;
 }
 
-class Refusal extends Error {
+class S3Rejection extends Error {
   readonly status: number;
   readonly code: string;
 
@@ -56,15 +56,15 @@ class Refusal extends Error {
 
 const bucket = "backups";
 
-/** As much of S3 as archives need, on loopback, with faults where a test wants them. Lists have pages of three. */
+/** A loopback server with the subset of S3 that archives need and with fault injection. List pages have three items. */
 export class FakeS3 implements AsyncDisposable {
-  readonly objects = new Map<string, Stored>();
+  readonly objects = new Map<string, StoredObject>();
   readonly uploads = new Map<string, Upload>();
-  readonly asked: Asked[] = [];
-  /** @returns what goes wrong with this request. */
-  fault: (asked: Asked) => Fault | undefined = () => undefined;
+  readonly asked: S3Request[] = [];
+  /** Returns the fault to inject into a request, if any. */
+  fault: (asked: S3Request) => Fault | undefined = () => undefined;
   /** Changes a request body in transit. */
-  corrupt: (asked: Asked, body: Buffer) => void = () => {};
+  corrupt: (asked: S3Request, body: Buffer) => void = () => {};
   readonly #scheme: "http" | "https";
   readonly #server;
 
@@ -74,7 +74,7 @@ export class FakeS3 implements AsyncDisposable {
     this.#server = identity ? createSecureServer(identity, answer) : createServer(answer);
   }
 
-  /** @param identity with which it speaks TLS */
+  /** @param identity the certificate and key, if the server should use TLS */
   static async start(identity?: Identity): Promise<FakeS3> {
     const fake = new FakeS3(identity);
     await new Promise<void>((resolve) => fake.#server.listen(0, "127.0.0.1", resolve));
@@ -102,7 +102,7 @@ export class FakeS3 implements AsyncDisposable {
     const url = new URL(request.url ?? "", "http://store");
     const [, name = "", ...path] = decodeURIComponent(url.pathname).split("/");
     const key = path.join("/");
-    const asked = { operation: operationOf(request.method, key, url.searchParams), key, headers: request.headers };
+    const asked = { operation: classifyRequest(request.method, key, url.searchParams), key, headers: request.headers };
     this.asked.push(asked);
     const fault = this.fault(asked);
     const parts: Buffer[] = [];
@@ -110,27 +110,27 @@ export class FakeS3 implements AsyncDisposable {
       if (fault === "cut before") return void request.socket.destroy();
       for await (const part of request) parts.push(part as Buffer);
       if (typeof fault === "object") response.setHeaders(new Map(Object.entries(fault.headers ?? {})));
-      if (typeof fault === "object") throw new Refusal(fault.status, fault.code, fault.message);
-      if (name !== bucket) throw new Refusal(404, "NoSuchBucket");
+      if (typeof fault === "object") throw new S3Rejection(fault.status, fault.code, fault.message);
+      if (name !== bucket) throw new S3Rejection(404, "NoSuchBucket");
       const body = Buffer.concat(parts);
       this.corrupt(asked, body);
-      requireSums(request.headers, body);
+      verifyChecksums(request.headers, body);
       const { status = 200, headers = {}, content = "" } = this.#perform(asked, url.searchParams, body);
       if (fault === "cut after") return void request.socket.destroy();
       if (fault === "silent") return;
       response.writeHead(status, { ...headers, "content-length": Buffer.byteLength(content) });
       send(response, content, fault);
     } catch (error) {
-      if (!(error instanceof Refusal)) return void request.socket.destroy();
+      if (!(error instanceof S3Rejection)) return void request.socket.destroy();
       const text = `<Error><Code>${error.code}</Code><Message>${error.message}</Message></Error>`;
       response.writeHead(error.status, { "content-type": "application/xml" }).end(text);
     }
   }
 
-  #perform({ operation, key, headers }: Asked, query: URLSearchParams, body: Buffer): Answer {
+  #perform({ operation, key, headers }: S3Request, query: URLSearchParams, body: Buffer): S3Response {
     const id = query.get("uploadId") ?? "";
     const upload = this.uploads.get(id);
-    if (!upload && ["part", "complete", "abort"].includes(operation)) throw new Refusal(404, "NoSuchUpload");
+    if (!upload && ["part", "complete", "abort"].includes(operation)) throw new S3Rejection(404, "NoSuchUpload");
     switch (operation) {
       case "list":
         return this.#list(query);
@@ -138,7 +138,7 @@ export class FakeS3 implements AsyncDisposable {
         return this.#unfinished(query);
       case "put":
         this.objects.set(key, { bytes: body, changedAt: new Date() });
-        return { headers: { etag: tagOf(body) } };
+        return { headers: { etag: computeEtag(body) } };
       case "get":
         return this.#read(key, headers.range);
       case "delete":
@@ -148,14 +148,14 @@ export class FakeS3 implements AsyncDisposable {
         return this.#begin(key);
       case "part":
         upload?.parts.set(Number(query.get("partNumber")), body);
-        return { headers: { etag: tagOf(body), "x-amz-checksum-crc32": sumOf(body) } };
+        return { headers: { etag: computeEtag(body), "x-amz-checksum-crc32": crc32Base64(body) } };
       case "abort":
         this.uploads.delete(id);
         return { status: 204 };
       case "complete": {
         const parts = [...(upload?.parts ?? [])].sort(([a], [b]) => a - b).map(([, part]) => part);
         const isSmall = parts.slice(0, -1).some((part) => part.length < 5 * 1024 * 1024);
-        if (isSmall) throw new Refusal(400, "EntityTooSmall");
+        if (isSmall) throw new S3Rejection(400, "EntityTooSmall");
         this.uploads.delete(id);
         this.objects.set(key, { bytes: Buffer.concat(parts), changedAt: new Date() });
         return { content: xml("CompleteMultipartUploadResult", `<Key>${key}</Key>`) };
@@ -163,25 +163,25 @@ export class FakeS3 implements AsyncDisposable {
     }
   }
 
-  #begin(key: string): Answer {
+  #begin(key: string): S3Response {
     const id = randomBytes(8).toString("hex");
     this.uploads.set(id, { key, begunAt: new Date(), parts: new Map() });
     return { content: xml("InitiateMultipartUploadResult", `<Key>${key}</Key><UploadId>${id}</UploadId>`) };
   }
 
-  #read(key: string, range: string | undefined): Answer {
+  #read(key: string, range: string | undefined): S3Response {
     const stored = this.objects.get(key);
-    if (!stored) throw new Refusal(404, "NoSuchKey");
+    if (!stored) throw new S3Rejection(404, "NoSuchKey");
     const from = Number(/^bytes=(\d+)-$/.exec(range ?? "")?.[1] ?? 0);
-    const headers = { etag: tagOf(stored.bytes) };
+    const headers = { etag: computeEtag(stored.bytes) };
     return { status: from > 0 ? 206 : 200, headers, content: stored.bytes.subarray(from) };
   }
 
-  #list(query: URLSearchParams): Answer {
+  #list(query: URLSearchParams): S3Response {
     const keys = this.keys().filter((key) => key.startsWith(query.get("prefix") ?? ""));
-    const { page, next } = pageOf(keys, query.get("continuation-token"));
+    const { page, next } = paginate(keys, query.get("continuation-token"));
     const contents = page.map((key) => {
-      const { bytes, changedAt } = this.objects.get(key) as Stored;
+      const { bytes, changedAt } = this.objects.get(key) as StoredObject;
       const size = `<Size>${bytes.length}</Size>`;
       return `<Contents><Key>${key}</Key><LastModified>${changedAt.toISOString()}</LastModified>${size}</Contents>`;
     });
@@ -190,11 +190,11 @@ export class FakeS3 implements AsyncDisposable {
     return { content: xml("ListBucketResult", `${truncated}${more}${contents.join("")}`) };
   }
 
-  #unfinished(query: URLSearchParams): Answer {
+  #unfinished(query: URLSearchParams): S3Response {
     const ids = [...this.uploads].filter(([, { key }]) => key.startsWith(query.get("prefix") ?? ""));
     const sorted = ids.map(([id, { key }]) => `${key} ${id}`).sort();
     const after = query.get("key-marker");
-    const { page, next } = pageOf(sorted, after === null ? null : `${after} ${query.get("upload-id-marker")}`);
+    const { page, next } = paginate(sorted, after === null ? null : `${after} ${query.get("upload-id-marker")}`);
     const uploads = page.map((each) => {
       const [key = "", id = ""] = each.split(" ");
       const begun = this.uploads.get(id)?.begunAt.toISOString();
@@ -208,42 +208,43 @@ export class FakeS3 implements AsyncDisposable {
   }
 }
 
-interface Answer {
+interface S3Response {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly content?: string | Buffer;
 }
 
-function operationOf(method: string | undefined, key: string, query: URLSearchParams): Operation {
+function classifyRequest(method: string | undefined, key: string, query: URLSearchParams): Operation {
   if (method === "GET") return key !== "" ? "get" : query.has("uploads") ? "uploads" : "list";
   if (method === "POST") return query.has("uploads") ? "create" : "complete";
   if (method === "DELETE") return query.has("uploadId") ? "abort" : "delete";
   return query.has("partNumber") ? "part" : "put";
 }
 
-/** The store compares what came with what the client says that it sent. */
-function requireSums(headers: IncomingMessage["headers"], body: Buffer): void {
+/** Compares the received body with the checksums that the client sent. */
+function verifyChecksums(headers: IncomingMessage["headers"], body: Buffer): void {
   const crc = headers["x-amz-checksum-crc32"];
-  if (crc !== undefined && crc !== sumOf(body)) throw new Refusal(400, "BadDigest");
+  if (crc !== undefined && crc !== crc32Base64(body)) throw new S3Rejection(400, "BadDigest");
   const md5 = headers["content-md5"];
-  if (md5 !== undefined && md5 !== createHash("md5").update(body).digest("base64")) throw new Refusal(400, "BadDigest");
+  if (md5 !== undefined && md5 !== createHash("md5").update(body).digest("base64"))
+    throw new S3Rejection(400, "BadDigest");
   const sha = headers["x-amz-content-sha256"];
   if (sha === createHash("sha256").update(body).digest("hex") || sha === "UNSIGNED-PAYLOAD") return;
-  throw new Refusal(400, "XAmzContentSHA256Mismatch");
+  throw new S3Rejection(400, "XAmzContentSHA256Mismatch");
 }
 
-function sumOf(bytes: Buffer): string {
+function crc32Base64(bytes: Buffer): string {
   const sum = Buffer.alloc(4);
   sum.writeUInt32BE(crc32(bytes));
   return sum.toString("base64");
 }
 
-function tagOf(bytes: Buffer): string {
+function computeEtag(bytes: Buffer): string {
   return `"${createHash("md5").update(bytes).digest("hex")}"`;
 }
 
-/** @param after the last name of the page before */
-function pageOf(names: readonly string[], after: string | null) {
+/** @param after the last name on the previous page */
+function paginate(names: readonly string[], after: string | null) {
   const rest = after === null ? names : names.filter((name) => name > after);
   const page = rest.slice(0, 3);
   return { page, next: rest.length > page.length ? page.at(-1) : undefined };

@@ -10,12 +10,12 @@ import { listStored, type Storage } from "../../../../src/archive/object-storage
 import { upload } from "../../../../src/archive/object-storage/upload.ts";
 import { listGenerations } from "../../../../src/archive/volume/generations.ts";
 import { naming } from "../../../naming.ts";
-import { freshVolume, owner, save } from "../archives.ts";
-import { temporaryDirectory } from "../map-files.ts";
+import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { freshVolume, owner, saveGeneration } from "../volume/volume-fixture.ts";
 import { FakeS3 } from "./fake-s3.ts";
-import { signal, storageOf } from "./stores.ts";
+import { connectStorage, signal } from "./storage-fixture.ts";
 
-/** The bucket has backup 1, and something goes wrong while backup 2 is to take its place. */
+/** In every test, the bucket holds backup 1, and a fault occurs while backup 2 is uploaded to replace it. */
 const parent = temporaryDirectory();
 let fake: FakeS3;
 let volume: string;
@@ -24,45 +24,48 @@ let storage: Storage;
 beforeEach(async () => {
   fake = await FakeS3.start();
   onTestFinished(() => fake[Symbol.asyncDispose]());
-  [volume, storage] = [await freshVolume(parent), await storageOf(fake)];
-  await save(volume);
+  [volume, storage] = [await freshVolume(parent), await connectStorage(fake)];
+  await saveGeneration(volume);
   await uploadNewest();
-  await save(volume);
+  await saveGeneration(volume);
 });
 
-async function uploadNewest(more: readonly string[] = [], stop = signal) {
+async function uploadNewest(extraArgs: readonly string[] = [], stop = signal) {
   const said: string[] = [];
   const output = { print: () => {}, complain: (text: string) => said.push(text) };
   const place = ["s3://backups/demo/orders", "--endpoint", fake.endpoint, "--path-style"];
-  const argv = ["upload", ...place, `--directory=${volume}`, "--keep=1", ...more];
+  const argv = ["upload", ...place, `--directory=${volume}`, "--keep=1", ...extraArgs];
   const code = await runStorageCommand(argv, { output, signal: stop, lastWords: undefined });
   return { code, said: said.join("") };
 }
 
-/** @returns the number of the backup that a new cluster gets, every byte of it read. */
-async function restorable(from = storage): Promise<number> {
+/** Downloads and verifies the backup that a new cluster would restore, and returns its number. */
+async function downloadNewest(from = storage): Promise<number> {
   const newest = newestComplete("the bucket", await listStored(from, signal));
   await download(from, newest, await freshVolume(parent), signal);
   return newest.number;
 }
 
-const refusals = [
+const rejections = [
   { status: 507, code: "XMinioStorageFull", remedy: "room" },
   { status: 403, code: "QuotaExceeded", remedy: "room" },
   { status: 403, code: "AccessDenied", remedy: "s3:PutObject" },
   { status: 400, code: "ExpiredToken", remedy: "renew" },
-].flatMap((refusal) => ["-1.entries", "manifest.json"].map((file) => ({ ...refusal, file })));
+].flatMap((rejection) => ["-1.entries", "manifest.json"].map((file) => ({ ...rejection, file })));
 
-test.each(refusals)("$code at $file is told, the good one stays, and the next attempt ends well", async (refusal) => {
-  fake.fault = ({ operation, key }) => (operation === "put" && key.endsWith(refusal.file) ? refusal : undefined);
-  expect(await uploadNewest()).toEqual({ code: 1, said: naming(refusal.code, refusal.remedy) });
-  expect(await restorable()).toBe(1);
-  fake.fault = () => undefined;
-  expect(await uploadNewest()).toMatchObject({ code: 0 });
-  expect(await restorable()).toBe(2);
-});
+test.each(rejections)(
+  "reports $code for $file, keeps the previous backup, and succeeds on the next attempt",
+  async (rejection) => {
+    fake.fault = ({ operation, key }) => (operation === "put" && key.endsWith(rejection.file) ? rejection : undefined);
+    expect(await uploadNewest()).toEqual({ code: 1, said: naming(rejection.code, rejection.remedy) });
+    expect(await downloadNewest()).toBe(1);
+    fake.fault = () => undefined;
+    expect(await uploadNewest()).toMatchObject({ code: 0 });
+    expect(await downloadNewest()).toBe(2);
+  },
+);
 
-test("an upload that is given up half-way leaves the good one, and after a day takes no room of a full bucket", async () => {
+test("an aborted upload keeps the previous backup, and its leftovers are removed from a full bucket after a day", async () => {
   const [good, pod] = [fake.keys(), new AbortController()];
   fake.fault = ({ operation, key }) => {
     if (operation !== "put" || !key.endsWith("manifest.json")) return undefined;
@@ -70,19 +73,19 @@ test("an upload that is given up half-way leaves the good one, and after a day t
     return "cut before";
   };
   expect(await uploadNewest([], pod.signal)).toMatchObject({ code: 143 });
-  expect(await restorable()).toBe(1);
+  expect(await downloadNewest()).toBe(1);
   const left = fake.keys().filter((key) => !good.includes(key));
   expect(left).not.toEqual([]);
   for (const key of left) fake.objects.set(key, { ...fake.objects.get(key)!, changedAt: new Date(0) });
   const isFull = () => left.some((key) => fake.objects.has(key));
   fake.fault = ({ operation }) =>
     operation === "put" && isFull() ? { status: 403, code: "QuotaExceeded" } : undefined;
-  await save(volume);
+  await saveGeneration(volume);
   expect(await uploadNewest()).toMatchObject({ code: 0 });
-  expect(await restorable()).toBe(3);
+  expect(await downloadNewest()).toBe(3);
 });
 
-test("a Secret that is renewed in the middle counts from the next request on", async () => {
+test("uses credentials that are rotated during an upload from the next request on", async () => {
   const secret = mkdtempSync(join(parent, "secret-"));
   let valid = "";
   const renew = (id: string) => {
@@ -99,18 +102,18 @@ test("a Secret that is renewed in the middle counts from the next request on", a
   expect(valid).toBe("AKIANEW");
 });
 
-test("a store that does not answer is asked again, and named where it stays so", async () => {
+test("retries an unresponsive store, then fails with an error that names it", async () => {
   const patience = { attempts: 3, firstPauseMillis: 10, silenceMillis: 500 };
   const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, patience });
   const [newest] = await listGenerations(volume);
   fake.fault = ({ operation }) => (operation === "put" ? "silent" : undefined);
   const sent = upload({ ...storage, bucket: new Bucket("backups", client) }, owner, newest!, signal);
   await expect(sent).rejects.toThrow(/^s3:.*TimeoutError, asked 3 times/);
-  expect(await restorable()).toBe(1);
+  expect(await downloadNewest()).toBe(1);
 });
 
-test("an answer that falls silent in the middle goes on where it was", async () => {
+test("resumes a stalled download at the last received byte", async () => {
   const client = await openClient({ endpoint: fake.endpoint, pathStyle: true });
   fake.fault = ({ key, headers }) => (key.endsWith(".entries") && !headers.range ? "silent in the answer" : undefined);
-  expect(await restorable({ ...storage, bucket: new Bucket("backups", client, undefined, 300) })).toBe(1);
+  expect(await downloadNewest({ ...storage, bucket: new Bucket("backups", client, undefined, 300) })).toBe(1);
 });

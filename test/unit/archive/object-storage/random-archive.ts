@@ -8,7 +8,7 @@ import {
   type Generation,
   markVerified,
 } from "../../../../src/archive/volume/generations.ts";
-import { manifestOf } from "../manifest-fixture.ts";
+import { sampleManifest } from "../format/manifest-fixture.ts";
 
 /** Saves an archive with one map of random bytes, which do not compress. */
 export async function saveRandom(
@@ -26,7 +26,7 @@ export async function saveRandom(
   const totals = await writer.finish();
   const { entries, bytes } = totals;
   const map = { name: "orders", kind: "user" as const, entries, bytes, files: [{ path, ...totals }] };
-  const manifest = manifestOf({
+  const manifest = sampleManifest({
     generation: { number, nonce },
     maps: [map],
     createdAt: new Date().toISOString(),

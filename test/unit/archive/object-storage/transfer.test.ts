@@ -6,10 +6,10 @@ import { listStored } from "../../../../src/archive/object-storage/stored-genera
 import { removeSuperseded, upload } from "../../../../src/archive/object-storage/upload.ts";
 import { type FoundGeneration, listGenerations } from "../../../../src/archive/volume/generations.ts";
 import { naming } from "../../../naming.ts";
-import { freshVolume, owner, save } from "../archives.ts";
-import { temporaryDirectory } from "../map-files.ts";
-import { type Asked, FakeS3, type Fault, type Operation } from "./fake-s3.ts";
-import { signal, storageOf } from "./stores.ts";
+import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { freshVolume, owner, saveGeneration } from "../volume/volume-fixture.ts";
+import { FakeS3, type Fault, type Operation, type S3Request } from "./fake-s3.ts";
+import { connectStorage, signal } from "./storage-fixture.ts";
 
 const parent = temporaryDirectory();
 let fake: FakeS3;
@@ -21,20 +21,20 @@ beforeEach(async () => {
   volume = await freshVolume(parent);
 });
 
-async function saved(): Promise<FoundGeneration> {
-  await save(volume);
+async function saveNewGeneration(): Promise<FoundGeneration> {
+  await saveGeneration(volume);
   return (await listGenerations(volume))[0]!;
 }
 
-/** Each such request fails so often, and then no more. */
-function failing(operation: Operation, fault: Fault, times: number) {
+/** Returns a fault injector that fails the first `times` requests of this operation. */
+function failTimes(operation: Operation, fault: Fault, times: number) {
   let left = times;
-  return (asked: Asked) => (asked.operation === operation && left-- > 0 ? fault : undefined);
+  return (asked: S3Request) => (asked.operation === operation && left-- > 0 ? fault : undefined);
 }
 
-test("a generation comes back from the bucket as it was, byte by byte", async () => {
-  const generation = await saved();
-  const storage = await storageOf(fake);
+test("a downloaded generation is byte-identical to the uploaded one", async () => {
+  const generation = await saveNewGeneration();
+  const storage = await connectStorage(fake);
   await upload(storage, owner, generation, signal);
   const [stored] = await listStored(storage, signal);
   expect(stored).toMatchObject({ number: 1, nonce: generation.nonce, content: { kind: "complete" } });
@@ -42,48 +42,48 @@ test("a generation comes back from the bucket as it was, byte by byte", async ()
   await download(storage, stored!, other, signal);
   const [fetched] = await listGenerations(other);
   expect(fetched?.content).toEqual(generation.content);
-  const contentOf = ({ directory }: FoundGeneration) =>
+  const readFiles = ({ directory }: FoundGeneration) =>
     readdirSync(directory).map((name) => [name, readFileSync(join(directory, name), "hex")]);
-  expect(contentOf(fetched!)).toEqual(contentOf(generation));
+  expect(readFiles(fetched!)).toEqual(readFiles(generation));
 });
 
-test("the manifest comes last, when all files are there", async () => {
-  await upload(await storageOf(fake), owner, await saved(), signal);
+test("uploads the manifest after all other files", async () => {
+  await upload(await connectStorage(fake), owner, await saveNewGeneration(), signal);
   const puts = fake.asked.filter(({ operation }) => operation === "put").map(({ key }) => key);
   expect(puts.at(0)).toBe("demo/orders/volume.json");
   expect(puts.at(-1)).toMatch(/^demo\/orders\/generation-1-[0-9a-f]{16}\/manifest\.json$/);
   expect(puts).toHaveLength(5);
 });
 
-test("what is there already is not sent again", async () => {
-  const [storage, generation] = [await storageOf(fake), await saved()];
+test("does not upload a generation twice", async () => {
+  const [storage, generation] = [await connectStorage(fake), await saveNewGeneration()];
   await upload(storage, owner, generation, signal);
   const sent = fake.count("put");
   await upload(storage, owner, generation, signal);
   expect(fake.count("put")).toBe(sent);
 });
 
-test("another JetCluster's bucket and prefix are refused, and left as they are", async () => {
-  const storage = await storageOf(fake);
-  await upload(storage, owner, await saved(), signal);
+test("refuses a prefix that belongs to another JetCluster and leaves it unchanged", async () => {
+  const storage = await connectStorage(fake);
+  await upload(storage, owner, await saveNewGeneration(), signal);
   fake.uploads.set("old", { key: "demo/orders/generation-9-00", begunAt: new Date(0), parts: new Map() });
-  const strange = upload(storage, { namespace: "demo", name: "prices" }, await saved(), signal);
-  await expect(strange).rejects.toThrow(/^s3:\/\/backups\/demo\/orders\/volume\.json: .*demo\/orders.*demo\/prices/);
+  const foreign = upload(storage, { namespace: "demo", name: "prices" }, await saveNewGeneration(), signal);
+  await expect(foreign).rejects.toThrow(/^s3:\/\/backups\/demo\/orders\/volume\.json: .*demo\/orders.*demo\/prices/);
   expect(fake.uploads.size).toBe(1);
 });
 
-test("a file that changed since it was verified does not arrive", async () => {
-  const generation = await saved();
+test("does not upload a file that changed after verification", async () => {
+  const generation = await saveNewGeneration();
   const [name = ""] = readdirSync(generation.directory).filter((file) => file.endsWith(".entries"));
   const path = join(generation.directory, name);
   const bytes = readFileSync(path);
   bytes[bytes.length >> 1]! ^= 1;
   writeFileSync(path, bytes);
-  await expect(upload(await storageOf(fake), owner, generation, signal)).rejects.toThrow(path);
+  await expect(upload(await connectStorage(fake), owner, generation, signal)).rejects.toThrow(path);
   expect(fake.keys().filter((key) => key.endsWith(name) || key.endsWith("manifest.json"))).toEqual([]);
 });
 
-describe("what passes is outlasted", () => {
+describe("retries transient errors", () => {
   const operations = ["list", "put", "get"] as const;
   const faults: readonly Fault[] = [
     { status: 503, code: "SlowDown" },
@@ -96,10 +96,10 @@ describe("what passes is outlasted", () => {
   const cases = operations.flatMap((operation) => faults.map((fault) => ({ operation, fault })));
 
   test.each(cases)("$operation: $fault", async ({ operation, fault }) => {
-    const [storage, generation] = [await storageOf(fake), await saved()];
-    fake.fault = failing(operation, fault, 2);
+    const [storage, generation] = [await connectStorage(fake), await saveNewGeneration()];
+    fake.fault = failTimes(operation, fault, 2);
     await upload(storage, owner, generation, signal);
-    fake.fault = failing(operation, fault, 2);
+    fake.fault = failTimes(operation, fault, 2);
     const [stored] = await listStored(storage, signal);
     const other = await freshVolume(parent);
     await download(storage, stored!, other, signal);
@@ -107,37 +107,37 @@ describe("what passes is outlasted", () => {
   });
 });
 
-describe("what does not pass is told", () => {
+describe("reports permanent errors", () => {
   test.each([
     ["SlowDown", 503, /3 times.*later/],
     ["ExpiredToken", 400, /renew/],
     ["AccessDenied", 403, /s3:PutObject/],
     ["PermanentRedirect", 301, /--region/],
   ])("%s", async (code, status, remedy) => {
-    const generation = await saved();
-    // Some servers repeat what they were sent.
+    const generation = await saveNewGeneration();
+    // Some servers echo request headers in their error messages.
     fake.fault = ({ operation, headers }) =>
       operation === "put" ? { status, code, message: `refused: ${headers.authorization}` } : undefined;
-    const failed = upload(await storageOf(fake), owner, generation, signal);
+    const failed = upload(await connectStorage(fake), owner, generation, signal);
     const place = "s3://backups/demo/orders/volume.json: ";
     await expect(failed).rejects.toThrow(expect.objectContaining({ message: naming(place, code, remedy) }));
     await expect(failed).rejects.not.toThrow(/AKIATEST|a-secret-of-tests/);
   });
 
-  test("no server, no bucket", async () => {
-    const generation = await saved();
-    const wrong = upload(await storageOf(fake, { name: "backup" }), owner, generation, signal);
+  test("a missing bucket or an unreachable server", async () => {
+    const generation = await saveNewGeneration();
+    const wrong = upload(await connectStorage(fake, { name: "backup" }), owner, generation, signal);
     await expect(wrong).rejects.toThrow(/^s3:\/\/backup\/.*NoSuchBucket.*create the bucket/);
-    const storage = await storageOf(fake, { attempts: 1 });
+    const storage = await connectStorage(fake, { attempts: 1 });
     await fake[Symbol.asyncDispose]();
     await expect(upload(storage, owner, generation, signal)).rejects.toThrow(
       /^s3:\/\/backups\/.*ECONNREFUSED.*--endpoint/,
     );
   });
 
-  test("a download that fails leaves nothing on the volume", async () => {
-    const storage = await storageOf(fake);
-    await upload(storage, owner, await saved(), signal);
+  test("a failed download, which leaves nothing on the volume", async () => {
+    const storage = await connectStorage(fake);
+    await upload(storage, owner, await saveNewGeneration(), signal);
     const [stored] = await listStored(storage, signal);
     fake.fault = ({ key }) => (key.endsWith(".entries") ? { status: 403, code: "AccessDenied" } : undefined);
     const other = await freshVolume(parent);
@@ -145,9 +145,9 @@ describe("what does not pass is told", () => {
     expect(readdirSync(other)).toEqual(["volume.json"]);
   });
 
-  test("a file that was lost or damaged in the bucket", async () => {
-    const storage = await storageOf(fake);
-    await upload(storage, owner, await saved(), signal);
+  test("a file that is missing or damaged in the bucket", async () => {
+    const storage = await connectStorage(fake);
+    await upload(storage, owner, await saveNewGeneration(), signal);
     const [key = ""] = fake.keys().filter((each) => each.endsWith(".entries"));
     const { bytes, changedAt } = fake.objects.get(key)!;
     fake.objects.set(key, { bytes: Buffer.from(bytes).fill(0, 60), changedAt });
@@ -161,33 +161,34 @@ describe("what does not pass is told", () => {
   });
 });
 
-describe("uploads that nobody finishes", () => {
+describe("unfinished multipart uploads", () => {
   const dayAgo = () => new Date(Date.now() - 25 * 3_600_000);
   const begin = (key: string, begunAt = new Date()) => fake.uploads.set(key, { key, begunAt, parts: new Map() });
 
-  test("those of this generation are aborted, and old ones, on all pages; none of others", async () => {
-    const generation = await saved();
+  test("are aborted on all pages if they belong to this generation or are old, but not under other prefixes", async () => {
+    const generation = await saveNewGeneration();
     const own = `demo/orders/generation-1-${generation.nonce}`;
-    const strange = "demo/orders/generation-9-00112233445566ff/0000-0.entries";
+    const foreign = "demo/orders/generation-9-00112233445566ff/0000-0.entries";
     for (let index = 0; index < 7; index++) begin(`${own}/000${index}-0.entries`);
-    begin(`${strange}0`);
-    begin(strange, dayAgo());
+    begin(`${foreign}0`);
+    begin(foreign, dayAgo());
     begin("demo/orders-of-others/generation-1-00112233445566ff/0000-0.entries", dayAgo());
-    await upload(await storageOf(fake), owner, generation, signal);
+    await upload(await connectStorage(fake), owner, generation, signal);
     expect([...fake.uploads.keys()].sort()).toEqual([
       "demo/orders-of-others/generation-1-00112233445566ff/0000-0.entries",
-      `${strange}0`,
+      `${foreign}0`,
     ]);
   });
 });
 
-test("a generation that the bucket has put away hinders no other one, and makes none go", async () => {
-  const storage = await storageOf(fake);
-  const first = await saved();
-  for (const generation of [first, await saved(), await saved()]) await upload(storage, owner, generation, signal);
-  const away = `${first.nonce}/manifest.json`;
+test("a generation in an archive storage class does not hide the others, and stops retention from removing any", async () => {
+  const storage = await connectStorage(fake);
+  const first = await saveNewGeneration();
+  for (const generation of [first, await saveNewGeneration(), await saveNewGeneration()])
+    await upload(storage, owner, generation, signal);
+  const archivedKey = `${first.nonce}/manifest.json`;
   fake.fault = ({ operation, key }) =>
-    operation === "get" && key.endsWith(away) ? { status: 403, code: "InvalidObjectState" } : undefined;
+    operation === "get" && key.endsWith(archivedKey) ? { status: 403, code: "InvalidObjectState" } : undefined;
   const stored = await listStored(storage, signal);
   expect(stored.map(({ content }) => content.kind).sort()).toEqual(["complete", "complete", "unreadable"]);
   const before = fake.keys();
@@ -195,10 +196,10 @@ test("a generation that the bucket has put away hinders no other one, and makes 
   expect(fake.keys()).toEqual(before);
 });
 
-test("older generations go for newer ones, on all pages, the newest good one never", async () => {
-  const storage = await storageOf(fake);
-  for (let number = 1; number <= 3; number++) await upload(storage, owner, await saved(), signal);
-  // All were saved at the same, long past moment.
+test("retention removes superseded generations on all pages, but never the newest valid one", async () => {
+  const storage = await connectStorage(fake);
+  for (let number = 1; number <= 3; number++) await upload(storage, owner, await saveNewGeneration(), signal);
+  // All generations have the same creation time, which is long past.
   expect(await removeSuperseded(storage, { keep: 2 }, signal)).toEqual([1]);
   expect(await removeSuperseded(storage, { days: 1 }, signal)).toEqual([2]);
   expect((await listStored(storage, signal)).map(({ number }) => number)).toEqual([3]);

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { naming } from "../../../naming.ts";
-import { freshVolume } from "../archives.ts";
-import { temporaryDirectory } from "../map-files.ts";
+import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { freshVolume } from "../volume/volume-fixture.ts";
 import { FakeS3 } from "./fake-s3.ts";
+import { createStoreIdentity, startProxy } from "./network-fixture.ts";
 import { saveRandom } from "./random-archive.ts";
 import { runCommand } from "./run-command.ts";
-import { createStoreIdentity, startProxy } from "./transport.ts";
 
 const parent = temporaryDirectory();
 const { identity, caFile } = await createStoreIdentity(parent);

@@ -12,7 +12,7 @@ const head = "apiVersion: jet-operator.io/v1beta1\nkind: JetCluster\nmetadata: {
 const read = (text: string) =>
   readManifest("-", { input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(text)]) } as Terminal);
 
-describe("a manifest", () => {
+describe("a manifest is parsed", () => {
   test.each([
     ["as JSON", JSON.stringify({ ...orders, spec: { replicas: 3 } }), { replicas: 3 }],
     [
@@ -36,8 +36,8 @@ describe("a manifest", () => {
     expect(await read(text)).toEqual({ ...orders, ...(spec && { spec }) });
   });
 
-  test("comes back as it was written, whatever its spec has", async () => {
-    // The library writes the key of a merge without quotes.
+  test("unchanged for any spec", async () => {
+    // The YAML library writes the merge key `<<` without quotes.
     const spec = fc.dictionary(fc.string(), fc.jsonValue()).filter((given) => !JSON.stringify(given).includes('"<<"'));
     await fc.assert(
       fc.asyncProperty(spec, async (given) => {
@@ -49,7 +49,7 @@ describe("a manifest", () => {
   });
 });
 
-describe("what is none is refused with what is accepted", () => {
+describe("invalid input is rejected with a description of valid input", () => {
   test.each([
     ["no YAML", "spec: {replicas: 3", /YAML/],
     ["a key twice", "kind: A\nkind: B", /YAML/],
@@ -63,14 +63,14 @@ describe("what is none is refused with what is accepted", () => {
     ["no name", JSON.stringify({ ...orders, metadata: {} }), /metadata\.name\b/],
     ["a wrong name", JSON.stringify({ ...orders, metadata: { name: "Orders!" } }), /"Orders!"/],
     ["a wrong namespace", JSON.stringify({ ...orders, metadata: { name: "a", namespace: 7 } }), /namespace\b.*\b7\b/],
-  ])("%s", async (_, text, says) => {
-    const refusal = await read(text).catch((error: unknown) => error);
-    expect(refusal).toBeInstanceOf(UsageError);
-    expect(refusal).toMatchObject({ message: expect.stringMatching(says) });
+  ])("%s", async (_, text, message) => {
+    const rejection = await read(text).catch((error: unknown) => error);
+    expect(rejection).toBeInstanceOf(UsageError);
+    expect(rejection).toMatchObject({ message: expect.stringMatching(message) });
   });
 
-  test("any text is a manifest or refused so", async () => {
-    const marks = fc.constantFrom(
+  test("arbitrary text yields a manifest or a usage error", async () => {
+    const tokens = fc.constantFrom(
       "---\n",
       "kind: ",
       "JetCluster",
@@ -88,7 +88,7 @@ describe("what is none is refused with what is accepted", () => {
       "'",
     );
     const text = fc
-      .array(fc.oneof(marks, fc.string({ unit: "binary" })), { maxLength: 12 })
+      .array(fc.oneof(tokens, fc.string({ unit: "binary" })), { maxLength: 12 })
       .map((parts) => parts.join(""));
     await fc.assert(
       fc.asyncProperty(
@@ -97,9 +97,9 @@ describe("what is none is refused with what is accepted", () => {
           text.map((more) => head + more),
         ),
         async (given) => {
-          const answer = await read(given).catch((error: unknown) => error);
-          if (!(answer instanceof UsageError))
-            expect(answer).toMatchObject({ kind: "JetCluster", metadata: { name: "orders" } });
+          const result = await read(given).catch((error: unknown) => error);
+          if (!(result instanceof UsageError))
+            expect(result).toMatchObject({ kind: "JetCluster", metadata: { name: "orders" } });
         },
       ),
       { numRuns: 500 },

@@ -3,12 +3,12 @@ import { mapExpiry } from "../../../../src/engine/maps/expiry.ts";
 import type { Channel } from "../../../../src/engine/protocol/channel.ts";
 import type { KeyBatch } from "../../../../src/engine/protocol/messages/expiry.ts";
 
-test("in a cluster that runs, what is left of an entry's time counts from when it is read", async () => {
+test("in a running cluster, the remaining TTL of an entry counts from the time it is read", async () => {
   let clock = 1_000_000;
   const key = Buffer.from("k");
   const member = {
     ask: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
-    // Put just before, for a minute.
+    // The entry was just written with a TTL of one minute.
     askAll: async () => [
       { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis: 0 }, updatedAt: clock, endsAt: clock + 60_000 },
     ],

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { findExpiringMapConfigs, findStoreConfigs } from "../../../../src/engine/maps/member-config.ts";
 
-test("queues with a store are found in a member's configuration, whatever their names have in them", () => {
+test("finds queues with a store in a member's configuration, even with special characters in their names", () => {
   const config = `<hazelcast>
     <queue name="default"><max-size>5</max-size></queue>
     <queue name="a&amp;&quot;b&quot;*">
@@ -14,7 +14,7 @@ test("queues with a store are found in a member's configuration, whatever their 
   expect(findStoreConfigs(config, "queue")).toEqual({ default: false, 'a&"b"*': true, off: false });
 });
 
-test("maps whose entries expire by default are found, not those whose near cache forgets them", () => {
+test("finds maps whose entries expire by default, ignoring near cache expiry", () => {
   const times = (ttl: number, idle: number) =>
     `<time-to-live-seconds>${ttl}</time-to-live-seconds><max-idle-seconds>${idle}</max-idle-seconds>`;
   const config = `

@@ -10,7 +10,7 @@ import type { RawEntry } from "../../../../src/engine/protocol/raw-entries.ts";
 import { partitionForKey, serializeLong } from "../../../../src/engine/protocol/serialization.ts";
 
 const partitionCount = 7;
-const roomy: WriterLimits = { requestBytes: 256, requestsInFlight: 4, bufferBytes: 1 << 20 };
+const generousLimits: WriterLimits = { requestBytes: 256, requestsInFlight: 4, bufferBytes: 1 << 20 };
 
 interface Put {
   readonly partition: number;
@@ -18,20 +18,23 @@ interface Put {
   answer(error?: Error): void;
 }
 
-/** What a member gets, taken from the bytes on the wire; each put waits for its answer, unless `at once`. */
-function puts(answering: "at once" | "when told") {
+/**
+ * Records the puts that a member would receive, decoded from the wire format. With `when told`, each put stays pending
+ * until the test responds to it.
+ */
+function recordPuts(answering: "at once" | "when told") {
   const sent: Put[] = [];
   const ask = <T>(message: Message<T>) =>
     new Promise<T>((resolve, reject) => {
       const answer = (error?: Error) => (error ? reject(error) : resolve(undefined as T));
-      sent.push({ ...putOf(message), answer });
+      sent.push({ ...decodePut(message), answer });
       if (answering === "at once") setImmediate(answer);
     });
   const channel = { ask } as unknown as Channel;
   return { sent, target: { name: "m", partitionCount, channelOf: () => channel } };
 }
 
-function putOf(message: Message<unknown>): Omit<Put, "answer"> {
+function decodePut(message: Message<unknown>): Omit<Put, "answer"> {
   const [sent = Buffer.alloc(0)] = new MessageReader(1 << 24).push(Buffer.concat(encodeMessage(message, 1n)));
   const [, name, list] = parseFields(splitFrames(sent));
   expect(String(name)).toBe("m");
@@ -45,8 +48,8 @@ function entry(number: number, bytes: number): RawEntry {
   return { key: serializeLong(BigInt(number)), value: Buffer.alloc(bytes, number) };
 }
 
-describe("a writer of a map", () => {
-  test("puts every entry once, into the partition of its key, whatever the sizes and limits are", async () => {
+describe("a map writer", () => {
+  test("puts every entry once into the partition of its key, for any sizes and limits", async () => {
     const sizes = fc.array(fc.nat(2_000), { maxLength: 200 });
     const limits = fc.record({
       requestBytes: fc.integer({ min: 1, max: 3_000 }),
@@ -55,7 +58,7 @@ describe("a writer of a map", () => {
     });
     await fc.assert(
       fc.asyncProperty(sizes, limits, async (bytes, some) => {
-        const { sent, target } = puts("at once");
+        const { sent, target } = recordPuts("at once");
         const writer = createMapWriter(target, some);
         const entries = bytes.map((size, index) => entry(index, size));
         for (let at = 0; at < entries.length; at += 13) await writer.add(entries.slice(at, at + 13));
@@ -70,9 +73,9 @@ describe("a writer of a map", () => {
     );
   });
 
-  test("keeps copies: what the caller does with its bytes afterwards changes nothing", async () => {
-    const { sent, target } = puts("at once");
-    const writer = createMapWriter(target, roomy);
+  test("copies entries, so that the caller can reuse its buffers", async () => {
+    const { sent, target } = recordPuts("at once");
+    const writer = createMapWriter(target, generousLimits);
     const block = Buffer.alloc(10, 5);
     await writer.add([{ key: serializeLong(1n), value: block }]);
     block.fill(9);
@@ -80,9 +83,9 @@ describe("a writer of a map", () => {
     expect(sent[0]!.entries[0]![1]).toBe("05".repeat(10));
   });
 
-  test("has no more requests on their way than allowed, and goes on when one is answered", async () => {
-    const { sent, target } = puts("when told");
-    const writer = createMapWriter(target, { ...roomy, requestBytes: 1, requestsInFlight: 2 });
+  test("limits the requests in flight and continues when one completes", async () => {
+    const { sent, target } = recordPuts("when told");
+    const writer = createMapWriter(target, { ...generousLimits, requestBytes: 1, requestsInFlight: 2 });
     let added = 0;
     const adding = (async () => {
       for (let number = 0; number < 5; number++) {
@@ -102,8 +105,8 @@ describe("a writer of a map", () => {
     expect(sent).toHaveLength(5);
   });
 
-  test("holds no more than allowed: it sends what it has before it takes more", async () => {
-    const { sent, target } = puts("when told");
+  test("limits its buffer by flushing before it accepts more entries", async () => {
+    const { sent, target } = recordPuts("when told");
     const writer = createMapWriter(target, { requestBytes: 1 << 20, requestsInFlight: 4, bufferBytes: 20_000 });
     const adding = writer.add(Array.from({ length: 40 }, (_, number) => entry(number, 1_000)));
     let done = false;
@@ -120,9 +123,9 @@ describe("a writer of a map", () => {
     await adding;
   });
 
-  test("fails with the first failure of a put, at once and at the end, and sends no more", async () => {
-    const { sent, target } = puts("when told");
-    const writer = createMapWriter(target, { ...roomy, requestBytes: 1, requestsInFlight: 1 });
+  test("throws the first put error from both add and finish, and sends nothing more", async () => {
+    const { sent, target } = recordPuts("when told");
+    const writer = createMapWriter(target, { ...generousLimits, requestBytes: 1, requestsInFlight: 1 });
     await writer.add([entry(1, 10)]);
     const second = writer.add([entry(2, 10)]);
     sent[0]!.answer(new EngineError("TargetNotMemberException", "member 10.0.0.1:5701: gone"));

@@ -11,13 +11,17 @@ import { fakeMember, type Reply } from "../fake-member.ts";
 const silent: Reply = { raw: () => {} };
 const limits = { connectMillis: 10_000, idleMillis: 20_000, answerBytes: 1 << 20, valueBytes: 1 << 19 };
 
-function channelTo(address: { host: string; port: number }, more: Partial<typeof limits> = {}, signal?: AbortSignal) {
-  const request = { address, clusterName: "orders", limits: { ...limits, ...more } };
+function channelTo(
+  address: { host: string; port: number },
+  overrides: Partial<typeof limits> = {},
+  signal?: AbortSignal,
+) {
+  const request = { address, clusterName: "orders", limits: { ...limits, ...overrides } };
   return openChannel({ ...request, signal: signal ?? new AbortController().signal });
 }
 
 describe("a channel to a member", () => {
-  test("answers many questions at once, more than one conversation may receive in all", async () => {
+  test("handles concurrent requests whose responses together exceed the limit of one session", async () => {
     const valueFor = (partition: number) => Buffer.alloc(300_000, `partition ${partition}, `);
     const answer = ({ fixed }: Incoming): Reply => {
       return { fields: [firstPointers, [Buffer.alloc(16), valueFor(fixed.readInt32LE(offset.partition))]] };
@@ -25,8 +29,8 @@ describe("a channel to a member", () => {
     await using member = await fakeMember({ 79872: answer });
     const channel = await channelTo(member.address);
     for (let round = 0; round < 5; round++) {
-      const questions = [0, 1, 2].map((partition) => channel.ask(fetchEntries("m", partition, firstPointers, 10)));
-      for (const [partition, { entries }] of (await Promise.all(questions)).entries()) {
+      const requests = [0, 1, 2].map((partition) => channel.ask(fetchEntries("m", partition, firstPointers, 10)));
+      for (const [partition, { entries }] of (await Promise.all(requests)).entries()) {
         expect(Array.from(entries, ({ value }) => value.equals(valueFor(partition)))).toEqual([true]);
       }
     }
@@ -34,7 +38,7 @@ describe("a channel to a member", () => {
     await member.allClosed();
   });
 
-  test("gives the answers to a list of questions in its order, and fails as a whole with one that is refused", async () => {
+  test("returns the responses to a batch in order, and fails the batch if one request is refused", async () => {
     const size = ({ fields }: Incoming): Reply =>
       String(fields[0]) === "refused"
         ? { error: { className: "a.Refusal", message: "no" } }
@@ -52,7 +56,7 @@ describe("a channel to a member", () => {
     await member.allClosed();
   });
 
-  test("is over when the member sends an answer larger than allowed, and says which member it was", async () => {
+  test("closes and names the member when a response exceeds the size limit", async () => {
     const entries = { fields: [firstPointers, [Buffer.alloc(16), Buffer.alloc(2 << 20)]] };
     await using member = await fakeMember({ 79872: entries });
     const channel = await channelTo(member.address);
@@ -62,7 +66,7 @@ describe("a channel to a member", () => {
     await member.allClosed();
   });
 
-  test("gives up a member that owes an answer and moves no byte, and says which member it was", async () => {
+  test("times out and names the member when a request is pending and no data arrives", async () => {
     await using member = await fakeMember({ 76288: silent });
     const channel = await channelTo(member.address, { idleMillis: 100 });
     await expect(channel.ask(mapSize("m"))).rejects.toMatchObject({
@@ -72,7 +76,7 @@ describe("a channel to a member", () => {
     await member.allClosed();
   });
 
-  test("does not give up a member that nobody asks anything, and pings it", async () => {
+  test("pings an idle member instead of timing out", async () => {
     await using member = await fakeMember({ 2816: {}, 76288: { fixed: [intField(7)] } });
     const channel = await channelTo(member.address, { idleMillis: 200 });
     while (member.asked.filter((type) => type === 0x000b00).length < 4) {
@@ -83,18 +87,18 @@ describe("a channel to a member", () => {
     await member.allClosed();
   });
 
-  test("ends with its signal: what is on its way fails, and nothing stays open", async () => {
+  test("fails pending requests and closes the connection when its signal is aborted", async () => {
     const stopping = new AbortController();
     await using member = await fakeMember({ 76288: silent });
     const channel = await channelTo(member.address, {}, stopping.signal);
-    const question = channel.ask(mapSize("m"));
+    const pending = channel.ask(mapSize("m"));
     stopping.abort();
-    await expect(question).rejects.toThrow(NoAnswerError);
+    await expect(pending).rejects.toThrow(NoAnswerError);
     await member.allClosed();
     await expect(channelTo(member.address, {}, stopping.signal)).rejects.toThrow(NoAnswerError);
   });
 
-  test("names the member that nobody listens at, and the one that lets nobody in", async () => {
+  test("names the member when the connection is refused or authentication fails", async () => {
     const member = await fakeMember({});
     const { address } = member;
     await member[Symbol.asyncDispose]();

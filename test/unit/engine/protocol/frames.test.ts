@@ -5,7 +5,7 @@ import { parseFields } from "../../../../src/engine/protocol/fields.ts";
 import { encodeFrames, type Frame, flag, MessageReader, splitFrames } from "../../../../src/engine/protocol/frames.ts";
 
 const content = (text: string) => Buffer.from(text);
-const whole = (...texts: string[]): Frame[] => [
+const unfragmentedFrames = (...texts: string[]): Frame[] => [
   { flags: flag.unfragmented, content: content(texts[0] ?? "") },
   ...texts.slice(1).map((text) => ({ flags: 0, content: content(text) })),
 ];
@@ -19,11 +19,11 @@ function fragment(id: bigint, flags: number, ...parts: string[]): Buffer {
 }
 
 describe("messages in a byte stream", () => {
-  test("come out whole, however the stream is cut, and though the memory it came in is used again", () => {
+  test("are reassembled for any chunking, even if the chunk buffers are reused", () => {
     const cut = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
     fc.assert(
       fc.property(fc.array(fc.array(fc.string(), { minLength: 1 }), { minLength: 1 }), cut, (messages, lengths) => {
-        const stream = Buffer.concat(messages.map((parts) => encodeFrames(whole(...parts))));
+        const stream = Buffer.concat(messages.map((parts) => encodeFrames(unfragmentedFrames(...parts))));
         const reader = new MessageReader(1 << 20);
         const seen: Buffer[] = [];
         for (let at = 0, i = 0; at < stream.length; i++) {
@@ -38,12 +38,12 @@ describe("messages in a byte stream", () => {
     );
   });
 
-  test("fragments of several messages, mixed, are put together by their ids", () => {
+  test("are reassembled from interleaved fragments by their IDs", () => {
     const reader = new MessageReader(1 << 20);
     const seen = [
       ...reader.push(fragment(1n, flag.begin, "a", "b")),
       ...reader.push(fragment(2n, flag.begin, "x")),
-      ...reader.push(encodeFrames(whole("between"))),
+      ...reader.push(encodeFrames(unfragmentedFrames("between"))),
       ...reader.push(fragment(1n, 0, "c")),
       ...reader.push(fragment(2n, flag.end, "y")),
       ...reader.push(fragment(1n, flag.end, "d")),
@@ -62,28 +62,29 @@ describe("messages in a byte stream", () => {
     expect(() => new MessageReader(1 << 20).push(bytes)).toThrow(MalformedError);
   });
 
-  test("more than the limit is malformed, whole messages or not", () => {
+  test("exceeding the total size limit is malformed, even with complete messages", () => {
     const reader = new MessageReader(100);
-    const message = encodeFrames(whole("0123456789"));
+    const message = encodeFrames(unfragmentedFrames("0123456789"));
     expect(() => {
       for (let i = 0; i < 10; i++) reader.push(message);
     }).toThrow(MalformedError);
   });
 });
 
-test("a value above its own limit is malformed, several below it in one message are not", () => {
-  const message = (bytes: number) => encodeFrames([...whole("head"), { flags: 0, content: Buffer.alloc(bytes) }]);
+test("the value size limit applies to each value, not to the whole message", () => {
+  const message = (bytes: number) =>
+    encodeFrames([...unfragmentedFrames("head"), { flags: 0, content: Buffer.alloc(bytes) }]);
   const reader = () => new MessageReader(10_000, "Message", 1_000);
   expect(() => reader().push(message(1_500))).toThrow(MalformedError);
   const large = [1, 2, 3].map(() => ({ flags: 0, content: Buffer.alloc(900) }));
-  expect(reader().push(encodeFrames([...whole("head"), ...large]))).toHaveLength(1);
+  expect(reader().push(encodeFrames([...unfragmentedFrames("head"), ...large]))).toHaveLength(1);
 });
 
 describe("fields of a message", () => {
   const begin = { flags: flag.structBegin, content: Buffer.alloc(0) };
   const end = { flags: flag.structEnd, content: Buffer.alloc(0) };
 
-  test("nest as structures and lists do", () => {
+  test("nest as structures and lists", () => {
     const value = { flags: 0, content: content("v") };
     const nothing = { flags: flag.null, content: Buffer.alloc(0) };
     expect(parseFields([value, begin, begin, value, end, nothing, end, value])).toEqual([

@@ -10,7 +10,7 @@ const question = { type: 0x030800, partition: 3, fields: [Buffer.from("inbox")],
 const item = Buffer.alloc(100_000, "x");
 const items = 300;
 
-function answerTo(correlation: bigint, length = items): Buffer {
+function encodeResponse(correlation: bigint, length = items): Buffer {
   const head = Buffer.alloc(13);
   head.writeInt32LE(question.type + 1, 0);
   head.writeBigInt64LE(correlation, 4);
@@ -24,25 +24,28 @@ function answerTo(correlation: bigint, length = items): Buffer {
   ]);
 }
 
-function ask(member: { readonly address: { host: string; port: number } }, signal = new AbortController().signal) {
+function requestList(
+  member: { readonly address: { host: string; port: number } },
+  signal = new AbortController().signal,
+) {
   const request = { address: member.address, clusterName: "orders", limits: defaultCopyLimits, signal };
   return streamList({ ...request, question, batchBytes: 1_000_000, together: 1 });
 }
 
-test("a member waits with the rest of its answer while the first part of it is worked on", async () => {
+test("applies backpressure to the member while the first batch is processed", async () => {
   let sending: Socket | undefined;
   await using member = await fakeMember({
     [question.type]: {
       raw: (socket, { correlation }) => {
         sending = socket;
-        socket.write(answerTo(correlation));
+        socket.write(encodeResponse(correlation));
       },
     },
   });
   let count = 0;
-  for await (const list of ask(member)) {
+  for await (const list of requestList(member)) {
     if (count === 0) {
-      // 30 MB are on their way, of which the two sockets' buffers have some.
+      // The response has 30 MB, some of which sits in the buffers of the two sockets.
       let before = -1;
       while (before !== sending!.writableLength) {
         before = sending!.writableLength;
@@ -57,12 +60,14 @@ test("a member waits with the rest of its answer while the first part of it is w
   await member.allClosed();
 });
 
-test("an answer that breaks off is an error that names the member", async () => {
+test("a truncated response throws an error that names the member", async () => {
   await using member = await fakeMember({
-    [question.type]: { raw: (socket, { correlation }) => socket.end(answerTo(correlation, 3).subarray(0, 250_000)) },
+    [question.type]: {
+      raw: (socket, { correlation }) => socket.end(encodeResponse(correlation, 3).subarray(0, 250_000)),
+    },
   });
   const all = async () => {
-    for await (const list of ask(member)) expect(list.length).toBeGreaterThan(0);
+    for await (const list of requestList(member)) expect(list.length).toBeGreaterThan(0);
   };
   await expect(all()).rejects.toThrow(` 127.0.0.1:${member.address.port}: `);
 });

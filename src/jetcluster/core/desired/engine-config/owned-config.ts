@@ -39,7 +39,11 @@ export function isEngineMap(pattern: string): boolean {
 
 /** Whether the operator sets this environment variable, or it could override the engine configuration. */
 export function isOwnedEnv(name: string): boolean {
-  return Object.hasOwn(ownedEnvironment, name) || name.startsWith(ownedEnvironmentPrefix) || name === jetScriptLicenseVariable;
+  return (
+    Object.hasOwn(ownedEnvironment, name) ||
+    name.startsWith(ownedEnvironmentPrefix) ||
+    name === jetScriptLicenseVariable
+  );
 }
 
 /** The start script of version 4.x uses this spelling. */

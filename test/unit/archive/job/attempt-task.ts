@@ -1,0 +1,105 @@
+import type { RestoreTask, SaveTask } from "../../../../src/archive/job/arguments.ts";
+import { runRestoreTask } from "../../../../src/archive/job/restore-task.ts";
+import { runSaveTask, type TaskContext } from "../../../../src/archive/job/save-task.ts";
+import type { ArchiveName } from "../../../../src/archive/volume/generation-lifecycle.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
+import { authenticationReply, fakeMember, memberUuid, viewReply } from "../../engine/fake-member.ts";
+
+/** The outcome of running a save or restore task until it becomes ready or fails. */
+export interface Attempt {
+  /** Whether the task signaled to the operator that it may stop the cluster, or that the whole archive is intact. */
+  readonly ready: boolean;
+  /** The number of requests to the member before the task became ready or failed. */
+  readonly asked: number;
+  /** Why the task ended. The task is aborted as soon as it is ready. */
+  readonly says: string;
+}
+
+const owner = { namespace: "demo", name: "orders" };
+const nonce = "0123456789abcdef";
+
+/** The options that a save and a backup share, except the directory. */
+export const commonTaskOptions = {
+  ...{ owner, nonce, uid: "uid-1", size: 1, keep: 2, exclude: [], snapshots: "Whole" as const, mapStores: {} },
+  ...{ clusterName: "orders", members: [], healthPort: 0, include: [] },
+};
+
+export function attemptSave(directory: string, overrides: Partial<SaveTask> = {}): Promise<Attempt> {
+  const task = {
+    does: "save",
+    uid: "uid-1",
+    size: 1,
+    keep: 2,
+    exclude: [],
+    include: [],
+    busy: [],
+    unwritten: "Fail",
+    storePatienceMillis: 1_000,
+    clients: "Gone",
+    snapshots: "Whole",
+    mapStores: {},
+    nonce,
+    ...overrides,
+  } as const;
+  return attempt((common, options) => runSaveTask({ ...common, ...task }, options), directory);
+}
+
+export function attemptRestore(directory: string, archiveName: ArchiveName, overrides: Partial<RestoreTask> = {}) {
+  const { number: generation, nonce: saved, digest } = archiveName;
+  const task = {
+    does: "restore",
+    generation,
+    nonce: saved,
+    digest,
+    mapStores: {},
+    include: [],
+    unrestorable: "Fail",
+    ...overrides,
+  } as const;
+  return attempt((common, options) => runRestoreTask({ ...common, ...task }, options), directory);
+}
+
+type ConnectionOptions = Pick<SaveTask, "directory" | "owner" | "members" | "clusterName" | "healthPort">;
+
+async function attempt(
+  work: (common: ConnectionOptions, options: TaskContext) => Promise<unknown>,
+  directory: string,
+): Promise<Attempt> {
+  await using member = await singleMember();
+  const abortController = new AbortController();
+  let requestsWhenReady: number | undefined;
+  const health = {
+    port: 0,
+    ready: () => {
+      requestsWhenReady = member.asked.length;
+      abortController.abort(new Error("ready"));
+    },
+    progress: () => {},
+    [Symbol.asyncDispose]: async () => {},
+  };
+  const reached = { clusterName: "orders", members: [member.address] };
+  const access = { ...reached, addresses: podOrLoopbackAddresses() };
+  const says = await work(
+    { directory, owner, ...reached, healthPort: 0 },
+    { access, health, signal: abortController.signal },
+  )
+    .then(() => "done")
+    .catch((error: Error) => error.message);
+  return { ready: requestsWhenReady !== undefined, asked: requestsWhenReady ?? member.asked.length, says };
+}
+
+/** Starts the only member of a cluster without jobs. It handles the requests that a save sends before it is ready. */
+function singleMember() {
+  return fakeMember({
+    256: authenticationReply("5.7.0", memberUuid, 1),
+    768: viewReply([memberUuid], [memberUuid]),
+    // These requests get the size of a map, the cluster metadata (ACTIVE) and the job list.
+    76288: { fixed: [intField(0)] },
+    2100736: { fixed: [Buffer.from([0]), longField(1n)], fields: [Buffer.from("5.7.0"), null] },
+    16649984: { fields: [[]] },
+    // The member has no data structures and no configuration.
+    2048: { fields: [[]] },
+    2098432: { fields: [Buffer.from("<hazelcast/>")] },
+  });
+}

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { serveHealth } from "../../../../src/archive/job/health-server.ts";
+
+test("reports readiness only after it is marked ready, and serves the progress", async () => {
+  await using health = await serveHealth(0);
+  const get = async (path: string) => {
+    const response = await fetch(`http://127.0.0.1:${health.port}${path}`);
+    return { status: response.status, text: await response.text() };
+  };
+  expect(await get("/readyz")).toMatchObject({ status: 503 });
+  expect(await get("/progress")).toEqual({ status: 200, text: "{}" });
+  health.ready();
+  const progress = { step: "copying", entries: 1, entriesTotal: 2, bytes: 3, bytesPerSecond: 4, millisLeft: 5 };
+  health.progress(progress);
+  expect(await get("/readyz")).toMatchObject({ status: 200 });
+  expect(JSON.parse((await get("/progress")).text)).toEqual(progress);
+  expect((await get("/other")).status).toBe(404);
+});

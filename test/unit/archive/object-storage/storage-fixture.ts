@@ -1,0 +1,23 @@
+import { Bucket } from "../../../../src/archive/object-storage/bucket.ts";
+import { openClient } from "../../../../src/archive/object-storage/client.ts";
+import type { Storage } from "../../../../src/archive/object-storage/stored-generations.ts";
+import type { FakeS3 } from "./fake-s3.ts";
+
+/** These variables keep the AWS SDK from looking up credentials or a region anywhere else. */
+export const awsEnvironment = {
+  AWS_ACCESS_KEY_ID: "AKIATEST",
+  AWS_SECRET_ACCESS_KEY: "a-secret-of-tests",
+  AWS_REGION: "us-east-1",
+  AWS_EC2_METADATA_DISABLED: "true",
+  AWS_CONFIG_FILE: "/dev/null",
+  AWS_SHARED_CREDENTIALS_FILE: "/dev/null",
+};
+Object.assign(process.env, awsEnvironment);
+
+export const signal = new AbortController().signal;
+
+export async function connectStorage(fake: FakeS3, { attempts = 3, name = "backups" } = {}): Promise<Storage> {
+  const patience = { attempts, firstPauseMillis: 50 };
+  const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, patience });
+  return { bucket: new Bucket(name, client), prefix: "demo/orders/" };
+}

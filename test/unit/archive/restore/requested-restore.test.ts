@@ -1,0 +1,94 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { readInventory } from "../../../../src/api/jetcluster/archive-inventory.ts";
+import { runCommand } from "../../../../src/archive/command/command.ts";
+import { prepareVolume, removeExpiredBackups } from "../../../../src/archive/job/free-space.ts";
+import { runStorageCommand } from "../../../../src/archive/object-storage/command.ts";
+import { writeVerifiedGeneration } from "../../../../src/archive/volume/generation-lifecycle.ts";
+import { createGeneration, listGenerations } from "../../../../src/archive/volume/generations.ts";
+import { openBackups } from "../../../../src/archive/volume/volume.ts";
+import { naming } from "../../../naming.ts";
+import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { commonTaskOptions } from "../job/attempt-task.ts";
+import { FakeS3 } from "../object-storage/fake-s3.ts";
+import { saveRandom } from "../object-storage/random-archive.ts";
+import { runCommand as runStorage } from "../object-storage/run-command.ts";
+import { freshVolume, owner, saveGeneration, writeMaps } from "../volume/volume-fixture.ts";
+
+const parent = temporaryDirectory();
+const saveBackup = (directory: string) =>
+  saveRandom(directory, 1, { formatVersion: 3, live: { since: "2026-01-01T02:00:00.000Z" } });
+
+async function runInventory(volume: string) {
+  let printed = "";
+  const code = await runCommand(["inventory", volume], { print: (text) => (printed += text), complain: () => {} });
+  return { code, items: readInventory(printed.split("\n")[0] ?? "")?.inventory };
+}
+
+describe("inventory", () => {
+  test("lists stop archives, backups and interrupted backups on one line", async () => {
+    const volume = await freshVolume(parent);
+    const { nonce, digest } = await saveGeneration(volume);
+    const backups = await openBackups(volume, owner);
+    await saveBackup(backups);
+    await createGeneration(backups);
+    expect((await runInventory(volume)).items).toMatchObject([
+      { kind: "archive", number: 1, nonce, state: "verified", content: { digest, entries: 4 } },
+      { kind: "backup", number: 2, state: "interrupted" },
+      { kind: "backup", number: 1, state: "verified", content: { time: "2026-01-01T02:00:00.000Z" } },
+    ]);
+  });
+
+  test("distinguishes an empty volume from a missing one", async () => {
+    expect(await runInventory(await freshVolume(parent))).toEqual({ code: 0, items: [] });
+    expect(await runInventory(join(parent, "missing"))).toEqual({ code: 1, items: undefined });
+  });
+
+  test("fails for a bucket that does not exist", async () => {
+    await using fake = await FakeS3.start();
+    let [printed, complained] = ["", ""];
+    const output = { print: (text: string) => (printed += text), complain: (text: string) => (complained += text) };
+    const argv = ["inventory", "s3://missing/demo", "--endpoint", fake.endpoint, "--path-style"];
+    const code = await runStorageCommand(argv, { output, signal: new AbortController().signal, lastWords: undefined });
+    expect({ code, printed, complained }).toEqual({ code: 1, printed: "", complained: naming("s3://missing") });
+  });
+});
+
+describe("a pinned generation", () => {
+  test("survives retention on the volume", async () => {
+    const directory = await freshVolume(parent);
+    const { nonce: pinned } = await saveGeneration(directory);
+    await saveGeneration(directory);
+    await prepareVolume({ ...commonTaskOptions, directory, keep: 1, pinned });
+    const { nonce } = await writeVerifiedGeneration({ directory, owner }, 1, { copy: writeMaps, pinned });
+    await removeExpiredBackups({ directory, keepDays: 1, nonce, pinned }, Date.parse("2100-01-01"));
+    expect((await listGenerations(directory)).map(({ number }) => number)).toEqual([3, 1]);
+  });
+
+  test("survives retention in the bucket", async () => {
+    await using fake = await FakeS3.start();
+    const directory = await freshVolume(parent);
+    const { nonce } = await saveBackup(directory);
+    for (let uploads = 0; uploads < 3; uploads++) {
+      await runStorage(fake.endpoint, "upload", `--directory=${directory}`, "--keep=1", `--pinned=${nonce}`);
+      await saveBackup(directory);
+    }
+    const { result } = await runStorage(fake.endpoint, "inventory");
+    expect(result.inventory).toMatchObject([
+      { kind: "backup", number: 3 },
+      { number: 1, nonce },
+    ]);
+  });
+});
+
+test("a download replaces a damaged copy on the volume", async () => {
+  await using fake = await FakeS3.start();
+  const directory = await freshVolume(parent);
+  const file = join((await saveBackup(directory)).directory, "0000-0.entries");
+  const intact = readFileSync(file);
+  await runStorage(fake.endpoint, "upload", `--directory=${directory}`);
+  writeFileSync(file, intact.subarray(0, 1_000));
+  expect(await runStorage(fake.endpoint, "download", `--directory=${directory}`)).toMatchObject({ code: 0 });
+  expect(readFileSync(file).equals(intact)).toBe(true);
+});

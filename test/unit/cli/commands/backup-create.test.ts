@@ -1,0 +1,88 @@
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { naming } from "../../../naming.ts";
+import { clusterWithLostState } from "../cluster-fixture.ts";
+import { type ApiServer, apiServer } from "../fake-api-server.ts";
+import { currentJob, install, setPod, terminatedState, withBucket, writes } from "./backup-fixture.ts";
+
+let api: ApiServer;
+beforeEach(async () => {
+  api = await apiServer();
+});
+afterEach(() => api.stop());
+
+const result = {
+  ...{ generation: 7, nonce: "0123456789abcdef", digest: "d7", clusterId: "cluster-id", version: "5.7.0" },
+  ...{ entries: 20, bytes: 200, jobs: 1, since: "2026-01-01T12:00:00.000Z" },
+};
+const location = "s3://backups/shop/orders/generation-7-0123456789abcdef";
+const copied = terminatedState(0, JSON.stringify(result));
+const uploaded = terminatedState(0, JSON.stringify({ ...result, location }));
+
+function create(steps: (() => void)[] = [], ...options: string[]) {
+  api.whileWaiting = () => steps.shift()?.();
+  return api.plugin("backup", "create", "orders", ...options);
+}
+
+function failJob(states: Readonly<Record<string, object>>): void {
+  setPod(api, states);
+  currentJob(api)!.status = { conditions: [{ type: "Failed", status: "True" }] };
+}
+
+test("creates a Job that the CronJob owns, shows its progress and waits for the upload", async () => {
+  install(api);
+  api.logs["helper/archive"] = "progress: copying: 5 of 20 entries\u001b[2J\n";
+  const outcome = await create([
+    () => setPod(api, { archive: { running: {} } }),
+    () => setPod(api, { archive: copied, upload: { running: {} } }),
+    () => setPod(api, { archive: copied, upload: uploaded }),
+  ]);
+  expect(outcome).toMatchObject({ code: 0, printed: naming("backup-7", "20 entries", location) });
+  expect(outcome.complained).toMatch(/copying: 5 of 20 entries.*\nUploading/);
+  expect(outcome.complained).not.toContain("\u001b");
+  expect(currentJob(api)?.metadata?.ownerReferences).toMatchObject([{ uid: "uid-cron", controller: true }]);
+});
+
+test("prints the full ID as JSON", async () => {
+  install(api, { backup: {} });
+  const { printed } = await create([() => setPod(api, { archive: copied })], "-o", "json");
+  expect(JSON.parse(printed)).toMatchObject({ id: "backup-7-0123456789abcdef", entries: 20 });
+});
+
+test("reports why the copy failed", async () => {
+  install(api);
+  const outcome = await create([() => failJob({ archive: terminatedState(1, "no space left") })]);
+  expect(outcome).toMatchObject({ code: 1, printed: "", complained: naming("no space left") });
+});
+
+test("fails if only the upload failed, and reports that the backup is on the volume", async () => {
+  install(api);
+  const outcome = await create([() => failJob({ archive: copied, upload: terminatedState(1, "AccessDenied") })]);
+  expect(outcome).toMatchObject({ code: 1, complained: naming("backup-7 is on the volume", "AccessDenied") });
+});
+
+test("fails if the Job is deleted", async () => {
+  install(api);
+  const outcome = await create([() => api.objects["jobs"]?.pop()]);
+  expect(outcome).toMatchObject({ code: 1, complained: naming("deleted") });
+});
+
+test("stops waiting for a pod that does not start", async () => {
+  install(api);
+  const outcome = await create([() => setPod(api, { archive: { waiting: { message: "image not found" } } })]);
+  expect(outcome).toMatchObject({ code: 1, complained: naming("image not found", "kubectl describe") });
+}, 60_000);
+
+test.each([
+  ["spec.backup is unset", () => install(api, {}), "has no spec.backup"],
+  ["the cluster is stopped", () => install(api, { ...withBucket, suspend: true }), "kubectl jet start orders"],
+  ["an operation is under way", () => install(api, withBucket, "busy"), "cannot be backed up now"],
+  [
+    "state was lost",
+    () => Object.assign(install(api), { status: clusterWithLostState("orders").status }),
+    "kubectl jet why orders",
+  ],
+])("refuses if %s", async (_, arrange, message) => {
+  arrange();
+  expect(await create()).toMatchObject({ code: 1, complained: naming(message) });
+  expect(writes(api)).toEqual([]);
+});

@@ -1,0 +1,122 @@
+import type { V1Job } from "@kubernetes/client-node";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { parseStorageTask } from "../../../../src/archive/object-storage/arguments.ts";
+import { naming } from "../../../naming.ts";
+import { type ApiServer, apiServer } from "../fake-api-server.ts";
+import {
+  currentJob,
+  finishListing,
+  install,
+  inventoryItem,
+  setPod,
+  terminatedState,
+  withBucket,
+} from "./backup-fixture.ts";
+
+let api: ApiServer;
+beforeEach(async () => {
+  api = await apiServer();
+});
+afterEach(() => api.stop());
+
+async function list(finish: () => void, ...options: string[]) {
+  let job: V1Job | undefined;
+  api.whileWaiting = () => {
+    job = currentJob(api);
+    finish();
+  };
+  const result = await api.plugin("backup", "-n", "shop", "list", "orders", ...options);
+  return { ...result, job, pod: job?.spec?.template.spec };
+}
+
+test("merges the volume and the bucket, newest first, and deletes its Job", async () => {
+  install(api);
+  const damaged = {
+    kind: "backup",
+    number: 9,
+    nonce: "9".repeat(16),
+    state: "unreadable",
+    problem: "bad JSON",
+  } as const;
+  const volume = [inventoryItem("archive", 2, "a"), inventoryItem("backup", 3), damaged];
+  const result = await list(() => finishListing(api, volume, [inventoryItem("backup", 3), inventoryItem("backup", 1)]));
+  const rows = result.printed
+    .trimEnd()
+    .split("\n")
+    .slice(1)
+    .map((line) => line.split("\t"));
+  expect(rows.map(([id, , where]) => [id, where])).toEqual([
+    ["backup-3", "volume, bucket"],
+    ["archive-2", "volume"],
+    ["backup-1", "bucket"],
+    ["backup-9", "volume (unreadable)"],
+  ]);
+  expect(result).toMatchObject({ code: 0, complained: naming("bad JSON") });
+  expect(api.objects["jobs"]).toEqual([]);
+});
+
+test("shows full IDs for backups with the same number", async () => {
+  install(api);
+  const { printed } = await list(() =>
+    finishListing(api, [inventoryItem("backup", 1, "a")], [inventoryItem("backup", 1, "b")]),
+  );
+  expect(printed).toEqual(naming(`backup-1-${"a".repeat(16)}`));
+  expect(printed).toEqual(naming(`backup-1-${"b".repeat(16)}`));
+});
+
+test("prints JSON", async () => {
+  install(api);
+  const { printed } = await list(() => finishListing(api, [], [inventoryItem("backup", 1)]), "-o", "json");
+  const backup = { id: `backup-1-${"1".repeat(16)}`, kind: "backup", number: 1, bucket: { state: "verified" } };
+  expect(JSON.parse(printed).backups).toEqual([{ ...backup, ...inventoryItem("backup", 1).content }]);
+});
+
+test("creates a Job that the operator does not watch and that cannot write to the volume", async () => {
+  install(api);
+  const { job, pod } = await list(() => finishListing(api, []));
+  expect(job?.metadata?.ownerReferences).toBeUndefined();
+  expect(job?.metadata?.labels?.["app.kubernetes.io/managed-by"]).toBe("kubectl-jet");
+  expect(job?.spec?.ttlSecondsAfterFinished).toBeGreaterThan(0);
+  expect(pod?.initContainers?.[0]?.volumeMounts).toContainEqual({
+    name: "archive",
+    mountPath: "/archive",
+    readOnly: true,
+  });
+});
+
+test("reads the bucket of a stopped cluster, whose CronJob has no upload container", async () => {
+  install(api, { ...withBucket, suspend: true });
+  const { pod } = await list(() => finishListing(api, []));
+  expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({
+    does: "inventory",
+    location: { bucket: "backups" },
+  });
+  expect(pod?.volumes?.map(({ name }) => name)).toEqual(["archive", "tmp", "credentials"]);
+});
+
+test("needs neither the bucket nor its Secret with --from=volume", async () => {
+  install(api);
+  const { code, pod } = await list(() => finishListing(api, []), "--from=volume");
+  expect(code).toBe(0);
+  expect(pod).toMatchObject({ containers: [{ name: "volume" }], volumes: [{ name: "archive" }, { name: "tmp" }] });
+});
+
+test.each([
+  [
+    "the bucket is unreachable",
+    { volume: terminatedState(0), bucket: terminatedState(1, "ECONNREFUSED") },
+    /ECONNREFUSED.*--from=volume/,
+  ],
+  ["the operator's image is too old", { volume: terminatedState(2, 'command "inventory": list, show') }, /upgrade/],
+  [
+    "the log has no listing",
+    { volume: terminatedState(0), bucket: terminatedState(0) },
+    /does not contain the listing/,
+  ],
+])("fails without output if %s", async (_, states, message) => {
+  install(api);
+  api.logs["helper"] = '{"inventory":[';
+  const result = await list(() => setPod(api, states));
+  expect(result).toMatchObject({ code: 1, printed: "", complained: naming(message) });
+  expect(api.objects["jobs"]).toEqual([]);
+});

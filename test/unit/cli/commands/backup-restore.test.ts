@@ -1,0 +1,142 @@
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { type Ledger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { currentRestoreRequest } from "../../../../src/jetcluster/core/model/archive/restore-request.ts";
+import { naming } from "../../../naming.ts";
+import { savedArchive } from "../../jetcluster/core/archive-fixture.ts";
+import { formedLedger } from "../../jetcluster/core/observation-fixture.ts";
+import { clusterWithLostState, condition } from "../cluster-fixture.ts";
+import { type ApiServer, apiServer, bumpVersion } from "../fake-api-server.ts";
+import { currentJob, finishListing, install, inventoryItem, withBucket, writes } from "./backup-fixture.ts";
+
+let api: ApiServer;
+beforeEach(async () => {
+  api = await apiServer();
+});
+afterEach(() => api.stop());
+
+const volume = [
+  inventoryItem("backup", 2),
+  inventoryItem("backup", 4, "a"),
+  { ...inventoryItem("backup", 5), state: "complete" },
+];
+const bucket = [inventoryItem("backup", 1), inventoryItem("backup", 2), inventoryItem("backup", 4, "b")];
+const stopped = { lossless: true, at: savedArchive.at };
+
+/** Runs the command. Each step is what the operator does while the plugin waits. */
+function restore(steps: (() => void)[], ...args: string[]) {
+  api.whileWaiting = () => {
+    if (currentJob(api)) return finishListing(api, volume, bucket);
+    const step = steps.shift();
+    if (!step) throw new Error("the plugin waits for more than the test expects");
+    step();
+  };
+  return api.plugin("backup", "restore", "orders", ...args);
+}
+
+function setLedger(ledger: Ledger): void {
+  const annotations = { [annotation.ledger]: writeLedger(ledger) };
+  api.objects["statefulsets"] = [
+    { metadata: { name: "orders", namespace: "shop", resourceVersion: "1", annotations } },
+  ];
+}
+
+function fulfillRequest({ metadata }: JetCluster): void {
+  const archive = { ...savedArchive, digest: currentRestoreRequest(metadata)?.digest ?? "" };
+  setLedger(formedLedger(3, { stopped, archive, accepted: metadata.annotations?.[annotation.restore] }));
+}
+
+function setCondition(cluster: JetCluster, type: string, reason = type): void {
+  cluster.status = {
+    observedGeneration: cluster.metadata.generation ?? 0,
+    conditions: [condition(type, "True", reason)],
+  };
+}
+
+test.each([
+  [["backup-2"], "volume"],
+  [["backup-1"], "bucket"],
+  [["backup-2", "--from=bucket"], "bucket"],
+  [[`backup-4-${"b".repeat(16)}`], "bucket"],
+])("%j stops the cluster, requests the copy in the %s, and starts the cluster", async (args, source) => {
+  const orders = install(api);
+  const verify = () => {
+    expect(orders.spec.suspend).toBe(true);
+    expect(currentRestoreRequest(orders.metadata)).toMatchObject({ source });
+    fulfillRequest(orders);
+  };
+  const result = await restore([verify, () => setCondition(orders, "Ready")], ...args);
+  expect(result).toMatchObject({ code: 0, printed: naming("restored", source) });
+  expect(orders.spec.suspend).toBe(false);
+  expect(orders.metadata.annotations).toEqual({});
+});
+
+test("does not start a stopped cluster before the operator has fulfilled the request", async () => {
+  const orders = install(api, { ...withBucket, suspend: true });
+  setLedger(
+    formedLedger(3, { stopped: { ...stopped, lossless: false }, archive: { ...savedArchive, digest: "2".repeat(64) } }),
+  );
+  const staysStopped = () => expect(orders.spec.suspend).toBe(true);
+  const steps = [staysStopped, staysStopped, () => fulfillRequest(orders), () => setCondition(orders, "Ready")];
+  expect(await restore(steps, "backup-2")).toMatchObject({ code: 0 });
+});
+
+test("reports a failed verification, and continues without another listing when it is run again", async () => {
+  const orders = install(api);
+  const failed = await restore([() => setCondition(orders, "Stalled", "RestoreFailed")], "backup-2");
+  expect(failed).toMatchObject({ code: 1, complained: naming("RestoreFailed", "kubectl jet start orders") });
+  expect(orders.spec.suspend).toBe(true);
+  const before = writes(api).length;
+  const again = await restore([() => fulfillRequest(orders), () => setCondition(orders, "Ready")], "backup-2");
+  expect(again.code).toBe(0);
+  expect(writes(api).slice(before)).toEqual([naming("PATCH")]);
+});
+
+test("keeps waiting during a long download", async () => {
+  const orders = install(api);
+  const downloading = () => setCondition(orders, "Stalled", "Restoring");
+  const steps = [downloading, () => fulfillRequest(orders), () => setCondition(orders, "Ready")];
+  expect(await restore(steps, "backup-1")).toMatchObject({ code: 0 });
+});
+
+test("only waits when it is run again during the start", async () => {
+  const orders = install(api);
+  const steps = [() => fulfillRequest(orders), () => setCondition(orders, "Stalled", "TooFewForJobs")];
+  expect(await restore(steps, "backup-2")).toMatchObject({ code: 1, complained: naming("TooFewForJobs") });
+  const before = writes(api).length;
+  expect(await restore([() => setCondition(orders, "Ready")], "backup-2")).toMatchObject({ code: 0 });
+  expect(writes(api).slice(before)).toEqual([]);
+});
+
+test("leaves the cluster stopped if the spec is edited meanwhile", async () => {
+  const orders = install(api);
+  const result = await restore([() => bumpVersion(api.objects["jetclusters"]![0]!, true)], "backup-2");
+  expect(result).toMatchObject({ code: 1, complained: naming("was changed") });
+  expect(orders.spec.suspend).toBe(true);
+});
+
+test.each([
+  ["backup-3", /"backup-3" was not found.*backup-2, backup-1/],
+  ["archive-2", /"archive-2" was not found/],
+  ["backup-4", /ambiguous.*backup-4-aaaa/],
+  ["backup-5", /no verified copy/],
+])("does not stop the cluster for %s, which it cannot restore", async (id, message) => {
+  const orders = install(api);
+  expect(await restore([], id)).toMatchObject({ code: 1, complained: naming(message) });
+  expect(orders.spec.suspend).toBe(false);
+});
+
+test.each([
+  [
+    "has lost state",
+    () => Object.assign(install(api), { status: clusterWithLostState("orders").status }),
+    "acknowledge-loss",
+  ],
+  ["has no replicas", () => install(api, { ...withBucket, replicas: 0 }), "spec.replicas"],
+  ["is paused", () => Object.assign(install(api).metadata, { annotations: { [annotation.paused]: "true" } }), "paused"],
+])("changes nothing if the cluster %s", async (_, arrange, message) => {
+  arrange();
+  expect(await restore([], "backup-2")).toMatchObject({ code: 1, complained: naming(message) });
+  expect(writes(api)).toEqual([]);
+});

@@ -1,0 +1,225 @@
+import { stripVTControlCharacters } from "node:util";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { naming } from "../../../naming.ts";
+import { read } from "../../docs/pages.ts";
+import { json } from "../../kube/client/stub-server.ts";
+import { cluster, clusterWithLostState, condition } from "../cluster-fixture.ts";
+import { type ApiServer, apiServer, sendError } from "../fake-api-server.ts";
+
+let api: ApiServer;
+beforeEach(async () => {
+  api = await apiServer();
+  api.objects["jetclusters"] = [cluster("orders"), clusterWithLostState("stock")];
+});
+afterEach(() => api.stop());
+
+describe("status", () => {
+  test("shows the members, quorum and jobs of one cluster, tab-separated without a terminal", async () => {
+    const { code, printed, complained } = await api.plugin("status", "orders");
+    expect({ code, complained }).toEqual({ code: 0, complained: "" });
+    const lines = printed.split("\n");
+    expect(lines[0]).toBe("shop/orders: Ready");
+    expect(printed).toMatch(/\t3\D+3\D+2\b.*$/m);
+    expect(lines).toContain("orders-0\tJoined\tyes\tyes\t10.0.0.0");
+    expect(printed).toMatch(/^count\tRUNNING\t\D*2\b.*\t$/m);
+    expect(printed).not.toContain("\u001b");
+  });
+
+  test("shows what blocks the cluster and the command that gives details", async () => {
+    const { printed } = await api.plugin("status", "stock", "--context=test");
+    expect(printed).toMatch(/^StateLost\t3 min\tall members were replaced at once$/m);
+    expect(printed).toContain("kubectl jet why stock -n shop --context=test");
+  });
+
+  test("prints one line for each cluster, including the namespace with -A", async () => {
+    expect((await api.plugin("status")).printed).toMatch(/^NAME\tREADY\t/);
+    const { printed } = await api.plugin("status", "-A");
+    expect(
+      printed
+        .trim()
+        .split("\n")
+        .map((line) => line.split("\t").slice(0, 3)),
+    ).toEqual([
+      ["NAMESPACE", "NAME", "READY"],
+      ["shop", "orders", "3/3"],
+      ["shop", "stock", "3/3"],
+    ]);
+  });
+
+  test("prints a colored table that fits the terminal width", async () => {
+    const { printed } = await api.inTerminal(70, "status");
+    expect(printed).toContain("\u001b[32mReady\u001b[39m");
+    const lines = stripVTControlCharacters(printed).split("\n");
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(70);
+  });
+
+  test("includes the whole status in JSON", async () => {
+    const { printed } = await api.plugin("status", "-A", "-o", "json");
+    const { clusters } = JSON.parse(printed) as { clusters: { name: string; status: unknown }[] };
+    expect(clusters.map(({ name }) => name)).toEqual(["orders", "stock"]);
+    expect(clusters[0]?.status).toEqual(cluster("orders").status);
+  });
+
+  test("reports that there are no clusters", async () => {
+    api.objects["jetclusters"] = [];
+    expect(await api.plugin("status")).toEqual({
+      code: 0,
+      printed: "",
+      complained: naming(/\bshop\b.*\n$/),
+    });
+  });
+});
+
+describe("a user-provided name", () => {
+  const name = "\u001b[2J\u009bboom\u202e";
+  const hostile = () =>
+    cluster("orders", { jobs: [{ id: "1", name, status: "SUSPENDED", reason: "failed:\n\u001b]0;x\u0007" }] });
+
+  test.each([[["jobs"]], [["status", "orders"]], [["jobs", "-o", "json"]]])(
+    "has its control characters escaped: %s",
+    async (argv) => {
+      api.objects["jetclusters"] = [hostile()];
+      const { printed } = await api.plugin(...argv);
+      expect(printed).toContain("boom");
+      expect(printed).not.toMatch(/[^\P{C}\n\t]/u);
+    },
+  );
+
+  test("is unchanged after parsing the JSON output", async () => {
+    api.objects["jetclusters"] = [hostile()];
+    const { printed } = await api.plugin("jobs", "-o", "json");
+    expect((JSON.parse(printed) as { jobs: { name: string }[] }).jobs[0]?.name).toBe(name);
+  });
+});
+
+describe("why", () => {
+  test("exits with 0 when nothing blocks the cluster", async () => {
+    const { code, printed } = await api.plugin("why", "orders");
+    expect({ code, printed }).toEqual({ code: 0, printed: naming(/^shop\/orders: .+\n$/) });
+  });
+
+  test("shows the obstacle and every command that resolves it, and exits with 3", async () => {
+    const { code, printed } = await api.plugin("why", "stock");
+    expect(code).toBe(3);
+    expect(printed).toMatch(/^shop\/stock: StateLost\b.* 3 min$/m);
+    for (const action of ["restore-archive", "lose-data"]) {
+      expect(printed).toContain(`  kubectl jet accept stock ${action} -n shop\n`);
+    }
+    expect(printed).not.toContain("kubectl annotate");
+  });
+
+  test("never wraps a command, and adds the selected context to it", async () => {
+    const command = `kubectl taint node "$(kubectl get pod -n shop orders-1 -o 'jsonpath={.spec.nodeName}')" node.kubernetes.io/out-of-service=:NoExecute`;
+    const blocked = {
+      check: "NodeUnreachable",
+      observed: "gone",
+      needed: "it",
+      remedy: "taint it: kubectl taint node",
+      command,
+      since: "2026-01-01T11:00:00Z",
+    };
+    api.objects["jetclusters"] = [cluster("orders", { blockedBy: [blocked] })];
+    const { printed } = await api.inTerminal(40, "why", "orders", "--context", "prod eu", "-n=shop");
+    expect(printed).toContain(command.replaceAll("kubectl ", "kubectl --context='prod eu' "));
+    const json = await api.plugin("why", "orders", "--context", "prod eu", "-n=shop", "-o", "json");
+    expect(json.printed).not.toMatch(/kubectl [a-z]/);
+  });
+
+  test("reports jobs that need user action even if no step is blocked", async () => {
+    const message =
+      "These jobs are gone: count. Submit them again, then kubectl annotate --overwrite -n shop jetcluster orders jet-operator.io/accept=uid-orders/3/lose-data.";
+    api.objects["jetclusters"] = [
+      cluster("orders", {
+        conditions: [condition("JobsHealthy", "False", "JobsVanished", message)],
+        acceptances: [{ action: "lose-data", value: "uid-orders/3/lose-data", explainedBy: "JobsHealthy" }],
+      }),
+    ];
+    const { code, printed } = await api.plugin("why", "orders", "-o", "json");
+    expect(code).toBe(3);
+    const { clusters } = JSON.parse(printed) as { clusters: { obstacles: { check: string; command: string }[] }[] };
+    expect(clusters[0]?.obstacles).toMatchObject([
+      { check: "JobsVanished", command: expect.stringMatching(/accept=uid-orders\/3\/lose-data$/) },
+    ]);
+  });
+
+  test.each([
+    ["no status at all", {}],
+    ["a status of an earlier spec", { observedGeneration: 2 }],
+  ])("detects that the operator is not running: %s", async (_, status) => {
+    api.objects["jetclusters"] = [{ ...cluster("orders"), status }];
+    const { code, printed } = await api.plugin("why", "orders");
+    expect(code).toBe(3);
+    expect(printed).toMatch(/NotSeenByOperator[\s\S]* kubectl get deployments/);
+  });
+
+  // Ready and Reconciling repeat status.blockedBy, and Suspended does not indicate a problem.
+  const documented = (
+    read("docs/troubleshooting.md")
+      .split("\n## ")
+      .find((part) => part.startsWith("Conditions")) ?? ""
+  ).matchAll(/^\| `(\w+)`/gm);
+  const types = Array.from(documented, ([, type = ""]) => type).filter(
+    (type) => !/^(Ready|Reconciling|Suspended)$/.test(type),
+  );
+
+  test.each([...types, "OfNewerOperator"])("and status report a problem in the condition %s", async (type) => {
+    const bad = type === "Stalled" || type === "StateLost" ? "True" : "False";
+    api.objects["jetclusters"] = [
+      cluster("orders", { conditions: [condition(type, bad, "SomeTrouble", "It is broken.")] }),
+    ];
+    expect((await api.plugin("why", "orders")).printed).toEqual(naming("SomeTrouble", "It is broken."));
+    expect((await api.plugin("status", "orders")).printed).toContain("SomeTrouble");
+  });
+
+  test("reports risks without treating them as obstacles", async () => {
+    api.objects["jetclusters"] = [cluster("orders", { conditions: [condition("LosslessReady", "False", "Disabled")] })];
+    const { code, printed } = await api.plugin("why", "orders");
+    expect(code).toBe(0);
+    expect(printed).toEqual(naming("LosslessReady", "Disabled"));
+  });
+});
+
+describe("a failed request", () => {
+  test("for a missing cluster lists the existing clusters", async () => {
+    const { code, complained } = await api.plugin("status", "order");
+    expect(code).toBe(1);
+    expect(complained).toEqual(naming('"order"', /\bshop\b/, "orders, stock"));
+  });
+
+  test("for a missing permission shows the API server's message", async () => {
+    api.instead = (_, response) => {
+      sendError(response, 403, "Forbidden", 'User "me" cannot list resource "jetclusters"');
+      return true;
+    };
+    const { code, complained } = await api.plugin("jobs");
+    expect({ code, complained }).toEqual({ code: 1, complained: expect.stringContaining('User "me" cannot list') });
+  });
+
+  test("reports a missing CRD if the operator was never installed", async () => {
+    api.instead = (_, response) => {
+      response.writeHead(404).end("404 page not found\n");
+      return true;
+    };
+    expect((await api.plugin("status")).complained).toContain("CustomResourceDefinition");
+  });
+
+  test("without a response names the API server", async () => {
+    api.instead = (request) => {
+      request.socket.destroy();
+      return true;
+    };
+    const { code, complained } = await api.plugin("status");
+    expect({ code, complained }).toEqual({
+      code: 1,
+      complained: naming(/\bAPI server\b/),
+    });
+  });
+
+  test("with a malformed response exits with 1", async () => {
+    api.instead = (_, response) => {
+      json(response, 500, "oh");
+      return true;
+    };
+    expect((await api.plugin("status")).code).toBe(1);
+  });
+});

@@ -1,0 +1,70 @@
+import { expect, test } from "vitest";
+import type { PendingObjects } from "../../../../../src/jetcluster/controller/observe/pending-objects.ts";
+import { createWarningEventSource } from "../../../../../src/jetcluster/controller/observe/warning-events.ts";
+import { createWarningIndex } from "../../../../../src/jetcluster/controller/observe/warning-index.ts";
+import type { KubeClient } from "../../../../../src/kube/client/client.ts";
+import { fakeClient } from "../../../kube/fake-client.ts";
+
+const failedCreateEvent = {
+  ...{ type: "Warning", reason: "FailedCreate", involvedObject: { kind: "StatefulSet", name: "b" } },
+  message: "create Pod b-0 in StatefulSet b failed error: exceeded quota",
+};
+
+function createHarness(metadata: object = {}) {
+  const asked: string[] = [];
+  let now = 0;
+  const list = async (_: unknown, { fieldSelector = "" }) => {
+    asked.push(fieldSelector.replaceAll("involvedObject.", ""));
+    return { metadata, items: [failedCreateEvent] };
+  };
+  const client = fakeClient({ list: list as KubeClient["list"] });
+  const source = createWarningEventSource(
+    client,
+    () => now,
+    createWarningIndex(client, () => now),
+  );
+  const troubles = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
+    now = seconds * 1_000;
+    const pending = { namespace: "shop", statefulSet: name, pods: [`${name}-0`], unstarted: [], ended: [], claims: [] };
+    return (await source.observe(name, { ...pending, saidFor: 60_000, ...more }, new AbortController().signal))
+      .troubles;
+  };
+  return { asked, troubles, source };
+}
+
+test("shares one list among the clusters of a namespace for 5 s, and reads events only for objects with a Warning", async () => {
+  const { asked, troubles } = createHarness();
+  expect(await troubles(0, "a", { claims: ["a-archive"] })).toEqual([]);
+  expect(await troubles(1, "b")).toEqual([{ object: "Pod/b-0", says: "FailedCreate: exceeded quota" }]);
+  await troubles(4, "c");
+  await troubles(5, "d");
+  expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=b", "type=Warning"]);
+});
+
+test("reads the events of each object when the list of Warnings is truncated", async () => {
+  const { asked, troubles } = createHarness({ continue: "more" });
+  await troubles(0, "a");
+  expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=a"]);
+});
+
+test("reads the events of a PVC that the status reports as rejected, because the event that clears it is not a Warning", async () => {
+  const { asked, troubles } = createHarness();
+  await troubles(0, "a", { pods: [], claims: ["a-archive"], refusedClaim: "a-archive" });
+  expect(asked).toEqual(["kind=PersistentVolumeClaim,name=a-archive"]);
+});
+
+test("reports when the events of a cluster without members are read next", async () => {
+  const { source, troubles } = createHarness();
+  const dueAfter = async (seconds: number) => {
+    await troubles(seconds, "a", { saidFor: 0 });
+    return source.untilDue("a") / 1_000;
+  };
+  expect([await dueAfter(0), await dueAfter(4), await dueAfter(10), await dueAfter(25)]).toEqual([10, 6, 20, 5]);
+});
+
+test("assumes that any object may have a Warning when the namespace's Warnings cannot be listed", async () => {
+  const mayHaveWarning = createWarningIndex(fakeClient({ list: () => Promise.reject(new Error("busy")) }), () => 0);
+  expect(await mayHaveWarning({ namespace: "shop", kind: "Pod", name: "a-0" }, new AbortController().signal)).toBe(
+    true,
+  );
+});

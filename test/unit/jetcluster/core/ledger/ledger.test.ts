@@ -1,0 +1,164 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { parseClaimRecord, toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { type Ledger, readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  abandonRestoreAsLost,
+  beginStart,
+  enterHalting,
+  finishStop,
+} from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import {
+  finishOperation,
+  openLedger,
+  recordMembershipChange,
+  recordTotalLoss,
+  reopenLedger,
+  resizeBootstrap,
+} from "../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { formedLedger } from "../observation-fixture.ts";
+
+const at = "2026-01-01T12:00:00.000Z";
+const first = openLedger({ uid: "u", version: "5.7.0", size: 3, at });
+const scalingUp = recordMembershipChange(formedLedger(3), { replicas: 5 }, at);
+const revertedTo = (keep: number) => recordMembershipChange(scalingUp, { replicas: keep, to: keep }, at);
+
+describe("reading a ledger", () => {
+  test("returns the ledger that was written", () => {
+    const many = Array.from({ length: 1_000 }, (_, index) => ({ id: `job-${index}`, refresh: false }));
+    const large = recordMembershipChange(formedLedger(300), { to: 299, suspended: many }, at);
+    const job = { id: "j", name: "jobs", by: "Minority" as const, size: 5, snapshots: ["3@17"], asked: ["uuid-0"] };
+    const jobs = {
+      waiting: [job, { id: "k", by: "MemberLoss" as const, size: 3, snapshots: [] }],
+      unscaled: { members: ["uuid-0"], jobs: ["j"] },
+      vanished: [{ id: "v", at }],
+      stopped: [{ id: "s", name: "jobs" }, { id: "t" }],
+      settled: { since: at, members: ["uuid-0"] },
+    };
+    for (const ledger of [first, formedLedger(3), formedLedger(5, { jobs }), scalingUp, large]) {
+      expect(readLedger(writeLedger(ledger))).toEqual({ kind: "ledger", ledger });
+    }
+  });
+
+  test.each([
+    ["no annotation", undefined, "absent"],
+    ["not JSON", "{", "damaged"],
+    ["another shape", '{"v":1}', "damaged"],
+    ["an epoch that is text", JSON.stringify({ ...formedLedger(3), epoch: "4" }), "damaged"],
+    ["Q below one", JSON.stringify({ ...formedLedger(3), quorumBase: 0 }), "damaged"],
+    ["a newer version, whatever else it says", '{"v":3,"epoch":"x"}', "tooNew"],
+    ["JSON null", "null", "damaged"],
+  ])("reads %s (%s) as %s", (_, text, kind) => {
+    expect(readLedger(text).kind).toBe(kind);
+  });
+
+  test("never throws, whatever the text", () => {
+    fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), (text) => void readLedger(text)));
+  });
+});
+
+describe("transitions", () => {
+  const jobs = { waiting: [], unscaled: { members: ["uuid-0"], jobs: ["j"] }, vanished: [{ id: "v", at }] };
+
+  test.each([
+    ["a stop that keeps their state", true, jobs],
+    ["a stop that gives it up", false, undefined],
+  ])("keeps or drops the job records after %s", (_, lossless, kept) => {
+    const halted = enterHalting(formedLedger(3, { jobs }), { size: 3, lossless, because: "Suspend" }, at);
+    expect(finishStop(halted, at).jobs).toEqual(kept);
+  });
+
+  test("a total loss drops the job records and keeps only the job names", () => {
+    const lost = recordTotalLoss(formedLedger(3, { jobs }), { members: ["n"], clusterId: "new", jobs: ["j"] }, at);
+    expect(lost).toMatchObject({ stateLost: { jobs: ["j"] } });
+    expect(lost.jobs).toBeUndefined();
+  });
+
+  test("a total loss at the end of a restore drops the job records and an earlier partial loss", () => {
+    const part = { at, says: "2 of 3 members were missing at once", certain: false };
+    const restoring = beginStart(formedLedger(3, { jobs, partLost: part }), 3, at);
+    const lost = abandonRestoreAsLost(restoring, { members: ["n"], clusterId: "new", jobs: ["j"] }, at);
+    expect(lost).toMatchObject({ stateLost: { jobs: ["j"] } });
+    expect(lost).not.toHaveProperty("jobs");
+    expect(lost).not.toHaveProperty("partLost");
+  });
+
+  test("each transition increments the epoch by one", () => {
+    const chain = [formedLedger(3), scalingUp, revertedTo(4)];
+    expect(chain.map((ledger) => ledger.epoch)).toEqual([4, 5, 6]);
+    expect(finishOperation(chain[2] as Ledger, 4, at).epoch).toBe(7);
+    expect(resizeBootstrap(first, 5, at).epoch).toBe(2);
+  });
+
+  test.each([
+    ["a growth raises Q in its own write", scalingUp, 5],
+    ["a growth below Q leaves it", recordMembershipChange(formedLedger(3, { quorumBase: 7 }), { replicas: 5 }, at), 7],
+    ["a finished growth keeps Q", finishOperation(scalingUp, 5, at), 5],
+    ["taking back a pod keeps Q", revertedTo(4), 5],
+    ["so does a member that leaves", recordMembershipChange(formedLedger(5), { replicas: 4, to: 3 }, at), 5],
+    [
+      "forming fewer keeps Q while the others may live",
+      resizeBootstrap(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at),
+      5,
+    ],
+    ["forming more raises Q", resizeBootstrap(first, 5, at), 5],
+    [
+      "the first forming that ends sets Q to the members seen",
+      finishOperation(resizeBootstrap(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at), 3, at),
+      3,
+    ],
+    ["a withdrawal that ends sets Q to the members kept", finishOperation(revertedTo(4), 4, at), 4],
+    [
+      "a cluster made again never has less than was remembered",
+      reopenLedger({ size: 3, quorumBase: 7, epoch: 0, version: "5.7.0" }, { uid: "u", at }),
+      7,
+    ],
+    [
+      "nor less than its size",
+      reopenLedger({ size: 5, quorumBase: 3, epoch: 0, version: "5.7.0" }, { uid: "u", at }),
+      5,
+    ],
+  ])("%s", (_, ledger, base) => {
+    expect(ledger.quorumBase).toBe(base);
+  });
+
+  test("a recovered ledger has a higher epoch than any recovered one and counts as formed", () => {
+    const reopened = reopenLedger({ size: 3, quorumBase: 3, epoch: 41, version: "5.5.0" }, { uid: "u", at });
+    expect(reopened).toMatchObject({ epoch: 42, formedSize: 3, version: "5.5.0" });
+  });
+
+  test("a reverted scale-up is recorded as Abandoned", () => {
+    expect(finishOperation(revertedTo(3), 3, at).lastOperation).toEqual({
+      kind: "Grow",
+      result: "Abandoned",
+      finishedAt: at,
+    });
+  });
+});
+
+describe("records on PVCs", () => {
+  test("contain what is needed to recover the cluster", () => {
+    const record = toClaimRecord(formedLedger(5, { epoch: 9 }), "orders");
+    expect(parseClaimRecord(JSON.stringify(record))).toEqual({
+      uid: "cluster-uid",
+      epoch: 9,
+      clusterName: "orders",
+      version: "5.7.0",
+      quorumBase: 5,
+      formedSize: 5,
+    });
+  });
+
+  test("name the archive to restore as soon as the members are being stopped", () => {
+    const archive = { generation: 2, nonce: "n", digest: "d", at, version: "5.7.0", entries: 1, bytes: 1, jobs: [] };
+    const halting = enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend", archive }, at);
+    expect(toClaimRecord(halting, "orders")).toMatchObject({ archive, stopped: true });
+    expect(toClaimRecord(finishStop(halting, at), "orders")).toMatchObject({ archive, stopped: true });
+    const losing = enterHalting(formedLedger(3, { archive }), { size: 3, lossless: false, because: "Suspend" }, at);
+    expect(toClaimRecord(losing, "orders").stopped).toBeUndefined();
+  });
+
+  test.each([undefined, "", "{", "[]", '{"uid":1}'])("are not parsed from %j", (text) => {
+    expect(parseClaimRecord(text)).toBeUndefined();
+  });
+});

@@ -1,0 +1,86 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { forecast } from "../../../../../src/jetcluster/core/forecast/forecast.ts";
+import {
+  type Ledger,
+  readLedger,
+  suspendedJobs,
+  type WrittenLedger,
+  writeLedger,
+} from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { archiveMode, claim } from "../archive-fixture.ts";
+import { observe, uuidAt } from "../observation-fixture.ts";
+
+interface StoredLedger {
+  /** The scenario of test/sim/workloads.ts in which the planner of that release wrote the ledger. */
+  readonly story: string;
+  readonly mode: "Archive" | "HotRestart" | "Disabled";
+  /** The replicas of the StatefulSet after the ledger was written. */
+  readonly replicas: number;
+  readonly ledger: WrittenLedger;
+}
+
+const directory = join(import.meta.dirname, "../../../../fixtures/ledgers");
+const readStoredLedgers = (commit: string): readonly StoredLedger[] =>
+  readFileSync(join(directory, `${commit}.jsonl`), "utf8")
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+
+/** Replaces the member UUIDs and the cluster ID in the ledger with those of the observation fixture. */
+function withFixtureIds(ledger: WrittenLedger): Ledger {
+  const { members = [], clusterId } = ledger;
+  const named = members.reduce((text, id, at) => text.replaceAll(`"${id}"`, `"${uuidAt(at)}"`), JSON.stringify(ledger));
+  return withoutLegacyOperation(
+    JSON.parse(clusterId === undefined ? named : named.replaceAll(clusterId, "cluster-id")),
+  );
+}
+
+/**
+ * Builds an observation in which all members of the ledger exist and its jobs are suspended. Jobs that still have to be
+ * restored from an archive are absent.
+ */
+function observeStored({ mode, replicas, ledger: read }: StoredLedger) {
+  const ledger = withFixtureIds(read);
+  const { operation, jobs: memory } = ledger;
+  const isEmpty = operation?.archive !== undefined && operation.kind === "Start" && operation.step === "Joining";
+  const ids = new Set([...suspendedJobs(ledger), ...(memory?.waiting ?? [])].map(({ id }) => id));
+  const jobs = isEmpty ? [] : [...ids].map((id) => ({ id, status: "SUSPENDED" as const }));
+  return observe({
+    ...{ size: replicas, ledger, jobs, metadata: { finalizers: [finalizer] } },
+    spec: { ...(mode === "Archive" ? archiveMode : { losslessRestart: { mode } }), replicas: 3 },
+    ...(mode === "Archive" && { archive: { claim, work: undefined } }),
+    ...(mode === "HotRestart" && { claims: [0, 1, 2, 3, 4].map((ordinal) => ({ ordinal, bound: true })) }),
+  });
+}
+
+/** The fixtures cover every kind and step of an operation, and idle and stopped clusters, in each mode. */
+describe.each(["f63df2d", "5c62112"])("a ledger written by %s", (commit) => {
+  const cases = readStoredLedgers(commit).map((one) => {
+    const { operation, stopped } = one.ledger;
+    const at = operation ? `${operation.kind}, ${operation.step}` : stopped ? "stopped" : "at rest";
+    return { ...one, at };
+  });
+
+  test.each(cases)(
+    "is read completely and written back so that the release can read it after a rollback: $mode, $at",
+    ({ ledger }) => {
+      const reading = readLedger(JSON.stringify(ledger));
+      const rewritten = reading.kind === "ledger" ? JSON.parse(writeLedger(reading.ledger, ledger.v)) : undefined;
+      const { operation } = ledger;
+      if (!operation || !["Grow", "Shrink", "Roll"].includes(operation.kind)) return expect(rewritten).toEqual(ledger);
+      // For these operations, that release can also continue from an earlier step.
+      expect(rewritten).toMatchObject({ ...ledger, operation: { ...operation, step: expect.any(String) } });
+    },
+  );
+
+  test.each(cases)("converges to three members with their jobs: $mode, $at", (one) => {
+    const { ends, obstacles } = forecast(observeStored(one));
+    // Only the user can decide how a cluster continues after a total loss.
+    const isLost = one.ledger.stateLost !== undefined;
+    expect([ends, ...obstacles.map(({ check }) => check)]).toEqual(isLost ? ["Blocked", "StateLost"] : ["Done"]);
+  });
+});

@@ -1,0 +1,121 @@
+import { describe, expect, test } from "vitest";
+import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import { archiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
+import { attemptNonce } from "../../../../../../src/jetcluster/core/plan/archive/archive-job.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+
+/** The spec of a new JetCluster that starts from the backup of another one. */
+const spec = { ...archiveMode, replicas: 5, restoreFrom: { s3: { bucket: "backups", prefix: "shop/old" } } };
+const result = {
+  ...{ generation: 7, nonce: "fedcba9876543210", digest: "d7", clusterId: "old", version: "5.6.0" },
+  ...{ entries: 20, bytes: 200, jobs: 2, quorum: 3, since: "2026-01-01T06:00:00.000Z" },
+  location: "s3://backups/shop/old/generation-7-fedcba9876543210",
+};
+const fetching = (more: Partial<ArchiveJobFacts>): ArchiveFacts => ({
+  claim,
+  work: {
+    ...{
+      name: "orders-archive",
+      uid: "j1",
+      run: `fetch/${attemptNonce({ uid: clusterUid, epoch: 0 })}`,
+      phase: "Starting",
+    },
+    ...{ deleting: false, address: undefined, endedAt: undefined, trouble: undefined, result: undefined },
+    ...more,
+  },
+});
+const planWith = (archive: ArchiveFacts, more: Case = {}) =>
+  plan(observe({ spec, archive, metadata: { finalizers: [finalizer] }, ...more }));
+
+test("downloads the backup to the volume before it creates any member", () => {
+  expect(planWith({ claim, work: undefined })).toMatchObject({
+    effect: { kind: "CreateArchiveJob", task: { does: "fetch", size: 5 } },
+  });
+  expect(planWith(fetching({}))).toMatchObject({ kind: "wait" });
+});
+
+test("repeats the download if its result was lost", () => {
+  expect(planWith(fetching({ phase: "Succeeded" }))).toMatchObject({ effect: { kind: "DeleteArchiveJob" } });
+});
+
+test("creates the cluster as stopped with the downloaded backup, and with the version of that backup", () => {
+  const step = planWith(fetching({ phase: "Succeeded", result }));
+  expect(step).toMatchObject({ effect: { kind: "CreateStatefulSet", replicas: 0 } });
+  const ledger = step.kind === "effect" && step.effect.kind === "CreateStatefulSet" ? step.effect.ledger : undefined;
+  expect(ledger).toMatchObject({ version: "5.6.0", stopped: { lossless: true }, quorumBase: 5 });
+  expect(ledger?.archive).toMatchObject({ generation: 7, at: result.since, live: { jobs: 2, quorum: 3 } });
+});
+
+test("reports an error from the bucket and retries after a minute", () => {
+  const failed = { phase: "Failed", trouble: "Access Denied" } as const;
+  expect(planWith(fetching({ ...failed, endedAt: now - 5_000 }))).toMatchObject({
+    kind: "blocked",
+    by: [{ check: "RestoreFailed", observed: expect.stringMatching(/s3:\/\/backups.*Access Denied/) }],
+  });
+  expect(planWith(fetching({ ...failed, endedAt: now - 70_000 }))).toMatchObject({
+    effect: { kind: "DeleteArchiveJob" },
+  });
+});
+
+test("ignores restoreFrom once the cluster exists", () => {
+  expect(planWith({ claim, work: undefined }, { size: 5 })).toEqual({ kind: "done" });
+});
+
+test("blocks until the user decides if the volume has an archive of an earlier cluster with this name", () => {
+  const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), uid: "earlier" }, "orders");
+  const step = planWith({ claim: { ...claim, stamp }, work: undefined });
+  expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes", needed: "one of both" }] });
+});
+
+describe("with ifNoBackup: StartEmpty", () => {
+  const optional = { spec: { ...spec, restoreFrom: { ...spec.restoreFrom, ifNoBackup: "StartEmpty" as const } } };
+  const noBackup = JSON.stringify({ noBackup: true, location: "s3://backups/shop/old/" });
+
+  function downloadEnded(exitCode: number, message: string): ArchiveFacts {
+    const container = { name: "archive", image: "", imageID: "", ready: false, restartCount: 0 };
+    const state = { terminated: { exitCode, message, finishedAt: new Date(now) } };
+    const facts = archiveJobFacts({}, [{ status: { containerStatuses: [{ ...container, state }] } }]);
+    const { name: _name, uid: _uid, run: _run, ...outcome } = facts;
+    return fetching(outcome);
+  }
+
+  test("forms an empty cluster after the download reports that there is no backup", () => {
+    expect(planWith(downloadEnded(0, noBackup), optional)).toMatchObject({
+      effect: { kind: "CreateStatefulSet", replicas: 5 },
+      says: expect.stringContaining("no backup"),
+    });
+  });
+
+  test("restores the backup if there is one", () => {
+    expect(planWith(downloadEnded(0, JSON.stringify(result)), optional)).toMatchObject({
+      effect: { kind: "CreateStatefulSet", replicas: 0, ledger: { archive: { generation: 7 } } },
+    });
+  });
+
+  test.each(["Access Denied", noBackup])("stays blocked after the download failed with %s", (message) => {
+    expect(planWith(downloadEnded(1, message), optional)).toMatchObject({
+      kind: "blocked",
+      by: [{ check: "RestoreFailed" }],
+    });
+  });
+
+  test("checks the bucket again if the result of the download was lost", () => {
+    expect(planWith(downloadEnded(0, ""), optional)).toMatchObject({ effect: { kind: "DeleteArchiveJob" } });
+  });
+
+  test("deletes the download Job once the cluster exists", () => {
+    expect(planWith(downloadEnded(0, noBackup), { ...optional, size: 5 })).toMatchObject({
+      effect: { kind: "DeleteArchiveJob" },
+    });
+  });
+
+  test("does not start empty over an archive on the PVC", () => {
+    const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), uid: "earlier" }, "orders");
+    const step = planWith({ ...downloadEnded(0, noBackup), claim: { ...claim, stamp } }, optional);
+    expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes" }] });
+  });
+});

@@ -1,0 +1,86 @@
+import { expect, test } from "vitest";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { forecast } from "../../../../../../src/jetcluster/core/forecast/forecast.ts";
+import type { Archive, Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  beginArchiveStop,
+  beginRestore,
+  enterLoading,
+  finishStop,
+} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { ArchiveJobFacts, ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
+import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive-quorum.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { claim, savedArchive } from "../../archive-fixture.ts";
+import { at, backedUpCase, ledgerAfter, result, runningLedger, succeededBackups } from "../../backup-fixture.ts";
+import { type Case, clusterUid, observe, uuidAt } from "../../observation-fixture.ts";
+
+/** Tests a start from a backup, whose jobs are not known before it is restored. */
+const members = [0, 1, 2].map(uuidAt);
+const backup: Archive = { ...savedArchive, at, jobs: [], live: { jobs: 2, quorum: 2 } };
+
+const jobs = ["r", "s"].map((id) => ({ id, name: id, status: "SUSPENDED" as const, suspension: "", quorum: 2 }));
+/** Returns a cluster whose restore Job has succeeded. */
+function restored(archive: Archive, reported: Partial<ArchiveResult> | undefined): Case {
+  const stopped = finishStop(
+    beginArchiveStop(runningLedger, { size: 3, because: "Suspend", nonce: savedArchive.nonce }, at),
+    at,
+  );
+  const started = beginRestore({ ...stopped, archive }, 3, { archive }, at);
+  const work: ArchiveJobFacts = {
+    ...{ name: "orders-archive", uid: "j1", run: `restore/${savedArchive.nonce}`, phase: "Succeeded", deleting: false },
+    ...{ address: undefined, endedAt: undefined, trouble: undefined },
+    result: reported && { ...result, jobs: 2, ...reported },
+  };
+  const ledger = enterLoading(started, { members, clusterId: "cluster-id" }, at);
+  return backedUpCase({ ledger, jobs, archive: { claim, work } });
+}
+
+test("repeats the restore if the result that lists the running jobs was lost, because they would stay suspended", () => {
+  const step = plan(observe(restored(backup, undefined)));
+  expect(step).toMatchObject({ effect: { kind: "DeleteArchiveJob" } });
+});
+
+test("recognizes a backup even if an earlier release without backups has rewritten the ledger", () => {
+  const { live: _, ...stripped } = backup;
+  const ledger = ledgerAfter(restored(stripped, { rested: ["s"] }));
+  expect(ledger).toMatchObject({ operation: { step: "Loaded", jobs: [{ id: "r" }] }, archive: { live: { jobs: 2 } } });
+});
+
+test("a job that was waiting after a member loss during the backup is still waiting after the restore", () => {
+  const waiting = [{ id: "s", name: "s", by: "MemberLoss" as const, size: 3, snapshots: ["7@1"] }];
+  const fixed = { ...jobs[1], autoScaling: false, snapshot: { id: 7, startedAt: 1, endedAt: 2 } };
+  const settled = { since: at, members };
+  const withBackup = ledgerAfter(
+    backedUpCase({ ledger: { ...runningLedger, jobs: { waiting, vanished: [], settled } }, jobs: [fixed] }),
+  );
+  expect(withBackup?.archive?.live).toMatchObject({ waiting });
+  const ledger = ledgerAfter(restored({ ...backup, live: { jobs: 2, quorum: 2, waiting } }, { rested: ["s"] }));
+  expect(ledger?.jobs?.waiting).toEqual(waiting);
+});
+
+test("starts no backup while the operator has suspended jobs, because they would stay suspended after a restore", () => {
+  const changing = { since: at, at, replicas: 3, to: 3, rollout: true as const };
+  const backupClusterId = (ledger: Ledger) => backupSource(observe(backedUpCase({ ledger })), ledger)?.clusterId;
+  expect(backupClusterId({ ...runningLedger, changing })).toBe("cluster-id");
+  expect(
+    backupClusterId({ ...runningLedger, changing: { ...changing, suspended: [{ id: "r", refresh: false }] } }),
+  ).toBeUndefined();
+});
+
+test("a backup that was once restored with a lower quorum still requires its original quorum the next time", () => {
+  const lowered = { ...backup, jobs: [{ id: "r", ran: true, quorum: 1 }] };
+  expect(enoughMembersForArchive(lowered, 1)(observe(backedUpCase()))).toMatchObject({ check: "TooFewForJobs" });
+});
+
+test("the forecast of the restore completes", () => {
+  const before = { ...runningLedger, clusterId: "before", archive: backup };
+  const ledger = recordTotalLoss(before, { members, clusterId: "cluster-id", jobs: [] }, at);
+  const annotations = { [annotation.accept]: `${clusterUid}/7/restore-archive` };
+  const metadata = { finalizers: [finalizer], generation: 7, annotations };
+  expect(forecast(observe(backedUpCase({ ledger, metadata, archive: succeededBackups() })))).toMatchObject({
+    ends: "Done",
+  });
+});

@@ -1,0 +1,173 @@
+import { describe, expect, test } from "vitest";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  beginRestore,
+  enterHalting,
+  finishStop,
+} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { archivedJobs, archiveRunId } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { eventForEffect } from "../../../../../../src/jetcluster/core/status/effect-events.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { naming } from "../../../../../naming.ts";
+import { archiveMode, claim, loadingCase, savedArchive, savingCase } from "../../archive-fixture.ts";
+import { at, ledgerAfter, result } from "../../backup-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { summarizeStep } from "../summarize-step.ts";
+
+const next = (scenario: Case) => summarizeStep(plan(observe(scenario)));
+const status = (scenario: Case) => buildStatus(assess(observe(scenario), plan(observe(scenario))));
+const accepting = (action: string) => ({
+  finalizers: [finalizer],
+  annotations: { [annotation.accept]: `${clusterUid}/1/${action}` },
+});
+const running: Case = {
+  size: 3,
+  spec: { ...archiveMode, replicas: 3 },
+  archive: { claim, work: undefined },
+  metadata: { finalizers: [finalizer] },
+};
+const stoppedWith = (archive = savedArchive) =>
+  finishStop(enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at);
+
+describe("a restore that the members reject", () => {
+  const failed = { phase: "Failed", refusal: "DataNotRestorable", trouble: "map orders cannot be restored" } as const;
+  const rejected = loadingCase({ ...failed, endedAt: now - 3_600_000 });
+
+  test("is not retried, and offers a start without the data", () => {
+    expect(next(rejected)).toBe("blocked RestoreFailed");
+    expect(status(rejected).acceptances).toMatchObject([{ action: "lose-data", explainedBy: "RestoreFailed" }]);
+  });
+
+  test("starts over with a corrected spec, as any failed restore does", () => {
+    expect(next({ ...rejected, specHash: "other" })).toMatch(/^Scale 3→0/);
+    expect(next({ ...loadingCase({ phase: "Failed" }), specHash: "other" })).toMatch(/^Scale 3→0/);
+    expect(next({ ...loadingCase(), specHash: "other" })).toBe("wait Restoring");
+  });
+
+  test("is repeated without that data once the user has accepted it", () => {
+    const ledger = ledgerAfter({ ...rejected, metadata: accepting("lose-data") })!;
+    expect(next({ ...rejected, ledger })).toBe("DeleteArchiveJob");
+    const step = plan(observe({ ...rejected, ledger, archive: { claim, work: undefined } }));
+    expect(step).toMatchObject({ effect: { task: { does: "restore", skipsUnrestorable: true } } });
+  });
+
+  test("is repeated if the result that lists the skipped data is lost", () => {
+    const ledger = ledgerAfter({ ...rejected, metadata: accepting("lose-data") })!;
+    const started = plan(observe({ ...rejected, ledger, archive: { claim, work: undefined } }));
+    if (started.kind !== "effect" || started.effect.kind !== "CreateArchiveJob") throw new Error("no restore");
+    const succeeded = loadingCase({
+      phase: "Succeeded",
+      run: archiveRunId("restore", started.effect.task.nonce),
+      result: undefined,
+    });
+    expect(plan(observe({ ...succeeded, ledger }))).toMatchObject({ says: naming("restoring again", "result") });
+  });
+});
+
+describe("a stop that found unwritten entries of a write-behind store", () => {
+  const abortedAt = (finishedAt: number): Case => ({
+    ...running,
+    spec: { ...archiveMode, suspend: true },
+    ledger: formedLedger(3, {
+      lastOperation: {
+        ...{ kind: "Stop", result: "Abandoned", finishedAt: new Date(finishedAt).toISOString() },
+        ...{ refusal: "UnwrittenEntries", message: "UnwrittenEntries: map queued has 100 entries" },
+      },
+    }),
+  });
+
+  test("names the map, and is tried again after five minutes without dropping anything", () => {
+    expect(status(abortedAt(now - 120_000)).blockedBy).toMatchObject([
+      { check: "UnwrittenEntries", observed: naming("queued") },
+    ]);
+    expect(ledgerAfter(abortedAt(now - 301_000))?.operation).toEqual(
+      expect.not.objectContaining({ dropsUnwritten: true }),
+    );
+  });
+
+  test("drops them once the user has accepted that, and consumes the acceptance", () => {
+    const ledger = ledgerAfter({ ...abortedAt(now - 1_000), metadata: accepting("lose-data") })!;
+    expect(ledger.accepted).toBe(`${clusterUid}/1/lose-data`);
+    expect(plan(observe({ ...abortedAt(now), ledger }))).toMatchObject({ effect: { task: { dropsUnwritten: true } } });
+  });
+});
+
+test("reports the data that a stop dropped in its result and in a warning, unless the spec allows the loss", () => {
+  const dropped = ["PN counter/visits", "cache/sessions"];
+  const work = {
+    ...savingCase.archive!.work!,
+    phase: "Succeeded",
+    result: { ...result, nonce: savedArchive.nonce, jobs: 0, dropped },
+  } as const;
+  const spec = { losslessRestart: { ...archiveMode.losslessRestart, mayLose: ["cache/*"] }, suspend: true };
+  const known = { notKept: [{ kind: "CP lock", name: "leader" }] };
+  const halting = ledgerAfter({ ...savingCase, spec, status: known, archive: { claim, work } })!;
+  const step = plan(observe({ ...running, spec, size: 0, ledger: halting }));
+  const message = "dropped by the stop: CP lock/leader, PN counter/visits";
+  expect(step).toMatchObject({ effect: { ledger: { lastOperation: { kind: "Stop", message } } } });
+  expect(step.kind === "effect" && eventForEffect(step, halting)).toMatchObject({
+    type: "Warning",
+    reason: "DataDropped",
+  });
+});
+
+test("a possible loss from before the stop can be acknowledged while the cluster is suspended", () => {
+  const ledger = { ...stoppedWith(), earlierLoss: { says: "two members were missing", certain: false } };
+  const suspended: Case = { ...running, size: 0, ledger, spec: { ...archiveMode, suspend: true } };
+  expect(next(suspended)).toBe("done");
+  expect(ledgerAfter({ ...suspended, metadata: accepting("acknowledge-loss") })).not.toHaveProperty("earlierLoss");
+});
+
+test("a stopped cluster starts with the template of a newer operator", () => {
+  const stopped: Case = { ...running, size: 0, ledger: stoppedWith() };
+  expect(next({ ...stopped, templateHash: "newer" })).toMatch(/^WriteTemplate/);
+  expect(next(stopped)).toMatch(/^Scale 0→3/);
+});
+
+describe("an upgrade with SQL objects", () => {
+  const size = { known: true, bytes: 0, lacking: [], users: false, notKept: [], sqlObjects: 2 } as const;
+  const from = (version: string, more: Case = {}): Case => ({
+    ...{ ...running, ledger: formedLedger(3, { version }), specHash: "other", restartHash: "other", stateSize: size },
+    ...more,
+  });
+
+  test("proceeds if the catalog is known to be compatible, and requires an acceptance otherwise", () => {
+    expect(next(from("5.5.0"))).toMatch(/^WriteLedger Stop/);
+    expect(status(from("5.4.0"))).toMatchObject({
+      blockedBy: [{ check: "MinorVersionChanged", observed: naming("SQL catalog", "2 objects") }],
+      notKept: [{ kind: "SQL catalog", amount: 2 }],
+      acceptances: [{ action: "submit-again" }],
+    });
+  });
+
+  test("waits until the catalog has been read after the edit", () => {
+    expect(next(from("5.4.0", { stateSize: { ...size, sqlObjects: 0, outdated: true } }))).toBe("wait CatalogUnknown");
+  });
+
+  test("requires an acceptance before a stopped cluster starts without its catalog", () => {
+    const ledger = stoppedWith({ ...savedArchive, version: "5.4.0", jobs: [], sqlObjects: 1 });
+    expect(next({ ...running, size: 0, ledger })).toBe("blocked ArchiveOfOtherVersion");
+  });
+
+  test("gives the statement of an SQL job instead of a command that needs a JAR", () => {
+    const statement = "CREATE JOB feed AS SINK INTO t SELECT * FROM s";
+    const jobs = archivedJobs([{ id: "r", name: "feed", quorum: 0, statement }], { ran: ["r"] });
+    const archive = { ...savedArchive, version: "5.5.0", jobs };
+    const ledger: Ledger = finishOperation(
+      beginRestore(stoppedWith(archive), 3, { archive, asSnapshots: true }, at),
+      3,
+      at,
+    );
+    expect(status({ ...running, ledger }).jobsToSubmit).toEqual([
+      {
+        name: "feed",
+        snapshot: "feed",
+        statement: "CREATE JOB feed OPTIONS ('initialSnapshotName'='feed') AS SINK INTO t SELECT * FROM s",
+      },
+    ]);
+  });
+});

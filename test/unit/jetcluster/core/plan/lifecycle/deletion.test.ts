@@ -1,0 +1,99 @@
+import { expect, test } from "vitest";
+import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { summarizeStep } from "../summarize-step.ts";
+
+/**
+ * Tests the deletion of a stopped cluster. The state of its PVCs when the finalizer is removed decides permanently what
+ * happens to the volumes.
+ */
+const at = "2026-01-01T11:00:00.000Z";
+const halting = enterHalting(
+  formedLedger(3),
+  { size: 3, lossless: true, because: "Remove", archive: savedArchive },
+  at,
+);
+const stopped = finishStop(halting, at);
+const stamp = toClaimRecord(stopped, "orders");
+const deletedBefore = (seconds: number) => ({
+  metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - seconds * 1_000).toISOString() },
+});
+const deletePvcs = { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" as const } };
+const ownedPvc = { claim: { ...claim, stamp, tied: true }, work: undefined };
+const unownedPvc = { claim: { ...claim, stamp }, work: undefined };
+const deleting = { size: 0, ledger: stopped, spec: archiveMode, ...deletedBefore(1) };
+const writeRejected = { refused: [{ object: "PersistentVolumeClaim/orders-archive", says: "no" }] };
+
+test.each<[string, Case, string]>([
+  ["goes when its claims stay, as they are to", { ...deleting, archive: unownedPvc }, "RemoveFinalizer"],
+  ["not while they would be deleted with it", { ...deleting, archive: ownedPvc }, "wait RetentionPending"],
+  [
+    "unless they are to",
+    { ...deleting, spec: { ...archiveMode, ...deletePvcs }, archive: ownedPvc },
+    "RemoveFinalizer",
+  ],
+  [
+    "not while they would stay although they are not to",
+    { ...deleting, spec: { ...archiveMode, ...deletePvcs }, archive: unownedPvc },
+    "wait RetentionPending",
+  ],
+  [
+    "nor when the operator was away until the deletion's time was over",
+    { ...deleting, ...deletedBefore(90_000), archive: ownedPvc },
+    "wait RetentionPending",
+  ],
+  [
+    "nor then before the claim says what was saved",
+    { ...deleting, ledger: halting, ...deletedBefore(90_000), archive: { claim, work: undefined } },
+    "wait StampMissing",
+  ],
+  [
+    "but then, where the API server refuses the write",
+    { ...deleting, ...deletedBefore(90_000), ...writeRejected, archive: ownedPvc },
+    "RemoveFinalizer",
+  ],
+  [
+    "where the namespace goes too, so do they",
+    { ...deleting, namespaceTerminating: true, archive: ownedPvc },
+    "RemoveFinalizer",
+  ],
+  [
+    "also where the StatefulSet is gone before",
+    { spec: archiveMode, ...deletedBefore(1), archive: ownedPvc },
+    "wait RetentionPending",
+  ],
+  [
+    "another cluster's claim is never touched, and not waited for",
+    {
+      ...{ spec: { ...archiveMode, ...deletePvcs }, ...deletedBefore(1) },
+      archive: { claim: { ...claim, stamp: { ...stamp, uid: "other" } }, work: undefined },
+    },
+    "RemoveFinalizer",
+  ],
+])("a deleted JetCluster: %s", (_, scenario, expected) => {
+  expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
+});
+
+test.each<[string, Case, boolean]>([
+  ["no StatefulSet is seen, which may only lack its label", deletedBefore(1), true],
+  ["its StatefulSet has stopped", { ...deleting, archive: unownedPvc }, false],
+  ["its time is over, whatever still runs", deletedBefore(90_000), false],
+  ["its namespace goes too", { ...deletedBefore(1), namespaceTerminating: true }, false],
+])("removes the finalizer because %s", (_, scenario, unseen) => {
+  expect(plan(observe(scenario))).toMatchObject({ effect: { kind: "RemoveFinalizer", unseen } });
+});
+
+test("the deletion timeout starts when the operator first sees the deletion, because it could not save anything earlier", () => {
+  const running: Case = { size: 3, spec: archiveMode, archive: unownedPvc, ...deletedBefore(90_000) };
+  expect(summarizeStep(plan(observe({ ...running, ledger: { ...formedLedger(3), unsaved: { at, jobs: [] } } })))).toBe(
+    "wait StampMissing",
+  );
+  expect(summarizeStep(plan(observe(running))), "what is lost is written down first").toBe("WriteLedger rest 3 Q3");
+  expect(summarizeStep(plan(observe({ ...running, deletionSeenAt: now - 1_000 })))).toBe(
+    "WriteLedger Stop/Preparing Q3",
+  );
+});

@@ -1,0 +1,456 @@
+import { describe, expect, test } from "vitest";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import {
+  beginArchiveStop,
+  beginReleasing,
+  beginRestore,
+  beginStart,
+  enterHalting,
+  finishStop,
+  suspendForArchive,
+} from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { reopenFromVolumes, reopenLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { PodFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
+import { savedArchive, savingCase } from "../archive-fixture.ts";
+import {
+  beginLegacyRollout,
+  beginLegacyScaleDown,
+  beginLegacyScaleUp,
+  enterStep,
+  removeNextMember,
+  retemplateLegacyScaleUp,
+  revertLegacyScaleUp,
+  withOperationRecord,
+} from "../legacy-ledger-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../observation-fixture.ts";
+import { summarizeStep } from "./summarize-step.ts";
+
+/** A corrected spec must reach pods that cannot run with their current template, whatever operation is in progress. */
+
+const at = "2026-01-01T11:00:00.000Z";
+const recoveredState = { size: 3, quorumBase: 3, epoch: 4, version: "5.7.0" };
+const bad: Partial<PodFacts> = { ready: false, address: undefined, trouble: "ImagePullBackOff" };
+const crashing: Partial<PodFacts> = { ready: false, down: true, trouble: "CrashLoopBackOff" };
+const silent = { 0: "NoAnswer: refused", 1: "NoAnswer: refused", 2: "NoAnswer: refused" };
+const refused = { 2: "NoAnswer: refused" };
+const all = { 0: bad, 1: bad, 2: bad };
+/** A pod that still has the previous template after the corrected one was written. */
+const before = { ...bad, templateHash: "before" };
+const corrected = { specHash: "new", templateHash: "new" };
+const shared = { ...corrected, restartHash: "new" };
+/** No member has joined, so the job list was not requested. */
+const jobs = "no member that has joined";
+const archive = { losslessRestart: { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } } };
+const hotRestart = {
+  licenseKeySecretRef: { name: "licence", key: "key" },
+  losslessRestart: { mode: "HotRestart" as const, hotRestart: { storage: { size: "1Gi" } } },
+};
+const withFinalizerAndPvcs = { metadata: { finalizers: [finalizer] }, claims: [{}, {}, {}] };
+const accepted = { annotations: { [annotation.accept]: `${clusterUid}/1/lose-data` } };
+
+const rolling = beginLegacyRollout(formedLedger(3), { size: 3, version: "5.7.0", jobs: [] }, at);
+const rollingFive = beginLegacyRollout(formedLedger(5), { size: 5, version: "5.7.0", jobs: [] }, at);
+const shrinking = removeNextMember(
+  beginLegacyScaleDown(formedLedger(5), { from: 5, to: 3 }, [{ id: "p", refresh: false }], at),
+  at,
+);
+const reopened = reopenLedger(recoveredState, { uid: clusterUid, at });
+const recovered = reopenFromVolumes(recoveredState, { uid: clusterUid, at, alive: true });
+const growing = beginLegacyScaleUp(formedLedger(3), { from: 3, to: 5 }, at);
+const retemplated = retemplateLegacyScaleUp(growing, "5.7.0");
+const stopped = finishStop(enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend" }, at), at);
+const earlier = { 0: { templateHash: "before" } };
+const suspended = { replicas: 3, suspend: true, ...archive };
+const preparing = beginArchiveStop(formedLedger(3), { size: 3, because: "Suspend", nonce: "n" }, at);
+const stopping = (step: "Preparing" | "SuspendingJobs" | "ResumingJobs" | "Reactivating"): Case => ({
+  ...{ size: 3, pod: { 2: crashing }, islands: [[0, 1]], member: refused, ...corrected, ...withFinalizerAndPvcs },
+  spec: { replicas: 3, ...archive },
+  ledger:
+    step === "Preparing"
+      ? preparing
+      : enterStep(suspendForArchive(preparing, [{ id: "p", refresh: false }], at), step, at),
+});
+const restored = finishStop(
+  enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend", archive: savedArchive }, at),
+  at,
+);
+const identity = { members: [0, 1, 2].map(uuidAt), clusterId: "cluster-id" };
+const releasing = beginReleasing(beginRestore(restored, 3, { archive: savedArchive }, at), identity, at);
+const newOnes = (pod: Partial<PodFacts>) => ({ pod: { 3: pod, 4: pod }, islands: [[0, 1, 2]] });
+
+const cases: Record<string, [string, Case, string][]> = {
+  "no pod can run": [
+    ["at rest", { size: 3, pod: all, jobs, ...corrected }, "WriteTemplate Roll/Replacing Q3"],
+    ["a single one", { size: 1, pod: { 0: bad }, jobs, ...corrected }, "WriteTemplate Roll/Replacing Q1"],
+    [
+      "as each ends again and again",
+      { size: 3, pod: { 0: crashing, 1: crashing, 2: crashing }, member: silent, jobs, ...corrected },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "not while one of these has an answer",
+      { size: 3, pod: { 0: crashing, 1: crashing, 2: crashing }, member: { ...silent, 0: {} }, jobs, ...corrected },
+      "wait PodsNotReady",
+    ],
+    [
+      "a single one that ends again and again, in a roll",
+      {
+        ...{ size: 1, pod: { 0: crashing }, member: silent, jobs, ...corrected },
+        ledger: beginLegacyRollout(formedLedger(1), { size: 1, version: "5.7.0", jobs: [] }, at),
+      },
+      "WriteTemplate Roll/Replacing Q1",
+    ],
+    [
+      "as a quota keeps them from being made",
+      {
+        ...{ size: 3, pods: [], jobs, ...corrected },
+        troubles: [0, 1, 2].map((ordinal) => ({ object: `Pod/orders-${ordinal}`, says: "exceeded quota" })),
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "before a stop that is to keep their state",
+      {
+        size: 3,
+        pod: all,
+        jobs,
+        ...corrected,
+        ...withFinalizerAndPvcs,
+        spec: { replicas: 3, suspend: true, ...archive },
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "not before one that keeps none",
+      { size: 3, pod: all, jobs, ...corrected, spec: { replicas: 3, suspend: true }, metadata: accepted },
+      "Scale 3→0 Stop/Halting Q3",
+    ],
+    [
+      "without what needs a restart of all",
+      { size: 3, pod: all, jobs, ...shared, ...withFinalizerAndPvcs, spec: { replicas: 3, ...archive } },
+      "blocked RestartWaits",
+    ],
+    ["in a roll", { size: 3, pod: all, jobs, ...corrected, ledger: rolling }, "WriteTemplate Roll/Replacing Q3"],
+    [
+      "each is replaced",
+      { size: 3, pod: { 0: before, 1: before, 2: before }, jobs, ledger: rolling },
+      "DeletePod orders-2",
+    ],
+    [
+      "also once the next one is on its way",
+      {
+        ...{ size: 3, jobs, ledger: rolling, member: { 2: "NoAnswer: refused" } },
+        pod: { 0: before, 1: before, 2: { ready: false } },
+      },
+      "DeletePod orders-1",
+    ],
+    [
+      "not while a node is lost: who cannot be seen may run",
+      { size: 3, jobs, ...corrected, pod: { ...all, 0: { ready: false, nodeLost: true } }, member: { 0: "timeout" } },
+      "blocked NodeUnreachable",
+    ],
+    [
+      "not while one of them has an address and says nothing: it may run",
+      { size: 3, jobs, ...corrected, pod: { ...all, 0: { ready: false } }, member: { 0: "timeout" } },
+      "wait PodsNotReady",
+    ],
+    [
+      "not when they were made a moment ago",
+      { size: 1, jobs, ...corrected, pod: { 0: { ...bad, createdAt: now - 10_000 } } },
+      "blocked NotLossless",
+    ],
+    [
+      "after the StatefulSet was made again",
+      { size: 3, pod: all, jobs, ...corrected, ledger: reopened },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "after the ledger was lost",
+      {
+        size: 3,
+        pod: all,
+        jobs,
+        ...corrected,
+        ...withFinalizerAndPvcs,
+        ledger: recovered,
+        spec: { replicas: 3, ...archive },
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "after the ledger was lost, with volumes: stopped and started with it, as they may come back PASSIVE",
+      {
+        size: 3,
+        pod: all,
+        jobs,
+        ...corrected,
+        ...withFinalizerAndPvcs,
+        ledger: recovered,
+        spec: { replicas: 3, ...hotRestart },
+      },
+      "Scale 3→0 Stop/Halting Q3",
+    ],
+  ],
+  "one pod cannot run": [
+    [
+      "at rest, as a quota keeps it from being made",
+      {
+        ...{ size: 3, pods: [0, 1], ...corrected },
+        troubles: [{ object: "Pod/orders-2", says: "exceeded quota" }],
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "before the cluster grows",
+      { size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, spec: { replicas: 5 } },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "before it shrinks, where that one is to stay",
+      { size: 5, pod: { 1: bad }, islands: [[0, 2, 3, 4]], ...corrected, spec: { replicas: 3 } },
+      "WriteTemplate Roll/Replacing Q5",
+    ],
+    [
+      "not where it is to go",
+      { size: 5, pod: { 4: bad }, islands: [[0, 1, 2, 3]], ...corrected, spec: { replicas: 3 } },
+      "Scale 5→4 Shrink/Leaving Q5",
+    ],
+    [
+      "not where it only starts again",
+      {
+        size: 3,
+        pod: { 2: { ready: false, startedAt: now - 10_000 } },
+        islands: [[0, 1]],
+        member: refused,
+        ...corrected,
+        spec: { replicas: 5 },
+      },
+      "wait PodsNotReady",
+    ],
+    [
+      "before a stop that needs all of them",
+      {
+        ...{ size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ...withFinalizerAndPvcs },
+        spec: { replicas: 3, suspend: true, ...hotRestart },
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "after the StatefulSet was made again",
+      { size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ledger: reopened },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "after the ledger was lost",
+      {
+        ...{ size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ...withFinalizerAndPvcs, ledger: recovered },
+        spec: { replicas: 3, ...archive },
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+    [
+      "after the ledger was lost, while a PASSIVE may still come",
+      {
+        ...{ size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ...withFinalizerAndPvcs, ledger: recovered },
+        ...{ spec: { replicas: 3, ...archive }, jobs: [{ status: "COMPLETING" as const }] },
+      },
+      "wait PodsNotReady",
+    ],
+    [
+      "in a start whose jobs go on from an archive",
+      { ...stopping("Preparing"), ledger: releasing },
+      "WriteTemplate Roll/SuspendingJobs Q3",
+    ],
+    [
+      "in a start whose other members work already",
+      {
+        ...{
+          size: 3,
+          pod: { 2: bad },
+          islands: [[0, 1]],
+          ...corrected,
+          ...withFinalizerAndPvcs,
+          ledger: beginStart(stopped, 3, at),
+        },
+        spec: { replicas: 3, ...hotRestart },
+      },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
+  ],
+  "one that stays cannot run in a shrink": [
+    [
+      "comes first, with the jobs that are suspended",
+      { size: 4, ledger: shrinking, pod: { 1: bad }, islands: [[0, 2, 3]], ...corrected, spec: { replicas: 3 } },
+      "WriteTemplate Shrink/Leaving Q5",
+    ],
+    [
+      "also while quorums are refreshed, which the roll goes on with",
+      {
+        ...{ size: 3, pod: { 1: bad }, islands: [[0, 2]], ...corrected, spec: { replicas: 3 } },
+        ledger: enterStep(withOperationRecord(shrinking, { replicas: 3 }), "RefreshingQuorum", at),
+      },
+      "WriteTemplate Shrink/Leaving Q5",
+    ],
+  ],
+  "the roll that it began is in the way of fewer members": [
+    [
+      "the pod that cannot run goes",
+      { size: 5, ledger: rollingFive, spec: { replicas: 3 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
+      "Scale 5→4 Shrink/Leaving Q5",
+    ],
+    [
+      "also while jobs are suspended for the roll: it takes nothing with it",
+      {
+        ...{ size: 5, spec: { replicas: 3 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
+        ledger: beginLegacyRollout(
+          formedLedger(5),
+          { size: 5, version: "5.7.0", jobs: [{ id: "p", refresh: false }] },
+          at,
+        ),
+      },
+      "Scale 5→4 Shrink/Leaving Q5",
+    ],
+    [
+      "the others get the template when it has gone",
+      {
+        size: 3,
+        ledger: removeNextMember(beginLegacyScaleDown(rollingFive, { from: 5, to: 3 }, [], at), at),
+        pod: earlier,
+      },
+      "WriteLedger Roll/Replacing Q3",
+    ],
+    [
+      "also where a growth had brought the template",
+      {
+        size: 3,
+        ledger: removeNextMember(beginLegacyScaleDown(retemplated, { from: 5, to: 3 }, [], at), at),
+        pod: earlier,
+      },
+      "WriteLedger Roll/Replacing Q3",
+    ],
+    [
+      "which a shrink of its own does not do",
+      {
+        size: 3,
+        ledger: removeNextMember(beginLegacyScaleDown(formedLedger(5), { from: 5, to: 3 }, [], at), at),
+        pod: earlier,
+      },
+      "WriteLedger rest 3 Q3",
+    ],
+    [
+      "one that is wanted is waited for",
+      { size: 5, ledger: rollingFive, spec: { replicas: 5 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
+      "wait PodsNotReady",
+    ],
+  ],
+  "a member cannot run in a stop": [
+    ["that is being prepared", { ...stopping("Preparing"), spec: suspended }, "WriteTemplate Roll/Replacing Q3"],
+    ["that is to be ACTIVE again, after its state has changed once", stopping("Reactivating"), "NO_MIGRATION"],
+    [
+      "not while a PASSIVE may still come",
+      { ...stopping("Reactivating"), jobs: [{ status: "COMPLETING" }] },
+      "wait JobMoving",
+    ],
+    [
+      "after the Job that was to save has let go of the volume",
+      { ...stopping("Preparing"), archive: savingCase.archive! },
+      "DeleteArchiveJob",
+    ],
+    [
+      "not where volumes may bring all of them back PASSIVE",
+      { ...stopping("Reactivating"), pod: all, jobs, spec: { replicas: 3, ...hotRestart } },
+      "wait MembersUnknown",
+    ],
+  ],
+  "new members of a growth cannot run": [
+    [
+      "get another template",
+      { size: 5, ledger: growing, ...newOnes(bad), ...corrected },
+      "WriteTemplate Grow/Joining Q5",
+    ],
+    [
+      "not while the others are not safe",
+      { size: 5, ledger: growing, ...newOnes(bad), ...corrected, member: { 0: { safe: false } } },
+      "wait PodsNotReady",
+    ],
+    ["not with what all must share", { size: 5, ledger: growing, ...newOnes(bad), ...shared }, "wait PodsNotReady"],
+    ["and are replaced", { size: 5, ledger: retemplated, ...newOnes(before) }, "DeletePod orders-4"],
+    [
+      "while the others keep theirs",
+      { size: 5, ledger: retemplated, islands: [[0, 1, 2]], pod: { 0: { templateHash: "before" }, 3: bad, 4: bad } },
+      "wait PodsNotReady",
+    ],
+    [
+      "until the growth has ended",
+      { size: 5, ledger: retemplated, pod: { 0: { templateHash: "before" } } },
+      "WriteLedger Roll/Replacing Q5",
+    ],
+    [
+      "or was taken back",
+      {
+        size: 3,
+        ledger: revertLegacyScaleUp(retemplated, 3, at),
+        spec: { replicas: 3 },
+        pod: { 0: { templateHash: "before" } },
+      },
+      "WriteLedger Roll/Replacing Q3",
+    ],
+    [
+      "which nobody else's earlier pods do",
+      { size: 5, ledger: growing, pod: { 0: { templateHash: "before" } } },
+      "WriteLedger rest 5 Q5",
+    ],
+    [
+      "can still be taken back",
+      { size: 5, ledger: retemplated, spec: { replicas: 3 }, ...newOnes(bad) },
+      "Scale 5→4 Grow/Withdrawing Q5",
+    ],
+  ],
+};
+
+describe.each(Object.entries(cases))("a corrected spec when %s", (_, table) => {
+  test.each(table)("%s", (_, scenario, expected) => {
+    expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
+  });
+});
+
+test("a corrected spec reaches two of three pods that cannot run, although the remaining member is not queried for jobs", () => {
+  const scenario = { size: 3, pod: { 1: bad, 2: bad }, islands: [[0]], ...corrected, spec: { backupCount: 2 } };
+  expect(summarizeStep(plan({ ...observe(scenario), jobs: undefined }))).toBe("WriteTemplate Roll/Replacing Q3");
+  expect(summarizeStep(plan(observe({ ...scenario, jobs: "asked once" })))).toBe("wait JobsUnknown");
+});
+
+/**
+ * Summarizes the successive steps for an otherwise unchanged cluster, up to the first step that is not a ledger write.
+ */
+function stepsUntilAction(scenario: Case): string[] {
+  const step = plan(observe(scenario));
+  if (step.kind !== "effect" || step.effect.kind !== "WriteLedger") return [summarizeStep(step)];
+  return [summarizeStep(step), ...stepsUntilAction({ ...scenario, ledger: step.effect.ledger })];
+}
+
+describe.each(["Preparing", "SuspendingJobs", "ResumingJobs"] as const)("a stop that is aborted in %s", (step) => {
+  test.each([true, false])(
+    "applies a corrected spec to a member that cannot run (stop still desired: %j)",
+    (suspend) => {
+      const scenario = { ...stopping(step), spec: { ...suspended, suspend } };
+      expect(stepsUntilAction(scenario).at(-1)).toBe("WriteTemplate Roll/Replacing Q3");
+    },
+  );
+});
+
+test("a rolling update that takes over from a finishing scale-down still refreshes the quorums and lowers the quorum base", () => {
+  const refreshed = { id: "p", refresh: true };
+  const begun = beginLegacyScaleDown(formedLedger(7), { from: 7, to: 3 }, [refreshed], at);
+  const atItsEnd = withOperationRecord(begun, { replicas: 3, step: "Leaving" });
+  const job = { id: "p", status: "SUSPENDED" as const, protected: true, quorum: 4 };
+  const three = { size: 3, jobs: [job] };
+  const step = plan(observe({ ...three, ledger: atItsEnd, pod: { 1: bad }, islands: [[0, 2]], ...corrected }));
+  const ledger = step.kind === "effect" && step.effect.kind === "WriteTemplate" ? step.effect.ledger : undefined;
+  expect(ledger).toMatchObject({ quorumBase: 7, changing: { suspended: [refreshed] } });
+  expect(stepsUntilAction({ ...three, ledger: ledger! })).toEqual(["Protection p Off"]);
+  const resuming = enterStep(ledger!, "ResumingJobs", at);
+  const runs = { ...job, status: "RUNNING" as const, quorum: 2 };
+  expect(summarizeStep(plan(observe({ ...three, jobs: [runs], ledger: resuming })))).toBe("WriteLedger rest 3 Q3");
+});

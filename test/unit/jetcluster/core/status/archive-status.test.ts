@@ -1,0 +1,286 @@
+import { describe, expect, test } from "vitest";
+import { type JetClusterStatus, jetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
+import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { waitDeadlineMillis } from "../../../../../src/jetcluster/core/status/conditions/stalled.ts";
+import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
+import { naming } from "../../../../naming.ts";
+import { archiveMode, claim, loadingCase, progress, savedArchive, savingCase } from "../archive-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";
+
+function statusAt(scenario: Case): JetClusterStatus {
+  const observation = observe(scenario);
+  return buildStatus(assess(observation, plan(observation)));
+}
+
+const progressParts = ["copying", "1000", "4000", "2 MB", "500 kB/s", "13 s"];
+const reportedProgress = { known: true, progress } as const;
+
+describe("while an archive is", () => {
+  test.each<[string, Case, ...(readonly (string | RegExp)[])]>([
+    ["saved", { ...savingCase, archiveProgress: reportedProgress }, /^Archiving: /, ...progressParts],
+    ["saved, by a Job that does not answer", withUnresponsiveJob(savingCase), /^Archiving: /, "NoAnswer: x"],
+    [
+      "saved, by a Job that has not begun",
+      { ...savingCase, archiveProgress: { known: true, progress: undefined } },
+      /^Archiving: [^\d:]+$/,
+    ],
+    ["restored", { ...loadingCase(), archiveProgress: reportedProgress }, /^Restoring: /, ...progressParts],
+    [
+      "read before it is restored",
+      { ...loadingCase({ phase: "Starting" }), archiveProgress: reportedProgress },
+      /^Restoring: /,
+      ...progressParts,
+    ],
+    [
+      "not even read: what the pod waits for counts more",
+      { ...loadingCase({ phase: "Starting", trouble: "no room" }), archiveProgress: reportedProgress },
+      /^ArchiveNotReady: no room$/,
+    ],
+    [
+      "to be restored from a volume that cannot be mounted",
+      {
+        ...loadingCase({ phase: "Starting", address: undefined, pod: { name: "orders-archive-x", uid: "p9" } }),
+        troubles: [{ object: "Pod/orders-archive-x", uid: "p9", says: "FailedMount: no such device" }],
+      },
+      /^ArchiveNotReady: FailedMount: no such device$/,
+    ],
+    [
+      "to be restored by a pod that may not be made",
+      {
+        ...loadingCase({ phase: "Starting", address: undefined }),
+        troubles: [{ object: "Job/orders-archive", uid: "j1", says: "FailedCreate: exceeded quota" }],
+      },
+      /^ArchiveNotReady: FailedCreate: exceeded quota$/,
+    ],
+  ])("%s, the status reports the progress", (_, scenario, ...facts) => {
+    expect(statusAt(scenario).operation?.waitingFor).toEqual(naming(...facts));
+  });
+
+  test("saved, status.operation has the progress statistics", () => {
+    const { millisLeft: _, ...numbers } = progress;
+    expect(statusAt({ ...savingCase, archiveProgress: reportedProgress }).operation?.progress).toEqual({
+      ...numbers,
+      secondsLeft: 13,
+    });
+    expect(
+      statusAt({ ...savingCase, archiveProgress: { known: true, progress: numbers } }).operation?.progress,
+    ).toEqual(numbers);
+    expect(statusAt(withUnresponsiveJob(savingCase)).operation?.progress).toBeUndefined();
+    expect(statusAt(savingCase).operation?.progress).toBeUndefined();
+  });
+
+  test("saved, the status is valid according to the schema", () => {
+    const status = statusAt({ ...savingCase, archiveProgress: reportedProgress });
+    expect(jetClusterStatus.safeParse(JSON.parse(JSON.stringify(status))).error).toBeUndefined();
+  });
+
+  test.each<[string, Case, string]>([
+    [
+      "does not count as stalled while it tells how far it is",
+      { ...savingCase, archiveProgress: reportedProgress },
+      "False",
+    ],
+    [
+      "does not count as stalled while it is read before a restore",
+      { ...loadingCase({ phase: "Starting" }), archiveProgress: reportedProgress },
+      "False",
+    ],
+    ["counts as stalled when it does not", withUnresponsiveJob(savingCase), "True"],
+    [
+      "counts as stalled when it does not even begin",
+      { ...loadingCase({ phase: "Starting" }), archiveProgress: { known: true, progress: undefined } },
+      "True",
+    ],
+  ])("saved for a long time, it %s", (_, scenario, status) => {
+    const since = new Date(now - waitDeadlineMillis - 1_000).toISOString();
+    const blockedBy = ["Archiving", "ArchiveNotReady", "Restoring"].map((check) => ({
+      ...{ check, observed: "", needed: "", remedy: "", since },
+    }));
+    const found = statusAt({ ...scenario, status: { blockedBy } }).conditions?.find(({ type }) => type === "Stalled");
+    expect(found?.status).toBe(status);
+  });
+});
+
+test("an aborted stop that is still desired is Stalled until an attempt succeeds", () => {
+  const lastOperation = { kind: "Stop", result: "Abandoned", finishedAt: new Date(now).toISOString() } as const;
+  const stalledAt = (suspend: boolean) => {
+    const ledger = formedLedger(3, { lastOperation: { ...lastOperation, message: "no room" } });
+    const scenario: Case = { size: 3, ledger, spec: { ...archiveMode, suspend }, archive: { claim, work: undefined } };
+    const metadata = { finalizers: ["jet-operator.io/graceful-stop"] };
+    return statusAt({ ...scenario, metadata }).conditions?.find(({ type }) => type === "Stalled");
+  };
+  expect(stalledAt(true)).toMatchObject({ status: "True", reason: "SaveFailed" });
+  expect(stalledAt(false)).toMatchObject({ status: "False" });
+});
+
+function withUnresponsiveJob(scenario: Case): Case {
+  return { ...scenario, archiveProgress: { known: false, reason: "NoAnswer: x" } };
+}
+
+describe("LosslessReady of a cluster in Archive mode", () => {
+  const measured: typeof savedArchive = { ...savedArchive, bytes: 2e9, storedBytes: 1e9, millis: 20_000 };
+  const holds = (bytes: number, ...lacking: string[]): NonNullable<Case["stateSize"]> => ({
+    ...{ known: true, bytes, users: true },
+    lacking: lacking.map((name) => ({ name, reason: "it has a MapStore" })),
+  });
+  const idleCluster = (more: Case = {}): Case => ({
+    ...{ size: 3, spec: archiveMode, archive: { claim: { ...claim, capacity: "10G" }, work: undefined } },
+    ...more,
+  });
+  const refusedVolume = {
+    object: "PersistentVolumeClaim/orders-archive",
+    says: 'ProvisioningFailed: class "fast" not found',
+  };
+  const verdict = (scenario: Case) => {
+    const found = statusAt(scenario).conditions?.find(({ type }) => type === "LosslessReady");
+    return `${found?.status} ${found?.reason}: ${found?.message}`;
+  };
+
+  test.each<[string, Case, string, ...(readonly string[])]>([
+    ["before anything is known of what it holds", idleCluster(), "True ArchiveVolume", "orders-archive"],
+    [
+      "where the members do not say what they hold",
+      idleCluster({ stateSize: { known: false, reason: "NoAnswer: x" } }),
+      "True ArchiveVolume",
+      "NoAnswer: x",
+    ],
+    ["with room enough", idleCluster({ stateSize: holds(2e9) }), "True ArchiveVolume", "2 GB", "10 s", "80 s"],
+    ["that holds next to nothing", idleCluster({ stateSize: holds(1e6) }), "True ArchiveVolume", "1 MB", " 1 s "],
+    [
+      "that a deletion may not save in its time",
+      idleCluster({ stateSize: holds(20e9), archive: { claim: { ...claim, capacity: "100G" }, work: undefined } }),
+      "True ArchiveVolume",
+      "2 min",
+      "13 min",
+      " 10 min",
+      "spec.deletion.timeoutSeconds",
+    ],
+    [
+      "with too little room",
+      idleCluster({ stateSize: holds(4e9) }),
+      "False ArchiveVolumeTooSmall",
+      " 10 GB",
+      "15.4 GB",
+      "spec.losslessRestart.archive.storage.size",
+    ],
+    [
+      "whose last archive could be compressed to half",
+      idleCluster({ stateSize: holds(4e9), ledger: formedLedger(3, { archive: { ...measured } }) }),
+      "True ArchiveVolume",
+      ...["2 GB", "20 s", "100 MB/s", "40 s"],
+    ],
+    [
+      "which takes longer to save than a deletion waits",
+      idleCluster({ stateSize: holds(2e9), ledger: formedLedger(3, { archive: { ...measured, millis: 1_000_000 } }) }),
+      "True ArchiveVolume",
+      "17 min",
+      " 10 min",
+    ],
+    [
+      "that was saved once, before it was asked again",
+      idleCluster({ ledger: formedLedger(3, { archive: { ...measured } }) }),
+      "True ArchiveVolume",
+      ...["2 GB", "20 s", "100 MB/s"],
+    ],
+    [
+      "that was saved by an operator that did not measure it",
+      idleCluster({ stateSize: holds(1e9), ledger: formedLedger(3, { archive: savedArchive }) }),
+      "True ArchiveVolume",
+      ...["1 GB", "5 s", "40 s"],
+    ],
+    [
+      "that holds little now, beside archives that leave no room for the next one",
+      idleCluster({
+        stateSize: holds(1e6),
+        ledger: formedLedger(3, { archive: { ...measured, storedBytes: 2e9, olderStoredBytes: [5e9] } }),
+      }),
+      "False ArchiveVolumeTooSmall",
+      "11 GB",
+    ],
+    [
+      "whose claim is not bound yet, by what it asks for",
+      idleCluster({ stateSize: holds(1e9), archive: { claim: { ...claim, requested: "2Gi" }, work: undefined } }),
+      "False ArchiveVolumeTooSmall",
+      "2.1 GB",
+      "3.9 GB",
+    ],
+    [
+      "whose claim waits for its first pod",
+      idleCluster({ archive: { claim: { ...claim, bound: false }, work: undefined } }),
+      "True ArchiveVolume",
+      "orders-archive",
+    ],
+    [
+      "whose claim nothing can be made for",
+      idleCluster({ archive: { claim: { ...claim, bound: false, withoutClass: true }, work: undefined } }),
+      "False ArchiveVolumeUnavailable",
+      "StorageClass",
+      "spec.losslessRestart.mode",
+    ],
+    [
+      "whose volume was refused",
+      idleCluster({ archive: { claim: { ...claim, bound: false }, work: undefined }, troubles: [refusedVolume] }),
+      "False ArchiveVolumeUnavailable",
+      refusedVolume.says,
+    ],
+    [
+      "with a map that cannot be archived",
+      idleCluster({ stateSize: holds(1e9, "stock") }),
+      "False MapsNotArchived",
+      "stock (it has a MapStore)",
+      "spec.losslessRestart.archive.maps.exclude",
+    ],
+  ])("%s", (_, scenario, reason, ...facts) => {
+    expect(verdict(scenario)).toEqual(naming(`${reason}: `, ...facts));
+  });
+
+  test("keeps reporting why provisioning failed until the PVC is bound, although the event is not read again", () => {
+    const unbound = { claim: { ...claim, bound: false }, work: undefined };
+    const reported = statusAt(idleCluster({ archive: unbound, troubles: [refusedVolume] }));
+    expect(verdict(idleCluster({ archive: unbound, status: reported }))).toMatch(
+      /^False ArchiveVolumeUnavailable: .*not found$/,
+    );
+    expect(verdict(idleCluster({ status: reported }))).toContain("True ArchiveVolume");
+  });
+
+  test("becomes True once the PVC only waits for its first consumer", () => {
+    const unbound = { claim: { ...claim, bound: false }, work: undefined };
+    const withoutClass = { claim: { ...unbound.claim, withoutClass: true }, work: undefined };
+    const status = statusAt(idleCluster({ archive: withoutClass }));
+    expect(verdict(idleCluster({ archive: unbound, status }))).toContain("False ArchiveVolumeUnavailable");
+    expect(verdict(idleCluster({ archive: unbound, status, bindLater: [claim.name] }))).toContain("True ArchiveVolume");
+  });
+
+  test("is False and names the flag if the operator has no archive image", () => {
+    const without = { claim: { ...claim, capacity: "10G" }, work: undefined, withoutImage: true };
+    expect(verdict(idleCluster({ archive: without }))).toMatch(/^False ArchiveImageMissing: .*--archive-image/);
+  });
+
+  test("keeps its previous value after an operator restart, until the members are queried or the spec changes", () => {
+    const reported = statusAt(idleCluster({ stateSize: holds(4e9) }));
+    expect(verdict(idleCluster({ status: reported }))).toBe(verdict(idleCluster({ stateSize: holds(4e9) })));
+    expect(verdict(idleCluster({ status: reported, stateSize: holds(1e9) }))).toEqual(
+      naming("True ArchiveVolume", "1 GB"),
+    );
+    expect(verdict(idleCluster({ status: reported, metadata: { generation: 2 } }))).toContain("True ArchiveVolume");
+    const disabled = statusAt({ size: 3 });
+    expect(verdict(idleCluster({ status: disabled }))).toContain("True ArchiveVolume");
+  });
+
+  test("names at most ten maps", () => {
+    const names = Array.from({ length: 12 }, (_, index) => `m${index}`);
+    const reported = verdict(idleCluster({ stateSize: holds(1e9, ...names) }));
+    expect(names.filter((name) => reported.includes(`${name} (`))).toEqual(names.slice(0, 10));
+    expect(reported).toMatch(/m9 \(it has a MapStore\)\D+2 /);
+  });
+
+  test("is accompanied by the size and speed of the last save in status.archive", () => {
+    const status = statusAt(idleCluster({ ledger: formedLedger(3, { archive: measured }) }));
+    expect(status.archive).toMatchObject({ bytes: 2e9, storedBytes: 1e9, seconds: 20, bytesPerSecond: 1e8 });
+    expect(jetClusterStatus.safeParse(JSON.parse(JSON.stringify(status))).error).toBeUndefined();
+    expect(statusAt(idleCluster({ ledger: formedLedger(3, { archive: savedArchive }) })).archive).not.toHaveProperty(
+      "seconds",
+    );
+  });
+});
