@@ -53,10 +53,13 @@ const restorableSettings = {
 export type RestorableSection = keyof typeof restorableSettings;
 export type RestorableConfig = StructureConfig & { readonly section: RestorableSection };
 
-/** All sections to which a client can add a configuration at run time. */
+/**
+ * The sections to which a client can add a configuration at run time. Caches are left out: each one registers a
+ * configuration of its own, and a stop reports the cache itself as not kept.
+ */
 export const dynamicSections: readonly string[] = [
   ...Object.keys(restorableSettings),
-  ...["cache", "topic", "reliable-topic", "pn-counter", "cardinality-estimator", "flake-id-generator"],
+  ...["topic", "reliable-topic", "pn-counter", "cardinality-estimator", "flake-id-generator"],
   ...["executor-service", "durable-executor-service", "scheduled-executor-service", "data-connection"],
 ];
 

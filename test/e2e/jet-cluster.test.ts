@@ -279,7 +279,9 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     try {
       await cluster.apply(spec(3));
       const { status } = await cluster.ready(3);
-      expect(status).toMatchObject({ replicas: 3, quorum: { base: 3, needed: 2, live: 3 } });
+      // The protected job has run on five members and keeps their majority as its quorum.
+      const neededBy = expect.stringMatching(/^job /);
+      expect(status).toMatchObject({ replicas: 3, quorum: { base: 3, needed: 3, live: 3, neededBy } });
       await expectJobProgress();
     } finally {
       await health.stop();

@@ -82,6 +82,6 @@ describe("imports", () => {
     const runtime = readImports(file).filter((i) => !i.typeOnly && !i.specifier.startsWith("."));
     const pure = ["zod", "yaml", "node:crypto"];
     expect(runtime.map((i) => i.specifier).filter((s) => !pure.includes(s))).toEqual([]);
-    expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\./);
+    expect(text).not.toMatch(/Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|process\.\w/);
   });
 });

@@ -22,6 +22,7 @@ export interface MemberSettings {
   /** The content of `spec.config.hazelcast`. */
   readonly hazelcast?: Readonly<Record<string, Readonly<Record<string, object | boolean>>>>;
   readonly classPath?: readonly string[];
+  readonly javaOptions?: readonly string[];
   /** The content of `spec.losslessRestart.archive.maps`. */
   readonly maps?: { readonly include?: string[] };
 }
@@ -51,7 +52,8 @@ export class RestartedMember implements AsyncDisposable {
     const { version, classPath = [], hazelcast: { map = {}, ...sections } = {} } = settings;
     this.#settings = settings;
     const maps = map as Record<string, object>;
-    this.#cluster = await startCluster({ version, size: 1, partitions: 7, classPath, maps, sections });
+    const java = settings.javaOptions && { javaOptions: settings.javaOptions };
+    this.#cluster = await startCluster({ version, size: 1, partitions: 7, classPath, maps, sections, ...java });
   }
 
   /** Sends commands to TestMember.java and returns the response to the last one. */

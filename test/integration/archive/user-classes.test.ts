@@ -83,8 +83,9 @@ test.each(enginesToTest())(
     await using member = new RestartedMember();
     const properties = { directory: join(tmpdir(), `jet-missing-database-${process.pid}`) };
     const store = { enabled: true, "class-name": "shop.DirectoryStore", "write-delay-seconds": 1, properties };
-    const hazelcast = { map: { quick: { "map-store": store } }, metrics: { enabled: false } };
-    await member.start({ version, classPath: [await shopJar()], hazelcast });
+    const hazelcast = { map: { quick: { "map-store": store } } };
+    const javaOptions = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dhazelcast.metrics.enabled=false"];
+    await member.start({ version, classPath: [await shopJar()], hazelcast, javaOptions });
     await member.run("fill quick 3 10");
     expect(await member.save(shortStoreTimeout)).toEqual(naming(/^UnwrittenEntries/, "map quick"));
   },

@@ -52,10 +52,10 @@ describe("stop and start", () => {
 
   test("start does not resize a running cluster", async () => {
     storeCluster(cluster("orders"));
-    const refused = await api.plugin("start", "orders", "--replicas=5");
+    const refused = await api.plugin("start", "orders", "--replicas=5", "--context=test");
     expect(refused).toMatchObject({
       code: 1,
-      complained: expect.stringMatching(/kubectl --kubeconfig\S* ?\S* scale jetcluster orders -n shop --replicas=5/),
+      complained: expect.stringContaining("kubectl --context=test scale jetcluster orders -n shop --replicas=5"),
     });
     expect(writes()).toEqual([]);
   });
