@@ -90,7 +90,9 @@ test(`killed ${kills} times in a script of edits, the operator leaves what it wo
   const samples = await health.stop();
   await job?.goesOn();
   expect(condition(end, "StateLost")?.status).toBe("False");
-  expect(end.status).toMatchObject({ replicas: 3, updatedMembers: 3, quorum: { base: 3, needed: 2, live: 3 } });
+  // A protected job that has run on five members keeps their majority as its quorum.
+  const needed = Math.max(2, ...(end.status?.jobs ?? []).map(({ quorum }) => quorum ?? 0));
+  expect(end.status).toMatchObject({ replicas: 3, updatedMembers: 3, quorum: { base: 3, needed, live: 3 } });
   expect(await template()).toEqual(before);
   const left = readDepartures(user, cluster, since);
   // The scale-down from five members comes before any rolling update, because size changes have priority.

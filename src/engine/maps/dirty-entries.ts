@@ -1,5 +1,6 @@
 import { readMetricsBlob } from "../metrics/metrics-blob.ts";
 import type { Channel } from "../protocol/channel.ts";
+import { EngineError } from "../protocol/errors.ts";
 import { newestMetrics } from "../protocol/messages/metrics.ts";
 
 /** The entries that write-behind MapStores have not written yet. */
@@ -11,11 +12,21 @@ export interface DirtyEntries {
 }
 
 export async function dirtyEntries(channels: readonly Channel[]): Promise<DirtyEntries> {
-  const collected = await Promise.all(channels.map((channel) => channel.ask(newestMetrics(channel.peer.memberUuid))));
+  const collected = await Promise.all(channels.map(metricsIfEnabled));
   const measured = collected.flatMap((each) => (each ? readMetricsBlob(each.blob, ["dirtyEntryCount"]) : []));
   const entries = new Map<string, number>();
   for (const { prefix, subject, value } of measured) {
     if (prefix === "map") entries.set(subject, (entries.get(subject) ?? 0) + value);
   }
   return { entries, collectedAt: collected.map((each) => each?.collectedAt) };
+}
+
+async function metricsIfEnabled(channel: Channel) {
+  try {
+    return await channel.ask(newestMetrics(channel.peer.memberUuid));
+  } catch (error) {
+    // A member whose metrics are disabled rejects the request with this message.
+    if (error instanceof EngineError && error.message.includes("Metrics collection")) return undefined;
+    throw error;
+  }
 }
