@@ -4,7 +4,7 @@ import type { StoreChange } from "../kube/cache/store.ts";
 type Connection = Pick<InformerOptions<unknown>, "client" | "namespaces" | "observer">;
 
 /** What a controller wants to watch, and its handler for changes. */
-export type Watch<T> = Pick<InformerOptions<T>, "resource" | "labelSelector" | "drop" | "optional" | "onChange">;
+type Watch<T> = Pick<InformerOptions<T>, "resource" | "labelSelector" | "drop" | "optional" | "onChange">;
 
 /** Gives all controllers that watch the same objects one informer, and thus one watch and one cache. */
 export interface SharedInformers {

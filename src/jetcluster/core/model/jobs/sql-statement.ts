@@ -30,7 +30,7 @@ export function withInitialSnapshot(statement: string, snapshot: string | undefi
 }
 
 /** The ledger is an annotation, so it keeps statements only up to these sizes in bytes. */
-export const statementLimit = { each: 3_000, all: 20_000 } as const;
+const statementLimit = { each: 3_000, all: 20_000 } as const;
 
 /** Returns the statements to record in the ledger, by job ID. A statement that does not fit is recorded as an empty text. */
 export function recordedStatements(
