@@ -82,7 +82,7 @@ function deleteBackupJob(observation: Observation): Step | undefined {
   if (!existing) return undefined;
   if (existing.deleting) return waitFor(archiveJobStillExists(existing));
   const { name, uid } = existing;
-  const message = `ending the backup ${name}: the archive's volume is needed`;
+  const message = `cancelling backup ${name}: the archive's volume is needed`;
   return planEffect(observation, { kind: "DeleteArchiveJob", name, uid }, message);
 }
 
@@ -102,7 +102,7 @@ export function deleteUnwantedArchiveJob(observation: Observation, { operation, 
     const stillWanted = userAccepted(observation, "restore-archive");
     return stillWanted
       ? undefined
-      : deleteArchiveJob(observation, "ending the check of the archive: the user no longer asks for it");
+      : deleteArchiveJob(observation, "cancelling the archive verification: it is no longer requested");
   }
   // After an empty start no restore follows that would delete the download Job.
   if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {
@@ -110,7 +110,7 @@ export function deleteUnwantedArchiveJob(observation: Observation, { operation, 
   }
   const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
   if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;
-  return deleteArchiveJob(observation, "ending a restore that the spec no longer asks for");
+  return deleteArchiveJob(observation, "cancelling a restore that the spec no longer requests");
 }
 
 /**
@@ -143,13 +143,13 @@ export function volumeFree({ archive }: Observation): Blocker | undefined {
 function archiveJobStillExists({ name }: ArchiveJobFacts): Blocker {
   return {
     check: "ArchiveBusy",
-    observed: `${name} or its pod is still there`,
+    observed: `${name} or its pod still exists`,
     needed: "no other pod on the archive's volume",
-    remedy: "wait: it is being ended; if its node does not answer, bring the node back",
+    remedy: "wait: it is being ended; if its node is unreachable, recover the node",
   };
 }
 
-const inspectPodRemedy = "look at the pod's events and log: kubectl describe job, kubectl logs";
+const inspectPodRemedy = "check the pod's events and log: kubectl describe job, kubectl logs";
 
 /**
  * Reports that the archive Job is not ready yet, and why. A restore Job reads the whole archive before it becomes
@@ -164,20 +164,20 @@ export function archiveJobNotReady(observation: Observation): Blocker {
   const obstacle = trouble ?? warning;
   const reading = archiveProgress?.known ? formatProgress(archiveProgress) : undefined;
   if (!obstacle && reading) {
-    const needed = "all of the archive read back, and nothing of it damaged";
+    const needed = "the whole archive read and verified as intact";
     return {
       check: "Restoring",
       observed: reading,
       needed,
-      remedy: "wait: how long it takes depends on the volume's speed",
+      remedy: "wait: the duration depends on the speed of the volume",
     };
   }
   const remedy = warning === undefined ? inspectPodRemedy : remediesFor([warning], inspectPodRemedy);
   return {
     check: "ArchiveNotReady",
     observed: obstacle ?? "the Job that saves or restores is being started",
-    needed: "its pod has mounted the volume, found room on it and reached every member",
-    remedy: obstacle ? `${remedy}; nothing of the cluster has been touched` : "wait: it ends by itself",
+    needed: "a Job pod that has mounted the volume, found enough free space and connected to every member",
+    remedy: obstacle ? `${remedy}; the cluster has not been changed` : "wait: this resolves on its own",
     command: obstacle && diagnosticCommand(observation, warning),
   };
 }

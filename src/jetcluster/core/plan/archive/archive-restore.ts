@@ -62,9 +62,9 @@ export function startFromArchive(observation: Observation, ledger: Ledger, archi
   const { version } = observation.engine;
   const known = { ...ledger, version, ...(asSnapshots && { submitAgain: version }) };
   const next = beginRestore(known, size, { archive, ...accepted }, observationTime(observation));
-  const fewer = lowered ? `; no job of it needs more than ${lowered.mostQuorum} any more, as accepted` : "";
+  const fewer = lowered ? `; the quorum of its jobs is lowered to at most ${lowered.mostQuorum}, as accepted` : "";
   const without =
-    asSnapshots && archivedJobCount(archive) > 0 ? "; its jobs are to be submitted again, each from its state" : "";
+    asSnapshots && archivedJobCount(archive) > 0 ? "; its jobs must be submitted again, each from its saved state" : "";
   const message = `starting ${size} members, to restore archive ${archive.generation} into them${fewer}${without}`;
   return planEffect(observation, { kind: "Scale", from: 0, to: size, ledger: next }, message);
 }
@@ -82,8 +82,8 @@ export function archiveVersionMatches({ version, generation }: Archive): Gate {
       ? undefined
       : {
           check: "ArchiveOfOtherVersion",
-          observed: `archive ${generation} was written by ${version}; the spec asks for ${engine.version}`,
-          needed: `an engine of the ${minorVersion(version)} line: in no other the jobs of this archive go on by themselves`,
+          observed: `archive ${generation} was written by ${version}; the spec requests ${engine.version}`,
+          needed: `an engine of minor version ${minorVersion(version)}: no other version resumes the jobs of this archive automatically`,
           remedy: `set spec.version to ${version}`,
         };
 }
@@ -122,7 +122,7 @@ export function versionAccepted(archive: Archive, ledger: Ledger): Gate {
     return {
       ...other,
       observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
-      needed: `an engine of the ${minorVersion(archive.version)} line, in which its jobs go on by themselves, or your word that you submit them again`,
+      needed: `an engine of minor version ${minorVersion(archive.version)}, which resumes the archive's jobs automatically, or your confirmation that you will submit them again`,
       remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(observation, "submit-again")}`,
       accepts: ["submit-again"],
     };
@@ -230,7 +230,7 @@ function recordLossAfterRestore(observation: Observation, ledger: Ledger, { gene
     ...abandonRestoreAsLost(ledger, loss, observationTime(observation)),
     ...consumeExistingAcceptance(observation),
   };
-  const message = `every member is new: what archive ${generation} had brought back is lost, and jobs may have gone on from it`;
+  const message = `every member was replaced: the data restored from archive ${generation} is lost, and jobs may already have resumed from it`;
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
 }
 
@@ -241,7 +241,7 @@ export const noJobs: Gate = (observation) => {
   return {
     check: "ForeignJobs",
     observed: `the cluster to restore into already has jobs: ${existingJobs.join(", ")}`,
-    needed: "a cluster without jobs, to restore into",
+    needed: "a cluster without jobs as the restore target",
     remedy: "cancel these jobs, which were submitted since the restore began; the archive stays as it is",
   };
 };
@@ -261,7 +261,7 @@ function runRestoreJob(observation: Observation, ledger: Ledger, operation: Ledg
   if (work.phase === "Failed") {
     if (work.refusal === "DataNotRestorable") return handleRejectedData(observation, ledger, { operation, work });
     if (mayRetry(observation, work))
-      return deleteArchiveJob(observation, "the restore is tried again") ?? waitFor(archiveJobNotReady(observation));
+      return deleteArchiveJob(observation, "retrying the restore") ?? waitFor(archiveJobNotReady(observation));
     return waitOrBlocked(restoreFailed(work.trouble, archive));
   }
   if (work.phase !== "Succeeded")
@@ -277,7 +277,7 @@ function runRestoreJob(observation: Observation, ledger: Ledger, operation: Ledg
   return planEffect(
     observation,
     { kind: "WriteLedger", ledger: withSkipped(next, work.result?.dropped) },
-    `${work.result?.dropped ? "the archive is restored in part" : "all of the archive is restored"}; jobs are still suspended`,
+    `${work.result?.dropped ? "the archive is partially restored" : "the archive is fully restored"}; jobs are still suspended`,
   );
 }
 
@@ -319,17 +319,17 @@ function restoreInProgress({ archiveProgress }: Observation): Blocker {
   return {
     check: "Restoring",
     observed: `restoring jobs and maps${progress === undefined ? "" : `: ${progress}`}`,
-    needed: "all of the archive in the cluster",
-    remedy: "wait: it takes as long as the volume and the members need for the state of all jobs and maps",
+    needed: "the whole archive restored into the cluster",
+    remedy: "wait: the duration depends on the size of all job state and maps, and on the speed of the volume and the members",
   };
 }
 
 function restoreFailed(message: string | undefined, archive: Archive): Blocker {
   return {
     check: "RestoreFailed",
-    observed: message ?? "the Job that restores failed",
+    observed: message ?? "the restore Job failed",
     needed: `archive ${archive.generation} in the cluster`,
-    remedy: `it is tried again every minute and the archive stays as it is; look at the Job's log and repair what it names (a corrected spec applies at once); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
+    remedy: `the operator retries every minute and leaves the archive unchanged; check the Job's log and fix the cause (a corrected spec applies immediately); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
   };
 }
 
@@ -344,14 +344,14 @@ function checkRestoredJobs(
   const existingJobs = unfinishedJobs(observation);
   const wrong = [
     ...(live && live.jobs !== existingJobs.length
-      ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} are there`]
+      ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} found`]
       : []),
     ...jobs
       .filter(({ id }) => !existingJobs.some((job) => job.id === id))
-      .map((job) => `${nameAndId(job)} is not there`),
+      .map((job) => `${nameAndId(job)} is missing`),
     ...existingJobs
       .filter(({ id }) => !jobs.some((job) => job.id === id))
-      .map((job) => `${nameAndId(job)} is not the archive's`),
+      .map((job) => `${nameAndId(job)} is not in the archive`),
     ...existingJobs.filter(({ status }) => status !== "SUSPENDED").map((job) => `${nameAndId(job)} is ${job.status}`),
   ];
   if (wrong.length === 0) return undefined;
@@ -402,5 +402,5 @@ function finishRestore(
   const effect = { kind: "WriteLedger", ledger: next } as const;
   if (notRestored)
     return planEffect(observation, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
-  return planEffect(observation, effect, `started: ${to} members with all of archive ${archive.generation}`);
+  return planEffect(observation, effect, `started: ${to} members, fully restored from archive ${archive.generation}`);
 }

@@ -106,7 +106,7 @@ const retryDelayElapsed: Gate = (observation) => {
     check: "SaveFailed",
     observed: `the last attempt failed${last.message === undefined ? "" : `: ${last.message}`}`,
     needed: "a pause of a minute between two attempts",
-    remedy: "wait: the stop is tried again; if it fails again, do what the message says",
+    remedy: "wait: the operator retries the stop; if it fails again, follow the advice in the error message",
   };
 };
 
@@ -170,7 +170,7 @@ export function stopToArchive(observation: Observation, ledger: Ledger, because:
     return stopWithoutSaving(observation, ledger, size, "they have lost all state, and the earlier archive is kept");
   }
   if (because === "Remove" && isArchiveClaimUnbindable(observation)) {
-    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to make the archive's volume from");
+    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to provision the archive's volume");
   }
   // A deletion has a deadline, so an archive that lacks some entries is better than none.
   const kept =
@@ -246,7 +246,7 @@ function deletionWaivers(observation: Observation, isBusy: boolean): Pick<Archiv
 export function prepareArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
   const size = operation.from;
   if (isBeingDeleted(observation) && isArchiveClaimUnbindable(observation)) {
-    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to make the archive's volume from");
+    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to provision the archive's volume");
   }
   const work = findSaveJob(observation, operation);
   if (!work) return startSaveJob(observation, ledger, operation);
@@ -449,7 +449,7 @@ function saveInProgress({ archiveProgress }: Observation, { busy }: LedgerOperat
     check: "Archiving",
     observed: left === undefined ? observed : `${observed}; ${left}`,
     needed: "a verified archive",
-    remedy: "wait: it takes as long as the volume needs for the state of all jobs and maps",
+    remedy: "wait: the duration depends on the size of all job state and maps, and on the speed of the volume",
   };
 }
 
@@ -467,7 +467,7 @@ export function undoArchive(observation: Observation, ledger: Ledger, operation:
 }
 
 export function finishAbortedStop(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  const jobDeletion = deleteArchiveJob(observation, "deleting the Job that was to save the archive");
+  const jobDeletion = deleteArchiveJob(observation, "deleting the save Job of the aborted stop");
   if (jobDeletion) return jobDeletion;
   const next = finishOperation(
     recordPendingSuspensions(observation, ledger, operation),

@@ -38,15 +38,15 @@ export function bootstrapFromBackup(
   const task = downloadTask(observation);
   const { size } = task;
   const work = findArchiveJob(observation, task);
-  if (!work) return startArchiveJob(observation, task, `bringing the backup from ${bucketUrl(spec.restoreFrom)}`);
+  if (!work) return startArchiveJob(observation, task, `downloading the backup from ${bucketUrl(spec.restoreFrom)}`);
   if (work.phase === "Failed") {
-    if (mayRetry(observation, work)) return deleteArchiveJob(observation, "the backup is asked for again");
+    if (mayRetry(observation, work)) return deleteArchiveJob(observation, "retrying the backup download");
     return blocked({
       check: "RestoreFailed",
-      observed: `the backup cannot be had from ${bucketUrl(spec.restoreFrom)}: ${work.trouble ?? "the Job that brings it failed"}`,
-      needed: "a whole backup on the cluster's volume",
+      observed: `the backup cannot be downloaded from ${bucketUrl(spec.restoreFrom)}: ${work.trouble ?? "the download Job failed"}`,
+      needed: "a complete backup on the cluster's volume",
       remedy:
-        "it is tried again every minute: repair what the message names; or delete this JetCluster, of which nothing is there yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
+        "the operator retries every minute: fix the reported cause; or delete this JetCluster, which holds no data yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
     });
   }
   if (work.phase !== "Succeeded")
@@ -55,14 +55,14 @@ export function bootstrapFromBackup(
   // The pod was lost with its node before it reported which backup it downloaded. The retry skips files that are
   // already on the volume.
   if (!result)
-    return deleteArchiveJob(observation, "the backup is asked for again") ?? waitFor(archiveJobNotReady(observation));
+    return deleteArchiveJob(observation, "retrying the backup download") ?? waitFor(archiveJobNotReady(observation));
   const archive = {
     ...toArchiveRecord(result, observation, { at: result.since ?? result.savedAt ?? start.at, jobs: [] }),
     live: { jobs: result.jobs, quorum: result.quorum ?? 0, ...(result.names && { names: result.names }) },
   };
   const version = spec.version ?? result.version;
   const ledger = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
-  const message = `backup ${result.generation} is on the volume: the cluster is made, to be started from it`;
+  const message = `backup ${result.generation} is on the volume: the cluster is being created and will start from it`;
   return planEffect(observation, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
 }
 
@@ -86,9 +86,9 @@ function conflictingRestoreSources({ cluster }: Observation, { generation, at }:
   const claim = childNames(name).archiveClaim;
   return {
     check: "ForeignVolumes",
-    observed: `${claim} has archive ${generation} of ${at}, of the JetCluster that had this name before, and spec.restoreFrom asks for a backup`,
-    needed: "one of both",
-    remedy: `to go on from the volume, remove spec.restoreFrom; to begin with the backup: kubectl delete pvc ${claim}`,
+    observed: `${claim} has archive ${generation} of ${at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
+    needed: "either the archive or the backup, not both",
+    remedy: `to start from the volume, remove spec.restoreFrom; to start from the backup: kubectl delete pvc ${claim}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
 }

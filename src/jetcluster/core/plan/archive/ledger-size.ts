@@ -41,8 +41,8 @@ export const ledgerFitsAnnotation: Gate = (observation) => {
   if (bytes <= maxLedgerBytes) return undefined;
   return {
     check: "TooManyJobs",
-    observed: `${jobs.length} jobs have not ended: their list would have about ${Math.ceil(bytes / 1_000)} kB`,
-    needed: `a list of at most ${maxLedgerBytes / 1_000} kB, which Kubernetes keeps with the StatefulSet`,
+    observed: `${jobs.length} jobs are unfinished: their list would take about ${Math.ceil(bytes / 1_000)} kB`,
+    needed: `a list of at most ${maxLedgerBytes / 1_000} kB, because it is stored on the StatefulSet`,
     remedy: "cancel jobs that are not needed any more, or divide them among several JetClusters",
   };
 };

@@ -40,7 +40,7 @@ export function restoreAfterPartialLoss(observation: Observation, ledger: Ledger
   const size = observation.statefulSet?.replicas ?? 0;
   const accepted = requiredAcceptValue(observation, "restore-archive");
   const next = returnToArchive(ledger, { size, accepted }, observationTime(observation));
-  const message = `stopping ${formatAllMembers(size)}, to go back to archive ${archive.generation}, as accepted`;
+  const message = `stopping ${formatAllMembers(size)}, to roll back to archive ${archive.generation}, as accepted`;
   return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, message);
 }
 
@@ -76,12 +76,12 @@ function verifyArchiveReadable(observation: Observation, archive: Archive): Step
   if (!work) return startArchiveJob(observation, task, `checking archive ${generation} before any member is stopped`);
   if (work.phase === "Succeeded") return undefined;
   if (work.phase !== "Failed") return waitOrBlocked(archiveJobNotReady(observation));
-  if (mayRetry(observation, work)) return deleteArchiveJob(observation, "the archive is read again");
+  if (mayRetry(observation, work)) return deleteArchiveJob(observation, "retrying the archive verification");
   return waitOrBlocked({
     check: "RestoreFailed",
     observed: `archive ${generation} cannot be read: ${work.trouble ?? "the Job that reads it failed"}`,
     needed: "a complete archive, before the remaining members are stopped",
-    remedy: `nothing was stopped, and it is tried again every minute: repair what the message names; or, to keep what the members hold and confirm the loss: ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `nothing was stopped, and the operator retries every minute: fix the reported cause; or, to keep the members' current data and confirm the loss: ${acceptCommand(observation, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   });
 }

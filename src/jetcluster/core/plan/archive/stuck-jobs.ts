@@ -167,7 +167,7 @@ export function withRemedy(observation: Observation, step: Step): Step {
   // Do not suggest deleting the only member, because all state would be lost with it.
   if (!first || pods.length === 1) return waitFor({ ...step.for, remedy: waitRemedy });
   const command = deletePodCommand({ namespace: cluster.metadata.namespace, name: first.name });
-  const remedy = `${waitRemedy}. To end a job that hangs sooner, delete the pod of the member in which it hangs; if you do not know which, delete the pods one at a time, each when PartitionsSafe is True: ${command}`;
+  const remedy = `${waitRemedy}. To end a hanging job sooner, delete the pod of the member in which it hangs; if you do not know which, delete the pods one at a time, each when PartitionsSafe is True: ${command}`;
   return waitFor({ ...step.for, remedy, command });
 }
 

@@ -25,7 +25,7 @@ export function enoughMembersForArchive(archive: Archive, size: number): Gate {
     const least = roundUpToOdd(Math.max(...unsatisfied.map((job) => job.quorum)));
     return {
       check: "TooFewForJobs",
-      observed: `${unsatisfied.map(({ who, quorum }) => `${who} needs ${formatCount(quorum, "member")}`).join(", ")}; the cluster is to have ${formatCount(size, "member")}`,
+      observed: `${unsatisfied.map(({ who, quorum }) => `${who} needs ${formatCount(quorum, "member")}`).join(", ")}; the cluster would have ${formatCount(size, "member")}`,
       needed: `at least ${formatCount(least, "member")}`,
       remedy: `set spec.replicas to ${least} or more. Or, to let these jobs run with ${formatCount(majorityOf(size), "member")} or more from now on: ${acceptCommand(observation, "lower-job-quorum")}`,
       accepts: ["lower-job-quorum"],

@@ -16,9 +16,9 @@ export const archiveVolumeExists: Gate = (observation) => {
   const hasNoPods = observation.pods.length === 0;
   return {
     check: "ArchiveVolumeMissing",
-    observed: `the claim ${name} is ${claim ? "being deleted" : "missing"}`,
+    observed: `the PVC ${name} is ${claim ? "being deleted" : "missing"}`,
     needed: "the archive's volume",
-    remedy: `bring the claim back with its volume, or from a backup of it, with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
+    remedy: `recreate the PVC from its volume or from a backup of that volume, with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
   };
 };
 
@@ -35,7 +35,7 @@ export const archiveImageKnown: Gate = ({ archive }) => {
 
 /** The remedy for a stopped cluster whose archive can no longer be read. */
 export const lostArchiveRemedy =
-  "If the archive is lost for good, delete this JetCluster and its claim, and create it again: it starts empty";
+  "If the archive is lost for good, delete this JetCluster and its PVC, and create it again: it starts empty";
 
 /**
  * Protects the archive of another JetCluster. Nothing else keeps a record of it, so it must not be overwritten or
@@ -47,8 +47,8 @@ export const noForeignArchive: Gate = (observation) => {
   return {
     check: "ForeignVolumes",
     observed: `${name} has archive ${stamp.archive.generation}, saved ${stamp.archive.at}, of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
-    needed: "a claim without an archive, or with one of this cluster",
-    remedy: `kubectl delete pvc ${name}, if that archive is not needed any more; to go on from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; to keep both, choose another name for this JetCluster`,
+    needed: "a PVC without an archive, or with an archive of this cluster",
+    remedy: `kubectl delete pvc ${name}, if that archive is not needed any more; to start from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; to keep both, choose another name for this JetCluster`,
     command: `kubectl delete pvc -n ${observation.cluster.metadata.namespace} ${name}`,
   };
 };

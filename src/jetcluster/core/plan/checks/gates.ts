@@ -35,7 +35,7 @@ export function firstBlocker(observation: Observation, gates: readonly Gate[]): 
   return undefined;
 }
 
-const noActionNeeded = "no action needed: it ends by itself";
+const noActionNeeded = "no action needed: this resolves on its own";
 
 /** Every expected pod exists, is running and is ready. */
 export const podsReady: Gate = (observation) => {
@@ -72,15 +72,15 @@ function allMembersRespondExcept(excused: readonly PodFacts[]): Gate {
     const unresponsive = expectedPods(observation, excused).flatMap((pod) => {
       const member = memberOfPod(observation, pod);
       if (member?.known) return [];
-      return [`${pod.name}: ${member ? member.reason : "not asked yet"}`];
+      return [`${pod.name}: ${member ? member.reason : "not queried yet"}`];
     });
     if (unresponsive.length === 0) return undefined;
     return {
       check: "MembersUnknown",
       observed: unresponsive.join("; "),
-      needed: "an answer from every member",
+      needed: "a response from every member",
       remedy:
-        "wait: it may only be slow; if it lasts, look at the pod's log, its processor time, and network policies between operator and members",
+        "wait: the member may just be slow; if this persists, check the pod's log, its CPU usage, and network policies between operator and members",
     };
   };
 }
@@ -113,10 +113,10 @@ function oneViewExcept(excused: readonly PodFacts[]): Gate {
       check: "ForeignMembers",
       observed:
         foreign.length > 0
-          ? `listed by the members, but no pod of this cluster: ${foreign.map((m) => m.address).join(", ")}`
-          : "the members still list one that has gone",
+          ? `listed as members, but not pods of this cluster: ${foreign.map((m) => m.address).join(", ")}`
+          : "the member list still contains a member that has left",
       needed: `${formatCount(expected.length, "connected member")}, all of them pods of this cluster`,
-      remedy: "wait for the engine to drop a member that has gone; if it lasts, find out what joined from outside",
+      remedy: "wait for the engine to drop a member that has left; if this persists, find out what joined from outside the cluster",
     };
   };
 }
@@ -127,7 +127,7 @@ function viewsDiffer(views: Views): Blocker {
     observed: formatViews(views),
     needed: "all members connected to each other",
     remedy:
-      "no action needed at first: the engine connects them again within minutes, also after a member was too slow to answer the others; if it lasts, check the network between the pods. No pod needs to be deleted",
+      "no action needed at first: the engine reconnects the members within minutes, even if one was too slow to respond to the others; if this persists, check the network between the pods. No pod needs to be deleted",
   };
 }
 
@@ -153,8 +153,8 @@ export const clusterActive: Gate = (observation) => {
   return {
     check: "ForeignClusterState",
     observed,
-    needed: "cluster state ACTIVE, in which members take new data and start jobs",
-    remedy: `the operator did not set it: set it back, in one of the pods, with ${setActiveCommand(observation)}`,
+    needed: "cluster state ACTIVE, in which members accept new data and start jobs",
+    remedy: `the operator did not set this state: set it back in one of the pods with ${setActiveCommand(observation)}`,
     command: setActiveExecCommand(observation),
   };
 };
@@ -187,9 +187,9 @@ export const allPartitionsSafe: Gate = (observation) => {
   if (unsafe.length === 0) return undefined;
   return {
     check: "PartitionsNotSafe",
-    observed: `backups are missing, or partitions are migrating, on ${unsafe.join(", ")}`,
-    needed: "every backup in place, and no partition migrating",
-    remedy: "wait: the engine restores the backups; if it lasts, look at the members' logs",
+    observed: `partition backups are missing, or partitions are migrating, on ${unsafe.join(", ")}`,
+    needed: "every partition backup in place, and no partition migrating",
+    remedy: "wait: the engine restores the partition backups; if this persists, check the members' logs",
   };
 };
 
@@ -203,7 +203,7 @@ export const surplusPodsGone: Gate = (observation) => {
   return {
     check: "PodsLeaving",
     observed: `pods that are still terminating: ${surplus.join(", ")}`,
-    needed: "these pods gone",
+    needed: "these pods fully terminated",
     remedy: noActionNeeded,
   };
 };
@@ -338,9 +338,9 @@ function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: Observation)
   return {
     check: "NodeUnreachable",
     observed: `the node of ${lost.map((pod) => pod.name).join(", ")} does not report, so it is not known whether the member still runs`,
-    needed: "an answer from the node, or certainty that it is off",
+    needed: "a response from the node, or confirmation that it is shut down",
     remedy:
-      "bring the node back; if it is off for good: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. No pod is ever force-deleted by the operator",
+      "recover the node; if it is permanently shut down: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. No pod is ever force-deleted by the operator",
     command: first && outOfServiceCommand({ namespace: cluster.metadata.namespace, name: first.name }),
   };
 }
@@ -383,10 +383,10 @@ export const jobsKnown: Gate = (observation) => {
   return {
     check: "JobsUnknown",
     observed: jobs ? jobs.reason : "the list of jobs was not read yet",
-    needed: "two readings of the list that agree",
+    needed: "two reads of the job list with the same result",
     remedy: cannotReadJobs(observation)
-      ? "set config.hazelcast.serialization to what it was when the jobs were submitted: members restart one by one, and jobs go on"
-      : "wait; if it lasts, look at the members' logs",
+      ? "set config.hazelcast.serialization to what it was when the jobs were submitted: members restart one by one, and jobs resume"
+      : "wait; if this persists, check the members' logs",
   };
 };
 
@@ -408,6 +408,6 @@ export function quorumUnknown(unread: readonly JobFacts[]): Blocker {
     observed: `the record of ${unread.map(nameAndId).join(", ")} cannot be read`,
     needed: "how many members each job needs to start again",
     remedy:
-      "wait: it is read again; if it lasts, look at the members' logs, cancel the job, or set the spec back to the present size",
+      "wait: the operator retries; if this persists, check the members' logs, cancel the job, or set the spec back to the current size",
   };
 }

@@ -15,9 +15,9 @@ export const ipFamilyAvailable: Gate = (observation) => {
   if (lacking.length === 0) return undefined;
   return {
     check: "IPFamilyUnavailable",
-    observed: `the spec asks for ${wanted}, and Kubernetes gives no ${wanted} address to ${lacking.join(", ")}`,
+    observed: `the spec requests ${wanted}, but Kubernetes assigns no ${wanted} address to ${lacking.join(", ")}`,
     needed: `a Kubernetes cluster with ${wanted} for pods and Services`,
-    remedy: `take the edit of spec.network.ipFamily back, so that members keep ${running}; if Kubernetes has got ${wanted} since these were created, set spec.suspend to true and back`,
+    remedy: `revert the change to spec.network.ipFamily, so that members keep ${running}; if ${wanted} was enabled in Kubernetes after these objects were created, set spec.suspend to true and then to false`,
     command: editCommand("jetcluster", cluster.metadata),
   };
 };

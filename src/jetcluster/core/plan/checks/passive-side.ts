@@ -32,7 +32,7 @@ function isPassiveByOperator(observation: Observation): boolean {
 }
 
 const mergeNeeded =
-  "one undivided view; the engine merges only ACTIVE sides, so a PASSIVE one stays apart and runs no job";
+  "all members in one cluster; the engine merges only ACTIVE sides, so a PASSIVE side stays separate and runs no jobs";
 
 /** The first side that becomes ACTIVE keeps its data. */
 function checkAllSidesPassive(observation: Observation, sides: readonly View[]): Blocker | undefined {
@@ -42,7 +42,7 @@ function checkAllSidesPassive(observation: Observation, sides: readonly View[]):
     check: "PassiveSide",
     observed: `${sides.map(({ heldBy }) => `{${heldBy.join(", ")}}`).join(" and ")} are PASSIVE, each a cluster of its own`,
     needed: mergeNeeded,
-    remedy: `make sure that the pods reach each other; then, in ${largest.heldBy[0]}: ${setActiveCommand(observation)}. What brings the others back is said then`,
+    remedy: `make sure that the pods reach each other; then, in ${largest.heldBy[0]}: ${setActiveCommand(observation)}. The status then shows how to rejoin the other sides`,
     command: setActiveExecCommand(observation, largest.heldBy[0]),
   };
 }
@@ -58,7 +58,7 @@ function mergeRemedy(observation: Observation, active: View, passive: View): Pic
   const base = observedLedger(observation)?.quorumBase ?? observation.statefulSet?.replicas ?? 1;
   if (active.members.length >= majorityOf(base)) {
     const command = `kubectl delete pod -n ${namespace} ${passive.heldBy[0]}`;
-    const remedy = `make sure that the pods reach each other; then, one after the other: ${command}. It comes back into the ACTIVE side, which has the jobs' state`;
+    const remedy = `make sure that the pods reach each other; then, one after the other: ${command}. The pod rejoins the ACTIVE side, which has the jobs' state`;
     return { remedy, command };
   }
   const remedy = `make sure that the pods reach each other; then, in ${passive.heldBy[0]}: ${setActiveCommand(observation)}. The engine then merges the smaller side into this one`;

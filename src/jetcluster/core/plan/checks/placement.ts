@@ -42,9 +42,9 @@ const placementResolvable: Gate = (observation) => {
   if (!first) return undefined;
   const details = {
     observed: `${first.pod.name} ${first.observed}`,
-    needed: "to know where members are, before any of them restarts",
+    needed: "the placement of every member, before any of them restarts",
   };
   return first.remedy === undefined
-    ? { check: "PlacementPending", ...details, remedy: "no action needed: it ends by itself" }
+    ? { check: "PlacementPending", ...details, remedy: "no action needed: this resolves on its own" }
     : { check: "PlacementUnknown", ...details, remedy: first.remedy };
 };

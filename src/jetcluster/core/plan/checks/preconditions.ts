@@ -15,9 +15,9 @@ export const notPaused: Gate = ({ cluster }) => {
   const command = `kubectl annotate -n ${cluster.metadata.namespace} jetcluster ${cluster.metadata.name} ${annotation.paused}-`;
   return {
     check: "Paused",
-    observed: `annotation ${annotation.paused} is ${given || "there"}`,
+    observed: `annotation ${annotation.paused} is ${given || "set"}`,
     needed: "no such annotation",
-    remedy: `to let the operator go on: ${command}`,
+    remedy: `to resume reconciliation: ${command}`,
     command,
   };
 };
@@ -38,8 +38,8 @@ function checkNamesFree(
   const [kind = "", name] = first.split("/");
   return {
     check: "NameTaken",
-    observed: `the operator needs names that other objects have already: ${taken.join(", ")}`,
-    needed: "no other objects of these names",
+    observed: `names that the operator needs are already used by other objects: ${taken.join(", ")}`,
+    needed: "no other objects with these names",
     remedy: "rename this JetCluster, or remove the other object",
     // Let the user see who owns the object before removing it.
     command: `kubectl describe ${kind.toLowerCase()} -n ${cluster.metadata.namespace} ${name}`,
@@ -61,7 +61,7 @@ export const statefulSetNotDeleting: Gate = ({ statefulSet }) => {
   return {
     check: "StatefulSetDeleting",
     observed: "the StatefulSet is being deleted",
-    needed: "the StatefulSet gone, so that it can be created again",
+    needed: "the StatefulSet fully deleted, so that it can be recreated",
     remedy: "wait: it is created again with the same size",
   };
 };

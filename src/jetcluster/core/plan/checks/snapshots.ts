@@ -63,7 +63,7 @@ export const snapshotsComplete: Gate = (observation) => {
       check: "SnapshotIncomplete",
       observed: `snapshots are incomplete: ${incomplete.map((job) => `${nameAndId(job)}: ${describeSnapshotLoss(job)}`).join("; ")}`,
       needed: "complete snapshots, because jobs restart from them",
-      remedy: `${incompleteSnapshotRemedy}; or, to go on this one time and lose what is missing: ${acceptCommand(observation, "lose-data")}`,
+      remedy: `${incompleteSnapshotRemedy}; or, to proceed this once and lose the missing entries: ${acceptCommand(observation, "lose-data")}`,
       accepts: ["lose-data"],
     };
   }
@@ -77,7 +77,7 @@ export const snapshotsComplete: Gate = (observation) => {
       .map(({ job, why }) => `${nameAndId(job)}: ${why}`)
       .join("; ")}`,
     needed: "complete snapshots, because jobs restart from them",
-    remedy: `wait: the operator checks a few snapshots; if it lasts, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; or, to go on unchecked this one time, at the risk of losing state: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `wait: the operator checks a few snapshots; if this persists, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; or, to skip the check this once, at the risk of losing state: ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -104,7 +104,7 @@ function snapshotsFit(size: number): Gate {
         )
         .join("; "),
       needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
-      remedy: `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; or, to go on this one time and lose what is missing then: ${acceptCommand(observation, "lose-data")}`,
+      remedy: `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; or, to proceed this once and lose any entries that go missing: ${acceptCommand(observation, "lose-data")}`,
       accepts: ["lose-data"],
     };
   };
@@ -127,7 +127,7 @@ const snapshotsFitTogether: Gate = (observation) => {
     check: "SnapshotsTogether",
     observed: `${jobs.map((job) => `${nameAndId(job)}: ${job.completeness.chunks}`).join("; ")}; together ${sum} chunks, as all jobs take their last snapshots at the same moment`,
     needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
-    remedy: `set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before members leave; before a stop suspend them yourself, one after the other; or add members; or, to go on this one time and lose what is missing then: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before members leave; before a stop suspend them yourself, one after the other; or add members; or, to proceed this once and lose any entries that go missing: ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -161,8 +161,8 @@ const nothingLostByLastStop: Gate = (observation) => {
   return {
     check: "SnapshotIncomplete",
     observed: `a job lost entries of its state when it was suspended for a stop, which was then aborted${last.message === undefined ? "" : `: ${last.message}`}`,
-    needed: "your decision before jobs are suspended again: they may lose more by it",
-    remedy: `let the cluster go on (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; or, to stop it all the same and lose what the last snapshot lacks (nothing, if the job's state had only become smaller): ${acceptCommand(observation, "lose-data")}`,
+    needed: "your decision before jobs are suspended again: another suspension may lose more entries",
+    remedy: `keep the cluster running (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; or, to stop it anyway and lose what the last snapshot lacks (nothing, if the job's state had only become smaller): ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -222,5 +222,5 @@ export function holdForSnapshots(
 export function recordSnapshotLossAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
   if (!userAccepted(observation, "lose-data")) return undefined;
   const next = acceptSnapshotLoss(ledger, requiredAcceptValue(observation, "lose-data"), observationTime(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "snapshots that lack entries are accepted");
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "incomplete snapshots are accepted");
 }

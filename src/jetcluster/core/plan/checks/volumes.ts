@@ -30,7 +30,7 @@ export function memberVolumesExist(size: number): Gate {
       observed: lacking.join("; "),
       needed: `the volumes of ${formatAllMembers(size)}`,
       remedy:
-        "restore these claims from a backup of the volumes (spec.dataSource or spec.volumeName), with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile",
+        "restore these PVCs from a backup of the volumes (spec.dataSource or spec.volumeName), with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile",
     };
   };
 }

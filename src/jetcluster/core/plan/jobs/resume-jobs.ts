@@ -40,9 +40,9 @@ function checkSuspensionCauseKnown(observation: Observation, job: WaitingJob): B
   return {
     check: "SuspendedByWhom",
     observed:
-      "the operator cannot tell whether a person suspended it, or the engine when members were lost, disconnected or stopped",
+      "the operator cannot tell whether a user suspended it, or the engine did when members were lost, disconnected or stopped",
     needed: "your decision",
-    remedy: `resume or cancel it with the engine's own tools; or, to leave it suspended and end this message: ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `resume or cancel it with the engine's own tools; or, to leave it suspended and clear this message: ${acceptCommand(observation, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };
 }

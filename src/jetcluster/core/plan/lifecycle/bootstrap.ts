@@ -90,7 +90,7 @@ function recreateFromVolumes(observation: Observation, recovered: RecoveredState
   return planEffect(
     observation,
     { kind: "CreateStatefulSet", replicas: recovered.size, ledger },
-    `starting the ${recovered.size} members whose volumes are there`,
+    `starting the ${recovered.size} members whose volumes exist`,
   );
 }
 
@@ -99,8 +99,8 @@ function checkVolumesVersion(observation: Observation, { version }: RecoveredSta
   if (minorVersion(observation.engine.version) === minorVersion(version)) return undefined;
   return {
     ...minorVersionChanged(observation, version),
-    observed: `the members' volumes are of ${version}; the spec asks for ${observation.engine.version}`,
-    remedy: `set spec.version to ${version}; or, if no job is to go on, accept that once: ${acceptCommand(observation, "lose-data")}`,
+    observed: `the members' volumes were written by ${version}; the spec requests ${observation.engine.version}`,
+    remedy: `set spec.version to ${version}; or, to proceed this once without resuming any job: ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
   };
 }
@@ -113,7 +113,7 @@ function recreateStopped(observation: Observation, recovered: RecoveredState, st
   const missing = firstBlocker(observation, [archiveVolumeExists]);
   if (missing) return waitOrBlocked(missing);
   const ledger = reopenStopped(recovered, true, start);
-  const message = "the cluster was stopped with an archive: its StatefulSet is made again, to be started from it";
+  const message = "the cluster was stopped with an archive: recreating its StatefulSet to start from that archive";
   return planEffect(observation, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
 }
 
@@ -157,7 +157,7 @@ function finishBootstrap(observation: Observation, ledger: Ledger, { to }: Ledge
   if (unconfirmedJobs) return waitOrBlocked(unconfirmedJobs);
   const formed = finishOperation(ledger, to, observationTime(observation));
   const next = hasHistory ? formed : withIdentity(formed, currentIdentity(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `formed: one view of ${to} members`);
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `formed: ${to} members are connected`);
 }
 
 /**
@@ -195,7 +195,7 @@ function checkForeignVolumes(observation: Observation): Blocker | undefined {
   return {
     check: "ForeignVolumes",
     observed: `${foreign.map((c) => c.name).join(", ")} hold data of another JetCluster with ${whose}`,
-    needed: "claims of this cluster, or none",
-    remedy: `delete these claims, if their data are not needed any more; to go on from them, create this JetCluster again with ${whose}; to keep both, choose another name for this JetCluster`,
+    needed: "PVCs that belong to this cluster, or no PVCs",
+    remedy: `delete these PVCs if their data is no longer needed; to start from them, create this JetCluster again with ${whose}; to keep both, choose another name for this JetCluster`,
   };
 }

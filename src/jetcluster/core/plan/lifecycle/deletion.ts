@@ -19,8 +19,8 @@ export function syncFinalizer(observation: Observation): Step | undefined {
   const hasFinalizer = cluster.metadata.finalizers?.includes(finalizer) ?? false;
   if (wanted === hasFinalizer || cluster.metadata.deletionTimestamp !== undefined) return undefined;
   return wanted
-    ? planEffect(observation, { kind: "AddFinalizer" }, "a deletion will stop the cluster gracefully first")
-    : planEffect(observation, { kind: "RemoveFinalizer" }, "a deletion need not wait for a graceful stop");
+    ? planEffect(observation, { kind: "AddFinalizer" }, "adding the finalizer: a deletion will stop the cluster gracefully first")
+    : planEffect(observation, { kind: "RemoveFinalizer" }, "removing the finalizer: a deletion need not wait for a graceful stop");
 }
 
 /**
@@ -42,7 +42,7 @@ export function planDeletion(observation: Observation, ledger: Ledger | undefine
   const why = finalizerRemovalReason(observation, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
   // A member that runs a stuck job terminates only when the grace period of its pod expires.
   const isKept = isOverdue && saved && ledger?.operation?.lossless;
-  const message = why && isKept ? `archive ${saved.generation} is verified, and its members are still ending` : why;
+  const message = why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
   if (message === undefined) return stopFirst();
   const unsaved = isOverdue && ledger ? recordUnsavedState(observation, ledger) : undefined;
   if (unsaved) return unsaved;
@@ -78,7 +78,7 @@ function recordUnsavedState(observation: Observation, ledger: Ledger): Step | un
   return planEffect(
     observation,
     { kind: "WriteLedger", ledger: next },
-    "what the cluster holds cannot be saved any more",
+    "the cluster's data can no longer be saved",
   );
 }
 
@@ -89,7 +89,7 @@ function finalizerRemovalReason(
 ): string | undefined {
   const { graceful, timeoutSeconds } = cluster.spec.deletion;
   if (stopped) return "the cluster has stopped";
-  if (!graceful) return "no graceful stop is wanted";
+  if (!graceful) return "no graceful stop is requested";
   if (namespaceTerminating) return "the namespace is being deleted: no graceful stop is possible";
   return isOverdue ? `no graceful stop within ${timeoutSeconds} s` : undefined;
 }
@@ -115,8 +115,8 @@ function checkRetentionPolicy({ cluster }: Observation, claims: readonly AnyPvc[
   return {
     check: "RetentionPending",
     observed: `${others.join(", ")} would ${whenDeleted === "Delete" ? "stay" : "be deleted"}`,
-    needed: `claims as whenDeleted: ${whenDeleted} says`,
-    remedy: "wait: they are being written",
+    needed: `PVC owner references that match whenDeleted: ${whenDeleted}`,
+    remedy: "wait: the operator is updating the PVCs",
   };
 }
 
@@ -136,8 +136,8 @@ function checkArchiveClaimRecord(
   if (isRecorded && claim.stamp?.archive?.digest === wanted.archive?.digest) return undefined;
   return {
     check: "StampMissing",
-    observed: `the claim ${claim.name} is not marked yet with what was saved`,
-    needed: "the mark (an annotation), by which a new JetCluster of this name finds it",
-    remedy: "wait: it is being written",
+    observed: `the PVC ${claim.name} is not yet annotated with what was saved`,
+    needed: "the annotation that lets a new JetCluster with this name find the saved state",
+    remedy: "wait: the operator is writing the annotation",
   };
 }

@@ -34,7 +34,7 @@ export function recoverLedger(observation: Observation): Step {
   return planEffect(
     observation,
     { kind: "WriteLedger", ledger },
-    "the operator's record in an annotation of the StatefulSet was missing: rebuilt from pods, claims and status",
+    "the operator's record in an annotation of the StatefulSet was missing: rebuilt from pods, PVCs and status",
   );
 }
 

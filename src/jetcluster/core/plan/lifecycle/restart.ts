@@ -42,7 +42,7 @@ function recordResubmitAcceptance(observation: Observation, ledger: Ledger): Ste
   const needsResubmit = usesArchive(observation) && isOtherMinorVersion(observation, ledger);
   if (!needsResubmit || !userAccepted(observation, "submit-again")) return undefined;
   const next = acceptSubmitAgain(ledger, version, requiredAcceptValue(observation, "submit-again"));
-  const message = `accepted: jobs are to be submitted again with ${version}`;
+  const message = `accepted: jobs must be submitted again with ${version}`;
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
 }
 
@@ -67,7 +67,7 @@ function minorVersionCompatible(ledger: Ledger): Gate {
 function checkResubmitAccepted(observation: Observation, ledger: Ledger): Blocker | undefined {
   const { version: before } = ledger;
   if (!canReadVersion(observation.engine, before)) {
-    const needed = "an engine of 5.x: stand-alone Jet 4.x reads nothing that 5.x saves";
+    const needed = "a 5.x engine: stand-alone Jet 4.x cannot read anything that 5.x saves";
     return { ...minorVersionChanged(observation, before), needed, remedy: `set spec.version to ${before}` };
   }
   const unknown = firstBlocker(observation, [jobsKnown]);
@@ -87,8 +87,8 @@ function checkResubmitAccepted(observation: Observation, ledger: Ledger): Blocke
     ...changed,
     observed,
     needed:
-      "your word that you submit the jobs again: another minor version keeps their state, and cannot start them by itself",
-    remedy: `to go on, with all members stopped meanwhile: ${acceptCommand(observation, "submit-again")}. Afterwards submit each again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
+      "your confirmation that you will submit the jobs again: another minor version keeps their state, but cannot start them automatically",
+    remedy: `to proceed, with all members stopped during the change: ${acceptCommand(observation, "submit-again")}. Afterwards, submit each job again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
     accepts: ["submit-again"],
   };
 }
@@ -118,7 +118,7 @@ export function archiveStaysReadable({ savedWith }: Archive): Gate {
     }
     const keys = lost.map((key) => ({ name: `config.hazelcast.${key}`, value: savedWith[key] }));
     const revertHint = keys.map(({ name, value }) =>
-      value === undefined ? `take ${name} away` : `set ${name} to ${value}`,
+      value === undefined ? `remove ${name}` : `set ${name} to ${value}`,
     );
     return stateUnreadable(
       keys.map(({ name }) => name),
@@ -133,7 +133,7 @@ function stateUnreadable(keys: readonly string[], revertHint: string): Blocker {
     check: "ConfigurationLosesState",
     observed: `the spec changes ${keys.join(", ")}`,
     needed: "a configuration with which members can read what the cluster has saved, or will save before it stops",
-    remedy: `${revertHint}; or, to change ${keys.length === 1 ? "it" : "them"} and lose jobs and maps, set spec.losslessRestart.mode to Disabled with it, and then run the command that status shows`,
+    remedy: `${revertHint}; or, to change ${keys.length === 1 ? "it" : "them"} and lose jobs and maps, set spec.losslessRestart.mode to Disabled in the same edit, and then run the command that the status shows`,
   };
 }
 
@@ -158,7 +158,7 @@ export function stoppedJobsVersionMatches({ version: before, jobs }: Ledger): Ga
     if (stopped.length === 0 || minorVersion(observation.engine.version) === minorVersion(before)) return undefined;
     return {
       ...minorVersionChanged(observation, before),
-      observed: `the cluster was stopped with ${before}; the spec asks for ${observation.engine.version}`,
+      observed: `the cluster was stopped with ${before}; the spec requests ${observation.engine.version}`,
       remedy: `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
     };
   };
@@ -168,7 +168,7 @@ export function stoppedJobsVersionMatches({ version: before, jobs }: Ledger): Ga
 export function minorVersionChanged({ engine }: Observation, before: string): Omit<Blocker, "remedy"> {
   return {
     check: "MinorVersionChanged",
-    observed: `the cluster runs ${before}; the spec asks for ${engine.version}`,
-    needed: `an engine of the ${minorVersion(before)} line: another minor version cannot restore the jobs`,
+    observed: `the cluster runs ${before}; the spec requests ${engine.version}`,
+    needed: `an engine of minor version ${minorVersion(before)}: another minor version cannot restore the jobs`,
   };
 }

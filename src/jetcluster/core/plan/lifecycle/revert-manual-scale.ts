@@ -19,7 +19,7 @@ export function revertManualScale(observation: Observation, ledger: Ledger, expe
   if (replicas > expected) return adoptLargerSize(observation, ledger, replicas);
   if (isScaleUpReverted(ledger, replicas)) {
     const next = recordMembershipChange(ledger, { replicas, to: replicas }, observationTime(observation));
-    const message = `the StatefulSet was scaled by hand to ${replicas}: scaling up ends there`;
+    const message = `the StatefulSet was scaled manually to ${replicas}: the scale-up ends at that size`;
     return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
   }
   // With no members left, no view can be split. Otherwise the remaining members must agree first.
@@ -33,7 +33,7 @@ export function revertManualScale(observation: Observation, ledger: Ledger, expe
   return planEffect(
     observation,
     { kind: "Scale", from: replicas, to: expected, ledger: next },
-    `the StatefulSet was scaled by hand to ${replicas}: back to ${formatCount(expected, "member")}`,
+    `the StatefulSet was scaled manually to ${replicas}: reverting to ${formatCount(expected, "member")}`,
   );
 }
 
@@ -65,7 +65,7 @@ function scaleToExpected(observation: Observation, ledger: Ledger, expected: num
   return planEffect(
     observation,
     { kind: "Scale", from: replicas, to: expected, ledger: withNextEpoch(ledger) },
-    `the StatefulSet was scaled by hand to ${replicas}: back to ${expected}`,
+    `the StatefulSet was scaled manually to ${replicas}: reverting to ${expected}`,
   );
 }
 
@@ -77,6 +77,6 @@ function adoptLargerSize(observation: Observation, ledger: Ledger, replicas: num
   return planEffect(
     observation,
     { kind: "WriteLedger", ledger: adoptReplicas(ledger, replicas, observationTime(observation)) },
-    `the StatefulSet was scaled by hand to ${replicas}: quorum raised with it`,
+    `the StatefulSet was scaled manually to ${replicas}: raising the quorum to match`,
   );
 }

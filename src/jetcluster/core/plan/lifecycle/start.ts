@@ -77,7 +77,7 @@ export function continueStart(observation: Observation, ledger: Ledger, operatio
   if (operation.lossless && observation.members.some(isInStopState)) {
     if (operation.step === "Joining") {
       const next = enterStep(ledger, "Activating", observationTime(observation));
-      return planEffect(observation, { kind: "WriteLedger", ledger: next }, `all ${size} members are back in one view`);
+      return planEffect(observation, { kind: "WriteLedger", ledger: next }, `all ${size} members have rejoined the cluster`);
     }
     return planEffect(
       observation,
@@ -92,7 +92,7 @@ export function continueStart(observation: Observation, ledger: Ledger, operatio
   if (blocker) return waitOrBlocked(blocker);
   const next = finishOperation(ledger, size, observationTime(observation));
   const end = () =>
-    planEffect(observation, { kind: "WriteLedger", ledger: next }, `started: one view of ${size} members`);
+    planEffect(observation, { kind: "WriteLedger", ledger: next }, `started: ${size} members are connected`);
   return operation.jobs ? resumeJobs(observation, ledger, end) : end();
 }
 
@@ -111,7 +111,7 @@ function startRollbackReason(
   const noMemberRuns = keepsStateOnMemberVolumes(observation) && noPodRuns(observation);
   const began = operation.step !== "Joining" || !incomplete || mayAnyMemberBeActive(observation);
   if (operation.lossless && began && !noMemberRuns) return undefined;
-  if (isStopRequested(observation)) return "stopping again, as asked";
+  if (isStopRequested(observation)) return "stopping again, as requested";
   if (!incomplete) return undefined;
   const stuck = noMemberRuns || hasFailingPod(observation);
   if (stuck && podSpecChanged(observation)) return "stopping again, to start with the new pod template";
@@ -139,15 +139,15 @@ function restoreRollbackReason(
 ): string | undefined {
   const { step, to, asSnapshots } = operation;
   if (step === "Releasing") return undefined;
-  if (isStopRequested(observation)) return "stopping again, as asked";
+  if (isStopRequested(observation)) return "stopping again, as requested";
   const { archive, version = "" } = observedLedger(observation) ?? {};
   // After a rollback, an earlier operator release has written the ledger without the fields that it does not know, so
   // no restore would succeed.
   if (archive && !asSnapshots && minorVersion(version) !== minorVersion(archive.version))
-    return "stopping again: the archive is of another minor version than the members";
+    return "stopping again: the archive was written by another minor version than the members run";
   // Once this start has finished, only the state of the jobs would be left for a downgrade.
   const isUpgradeReverted = asSnapshots && archive && !isOtherMinorVersion(observation, archive);
-  if (isUpgradeReverted) return "stopping again, to start with the version that the archive is of, and its jobs";
+  if (isUpgradeReverted) return "stopping again, to start with the archive's version and restore its jobs";
   const stuck = (incomplete && hasFailingPod(observation)) || (step === "Loading" && hasRestoreFailed(observation));
   if (stuck && podSpecChanged(observation)) return "stopping again, to start with the new pod template";
   if (desiredReplicas(observation.cluster.spec) === to) return undefined;

@@ -53,7 +53,7 @@ function notLossless(observation: Observation, { version }: Ledger, because: Sto
       ? "all members would stop and start together, and lose all jobs' state, maps and other data, because losslessRestart.mode is Disabled"
       : "all jobs' state, maps and other data would be lost, because losslessRestart.mode is Disabled",
     needed: "a mode that keeps them, or your consent to lose them",
-    remedy: `${losslessRemedy}${restart ? "set the changed fields back" : "set suspend: false and replicas to the present size"}; or, to go on this one time and lose them: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `${losslessRemedy}${restart ? "set the changed fields back" : "set suspend: false and replicas to the current size"}; or, to proceed this once and lose them: ${acceptCommand(observation, "lose-data")}`,
     accepts: ["lose-data"],
     // Of the two remedies, offer the command for the one that loses nothing.
     ...(canArchive && {

@@ -87,7 +87,7 @@ export function stop(observation: Observation, ledger: Ledger, because: StopReas
 
 const stopMessageSuffix: Record<StopReason, string> = {
   Suspend: "",
-  Restart: ", to start them again with what cannot be changed member by member",
+  Restart: ", to restart them with settings that cannot be changed member by member",
   Remove: ", before the JetCluster is deleted",
 };
 
@@ -213,7 +213,7 @@ function checkSaveDeadline({ now, cluster }: Observation, { startedAt }: LedgerO
     observed: `not saved within ${deadlineSeconds} s`,
     needed: "a verified archive",
     remedy:
-      "raise spec.losslessRestart.archive.deadlineSeconds, or take faster storage; the cluster becomes ACTIVE again",
+      "raise spec.losslessRestart.archive.deadlineSeconds, or use faster storage; the cluster becomes ACTIVE again",
   };
 }
 
@@ -230,7 +230,7 @@ function noMemberJoined(ledger: Ledger): Gate {
     return {
       check: "MembersChanged",
       observed: `${formatCount(fresh.length, "member")} joined during the stop`,
-      needed: "the members that were there when it began",
+      needed: "the same members as when the stop began",
       remedy: "wait: the cluster becomes ACTIVE again and the stop starts over",
     };
   };
@@ -251,7 +251,7 @@ function noMemberLost({ members = [] }: Ledger, saves: boolean): Gate {
     return {
       check: "MembersChanged",
       observed: `${lost.join(", ")} left the cluster during the stop`,
-      needed: "the members that were there when it began",
+      needed: "the same members as when the stop began",
       remedy: "wait: the cluster becomes ACTIVE again and the stop starts over",
     };
   };
@@ -278,7 +278,7 @@ function abortQuiescedStop(observation: Observation, ledger: Ledger, why: Blocke
     { step, failure: why?.observed, refusal, refusedJob },
     observationTime(observation),
   );
-  const message = why ? `stop aborted: ${why.observed}` : "stop aborted: the spec no longer asks for it";
+  const message = why ? `stop aborted: ${why.observed}` : "stop aborted: the spec no longer requests it";
   return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
 }
 
@@ -381,7 +381,7 @@ export function undoLatePassive(observation: Observation, { lastOperation }: Led
   return planEffect(
     observation,
     { kind: "ChangeClusterState", to: "ACTIVE" },
-    "making the cluster ACTIVE again: the aborted stop has changed its state late",
+    "making the cluster ACTIVE again: a state change from the aborted stop took effect late",
   );
 }
 

@@ -55,7 +55,7 @@ function clearJobsToResubmit(observation: Observation, ledger: Ledger): Step | u
   return planEffect(
     observation,
     { kind: "WriteLedger", ledger: next },
-    `not needed any more, as accepted: ${toSubmit.join(", ")}`,
+    `jobs that no longer need to be submitted again, as accepted: ${toSubmit.join(", ")}`,
   );
 }
 
@@ -65,7 +65,7 @@ function clearJobsToResubmit(observation: Observation, ledger: Ledger): Step | u
 function clearResubmitAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
   const { submitAgain: version } = ledger;
   if (version === undefined || !isOtherMinorVersion(observation, { version })) return undefined;
-  const message = `the change to ${version} is not asked for any more`;
+  const message = `the change to ${version} is no longer requested`;
   return planEffect(observation, { kind: "WriteLedger", ledger: acceptSubmitAgain(ledger, undefined) }, message);
 }
 

@@ -71,8 +71,8 @@ export const noLossSinceArchive: Gate = (observation) => {
   return {
     check: "StatePartlyLost",
     observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.says}`,
-    needed: `your decision, before ${archive ? `a new archive takes the place of archive ${archive.generation}` : "anything is saved"}`,
-    remedy: `${restoreRemedy}to keep what the members hold, cancel damaged jobs, submit missing ones again, then let the operator go on: ${acceptCommand(observation, "acknowledge-loss")}`,
+    needed: `your decision, before ${archive ? `a new archive replaces archive ${archive.generation}` : "anything is saved"}`,
+    remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(observation, "acknowledge-loss")}`,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };
 };
@@ -94,7 +94,7 @@ export const unacknowledgedPartialLoss: Gate = (observation) => {
     check: "StatePartlyLost",
     observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
     needed: "your check of the jobs; the cluster keeps working meanwhile",
-    remedy: `cancel jobs that the condition JobsHealthy calls damaged, submit missing ones again; then, to end this message (the command deletes nothing): ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(observation, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };
 };
@@ -110,7 +110,7 @@ export const noJobLost: Gate = (observation) => {
   return {
     check: "StatePartlyLost",
     observed: `jobs disappeared during the stop, although they were not cancelled: ${missing.join(", ")}`,
-    needed: "all jobs that there were when it began",
-    remedy: "wait: the cluster goes on, and status then says what you can do",
+    needed: "all jobs that existed when the stop began",
+    remedy: "wait: the cluster keeps running, and the status then shows your options",
   };
 };

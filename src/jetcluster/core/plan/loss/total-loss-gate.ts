@@ -15,7 +15,7 @@ export const noTotalLoss: Gate = (observation) => {
   if (!lost) return undefined;
   const jobs = lost.jobs.length > 0 ? `; jobs that ran: ${lost.jobs.join(", ")}` : "";
   const archive = usesArchive(observation) ? ledger.archive : undefined;
-  const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator go on: ${acceptCommand(observation, "acknowledge-loss")}`;
+  const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator continue: ${acceptCommand(observation, "acknowledge-loss")}`;
   return {
     check: "StateLost",
     observed:
@@ -23,10 +23,10 @@ export const noTotalLoss: Gate = (observation) => {
         ? `all members were replaced at once (seen ${lost.at}), so all jobs and data in their memory are lost${jobs}`
         : `the JetCluster that had this name was deleted before its state could be saved (${lost.deletedAt}), so its jobs and data are lost${jobs}`,
     needed: archive
-      ? "your decision what the cluster goes on with"
+      ? "your decision whether to restore the saved state"
       : "your confirmation, before the operator changes anything",
     remedy: archive
-      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(observation, "restore-archive")}; or, to do without it, ${acknowledgeRemedy}`
+      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(observation, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
       : acknowledgeRemedy,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };

@@ -19,6 +19,6 @@ export function updateRemainingPods(observation: Observation, ledger: Ledger): S
   return planEffect(
     observation,
     { kind: "WriteLedger", ledger: next },
-    "the other members get the new pod template, too",
+    "rolling out the new pod template to the remaining members",
   );
 }

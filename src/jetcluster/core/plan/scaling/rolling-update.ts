@@ -143,10 +143,10 @@ export const noRestartBehindStuckPods: Gate = (observation) => {
   if (stuck.length === 0 || !needsFullRestart(observation)) return undefined;
   return {
     check: "RestartWaits",
-    observed: `${stuck.map((pod) => `${pod.name}: ${pod.trouble}`).join("; ")}, while the spec asks for a restart of all`,
-    needed: "pods that all run before all are restarted",
+    observed: `${stuck.map((pod) => `${pod.name}: ${pod.trouble}`).join("; ")}, while the spec requires a restart of all members`,
+    needed: "every pod running before the full restart",
     remedy:
-      "set back what all members share (clusterName, backupCount, the partition count, the minor version) and keep what lets the pod run; change it again when all pods run",
+      "revert the settings that all members share (clusterName, backupCount, the partition count, the minor version) and keep the change that lets the pod run; change them again when all pods are running",
   };
 };
 
@@ -162,7 +162,7 @@ function replaceNext(observation: Observation, ledger: Ledger, outdated: readonl
   const starting = firstBlocker(observation, [jobsStarted]);
   if (starting) return waitOrBlocked(starting);
   const next = nextToReplace(observation, outdated);
-  if (!next) throw new RangeError("no pod lacks the template");
+  if (!next) throw new RangeError("no pod has an outdated template");
   return planEffect(
     observation,
     { kind: "DeletePod", name: next.name, uid: next.uid },

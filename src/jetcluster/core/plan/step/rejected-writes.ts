@@ -92,7 +92,7 @@ function rejectionBlocker(observation: Observation, refused: readonly RejectedRe
     check: "ChildRefused",
     observed: refused.map(({ object, says }) => `${object}: ${says}`).join("; "),
     needed: "the API server to accept what the operator writes",
-    remedy: `${[...new Set(refused.map(rejectionRemedy))].join("; ")}; it is tried again at least once a minute`,
+    remedy: `${[...new Set(refused.map(rejectionRemedy))].join("; ")}; the operator retries at least once a minute`,
     command: commands.find((command) => command !== undefined),
   };
 }
@@ -101,8 +101,8 @@ function jobCommandBlocker(observation: Observation, { says }: RejectedRequest):
   return {
     check: "JobCommandRefused",
     observed: says,
-    needed: "the engine to accept what the operator asks of a job",
-    remedy: `wait: it is asked again at least once a minute, and a new master finds its jobs within seconds; if it lasts, change the cluster's state and back, in one of the pods: ${changeStateCommand(observation, "no_migration")}, then ${changeStateCommand(observation, "active")}`,
+    needed: "the engine to accept the operator's job request",
+    remedy: `wait: the operator retries at least once a minute, and a new master finds its jobs within seconds; if this persists, change the cluster state and change it back, in one of the pods: ${changeStateCommand(observation, "no_migration")}, then ${changeStateCommand(observation, "active")}`,
     command: toggleStateExecCommand(observation),
   };
 }
@@ -111,14 +111,14 @@ function clusterStateBlocker({ says }: RejectedRequest): Blocker {
   return {
     check: "StateRefused",
     observed: says,
-    needed: "every member to accept the cluster state that the operator asks for",
-    remedy: "read the members' logs; the operator asks again at least once a minute; to end a stop, set suspend: false",
+    needed: "every member to accept the cluster state that the operator requests",
+    remedy: "read the members' logs; the operator retries at least once a minute; to end a stop, set suspend: false",
   };
 }
 
 function rejectionRemedy({ effect, says }: RejectedRequest): string {
   if (effect === "DeleteClaim" && says.includes("cannot delete resource")) {
-    return "set persistentVolumeClaims.allowDelete to true in the operator's Helm values, or delete the claim yourself, or set persistentVolumeClaimRetentionPolicy.whenScaled to Retain";
+    return "set persistentVolumeClaims.allowDelete to true in the operator's Helm values, or delete the PVC yourself, or set persistentVolumeClaimRetentionPolicy.whenScaled to Retain";
   }
   return remedyFor(says) ?? "correct the field that is rejected, or the policy that rejects it";
 }

@@ -94,7 +94,7 @@ const mostUnschedulable: Case = { size: 3, spec: few, ...withFinalizer, ...archi
 
 test.each<[string, Case, string]>([
   [
-    "the only member that is left has an older template: it stays, with all that it holds",
+    "the last remaining member has an older template: it is kept with its data",
     {
       ...onlyOne,
       ledger: beginLegacyScaleDown(triedThree, { from: 2, to: 1 }, [], at),
@@ -104,7 +104,7 @@ test.each<[string, Case, string]>([
     "WriteLedger rest 1 Q1",
   ],
   [
-    "the only member came up by itself while it was to be replaced: it stays",
+    "the only member recovered before it was replaced: it is kept",
     {
       ...onlyOne,
       ledger: beginLegacyRollout(formedLedger(1), { size: 1, version: "5.7.0", jobs: [] }, at),
@@ -113,28 +113,28 @@ test.each<[string, Case, string]>([
     "WriteLedger rest 1 Q1",
   ],
   [
-    "the only member has another template than was tried beside it, and that is taken back: nobody is replaced",
+    "a template that the only member never had is reverted: no pod is replaced",
     { ...onlyOne, specHash: "spec", templateHash: "old", pod: { 0: old }, spec: { replicas: 1 } },
     "WriteTemplate Roll/Replacing Q1",
   ],
   [
-    "stopped while most have no room: these go first",
+    "stopped while most pods are unschedulable: these are removed first",
     { ...mostUnschedulable, pod: { 1: unschedulable, 2: unschedulable } },
     "Scale 3→2 Shrink/Leaving Q3",
   ],
 
   [
-    "deleted while it is rolled, it is saved before anybody else is replaced",
+    "deleted during a rolling update: it is saved before another member is replaced",
     { size: 5, ledger: rolling, spec: five, ...deleted, ...archive, pod: { 0: old, 1: old } },
     "WriteLedger rest 5 Q5",
   ],
   [
-    "deleted while jobs are suspended for a roll, these go on first",
+    "deleted while jobs are suspended for a rolling update: the jobs resume first",
     { size: 5, ledger: rollingSuspended, spec: five, ...deleted, ...archive, pod: { 0: old }, jobs: suspended },
     "ResumeJob r",
   ],
   [
-    "and for no other template, which the API server may refuse for ever",
+    "the jobs resume without waiting for a template that the API server may always reject",
     {
       ...{ size: 5, ledger: enterStep(rollingSuspended, "ResumingJobs", at), spec: five, ...deleted, ...archive },
       ...{ jobs: suspended, statefulSet: { specHash: "other" } },
@@ -142,53 +142,53 @@ test.each<[string, Case, string]>([
     "ResumeJob r",
   ],
   [
-    "deleted while it shrinks, it is saved before anybody else leaves",
+    "deleted during a scale-down: it is saved before another member leaves",
     { size: 7, ledger: shrinking, spec: { ...archiveMode, replicas: 3 }, ...deleted, ...archive },
     "WriteLedger rest 7 Q7",
   ],
   [
-    "deleted before anything has formed, nobody is waited for",
+    "deleted before it has formed: no member is waited for",
     { size: 3, ledger: unformed, spec: archiveMode, ...deleted, ...archive, pod: noImage, jobs: unknownJobs },
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "nor where it is suspended then",
+    "suspended before it has formed: no member is waited for",
     { size: 3, ledger: unformed, spec: { ...archiveMode, suspend: true }, ...withFinalizer, ...archive, pod: noImage },
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "standing still, it is saved no longer than its user allows, also when a member is silent",
+    "the save deadline applies to a quiesced cluster even if a member does not respond",
     { ...savingCase, ledger: savingLong, member: { ...savingCase.member, 2: "NoAnswer" } },
     "WriteLedger Stop/Reactivating Q3",
   ],
   [
-    "after a stop that was given up, the majority that is left works again without the lost member",
+    "after an aborted stop, the remaining majority recovers without the lost member",
     { ...twoLeft, ledger: aborted("Reactivating") },
     "NO_MIGRATION",
   ],
   [
-    "once its state has changed for it",
+    "the remaining majority continues once its cluster state has changed",
     { ...twoLeft, ledger: aborted("Reactivating"), member: { ...twoLeft.member, 0: noMigration, 1: noMigration } },
     "WriteLedger Stop/ResumingJobs Q3",
   ],
-  ["and its jobs go on", { ...twoLeft, ledger: aborted("ResumingJobs") }, "ResumeJob r"],
+  ["the remaining majority resumes its jobs", { ...twoLeft, ledger: aborted("ResumingJobs") }, "ResumeJob r"],
   [
-    "which a minority does not",
+    "a remaining minority does not recover",
     { ...twoLeft, islands: [[0]], member: { 1: "NoAnswer", 2: "NoAnswer" }, ledger: aborted("ResumingJobs") },
     "wait MembersUnknown",
   ],
   [
-    "a stop that can never be prepared ends when another mode is asked for",
+    "a stop that can never be prepared ends when the mode is changed",
     { size: 3, ledger: preparing, spec: { suspend: true }, archive: { claim: withoutClass, work: starting } },
     "DeleteArchiveJob",
   ],
   [
-    "and at once when the JetCluster is deleted",
+    "a stop that can never be prepared ends immediately when the JetCluster is deleted",
     { size: 3, ledger: preparing, spec: archiveMode, ...deleted, archive: { claim: withoutClass, work: starting } },
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "a PASSIVE that a person set is named although a member that starts waits for it to end",
+    "a PASSIVE set by the user is reported even if a starting member waits for it to end",
     {
       ...{ size: 3, islands: [[0, 1]], pod: { 2: { ready: false } } },
       member: { 0: { clusterState: "PASSIVE" }, 1: { clusterState: "PASSIVE" }, 2: "NoAnswer" },
@@ -196,7 +196,7 @@ test.each<[string, Case, string]>([
     "blocked ForeignClusterState",
   ],
   [
-    "scaled down by hand, a corrected spec still comes to a pod that cannot run",
+    "after a manual scale-down, a corrected spec still reaches a pod that cannot run",
     {
       ...{ size: 2, ledger: formedLedger(3), islands: [[0]], statefulSet: { specHash: "other" } },
       ...{ member: { 1: "NoAnswer" }, pod: { 1: { ...badImage, createdAt: now - 300_000 } } },
@@ -204,7 +204,7 @@ test.each<[string, Case, string]>([
     "WriteTemplate Roll/Replacing Q3",
   ],
   [
-    "split while a stop is prepared, the smaller side's jobs are suspended as its user wants",
+    "split while a stop is prepared: the minority's jobs are suspended as configured",
     {
       ...split,
       ledger: { ...preparing, quorumBase: 5, formedSize: 5 },
@@ -214,12 +214,12 @@ test.each<[string, Case, string]>([
     "WriteLedger Stop/Preparing Q5",
   ],
   [
-    "made again after a shrink, its quorum is that of the members it has",
+    "recreated after a scale-down: its quorum matches the current members",
     { size: 3, ledger: reopenLedger({ size: 3, quorumBase: 7, epoch: 4, version: "5.7.0" }, { uid: clusterUid, at }) },
     "WriteLedger rest 3 Q3",
   ],
   [
-    "also where its members kept its state, and jobs were suspended for that shrink",
+    "recreated after a scale-down with its state kept and jobs suspended: its quorum matches too",
     { size: 3, ledger: enterStep(reopened, "ResumingJobs", at) },
     "WriteLedger rest 3 Q3",
   ],

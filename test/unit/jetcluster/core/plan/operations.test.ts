@@ -120,14 +120,14 @@ const noMigration = {
  */
 const cases: Record<string, [string, Case, string][]> = {
   shrink: [
-    ["one member at a time", { size: 5, spec: { replicas: 3 } }, "Scale 5→4 Shrink/Leaving Q5"],
+    ["removes one member at a time", { size: 5, spec: { replicas: 3 } }, "Scale 5→4 Shrink/Leaving Q5"],
     [
-      "not before evictions are held off",
+      "waits until evictions are blocked",
       { size: 5, spec: { replicas: 3 }, budget: { maxUnavailable: 1 } },
       "wait BudgetOpen",
     ],
     [
-      "not before the budget is in force",
+      "waits until the PodDisruptionBudget is in force",
       { size: 5, spec: { replicas: 3 }, budget: { inForce: false } },
       "wait BudgetOpen",
     ],
@@ -150,22 +150,22 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait ViewsDiffer",
     ],
     [
-      "not while a member is silent",
+      "not while a member does not respond",
       { size: 5, spec: { replicas: 3 }, member: { 1: "NoAnswer: timeout" } },
       "wait MembersUnknown",
     ],
     [
-      "the next one after the last has gone",
+      "removes the next member after the previous one has left",
       { size: 4, spec: { replicas: 3 }, ledger: shrinking },
       "Scale 4→3 Shrink/Leaving Q5",
     ],
     [
-      "past a pod without room further down, where those that stay are whole and safe",
+      "proceeds past a lower unschedulable pod if the remaining members are connected and safe",
       { size: 5, spec: { replicas: 3 }, ...unscheduled(3) },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
-      "past such a pod, jobs first that are to be suspended",
+      "suspends jobs first when it proceeds past an unschedulable pod",
       {
         size: 5,
         spec: { replicas: 3 },
@@ -176,27 +176,27 @@ const cases: Record<string, [string, Case, string][]> = {
       "SuspendJob p",
     ],
     [
-      "not past one of those that stay",
+      "does not proceed past an unschedulable pod that is to remain",
       { size: 5, spec: { replicas: 3, backupCount: 2 }, ...unscheduled(1, 3) },
       "wait PodsNotReady",
     ],
     [
-      "not past such a pod while others are unsafe",
+      "does not proceed past an unschedulable pod while other members are unsafe",
       { size: 5, spec: { replicas: 3 }, ...unscheduled(3), member: { 2: { safe: false } } },
       "wait PartitionsNotSafe",
     ],
     [
-      "further, where its own end waits for a pod without room that is not wanted any more",
+      "continues if it waits for an unschedulable pod that is no longer desired",
       { size: 4, spec: { replicas: 3 }, ledger: endedAt(4), ...unscheduled(3, 4) },
       "Scale 4→3 Shrink/Leaving Q5",
     ],
     [
-      "further with the jobs on its list that are suspended",
+      "continues with the listed jobs still suspended",
       { size: 4, spec: { replicas: 3 }, ledger: endedAt(4, [{ id: "p", refresh: false }]), ...unscheduled(3, 4) },
       "Scale 4→3 Shrink/Leaving Q5",
     ],
     [
-      "waits for the pod object to go",
+      "waits for the pod object to be deleted",
       { size: 4, spec: { replicas: 3 }, ledger: shrinking, pods: [0, 1, 2, 3, 4] },
       "wait PodsLeaving",
     ],
@@ -206,42 +206,42 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger rest 3 Q3",
     ],
     [
-      "ends where it is when more are wanted again",
+      "ends at the current size when replicas is raised again",
       { size: 4, spec: { replicas: 5 }, ledger: shrinking },
       "WriteLedger rest 4 Q4",
     ],
     [
-      "that ended before anybody left begins anew past a pod that no node has room for",
+      "begins again past an unschedulable pod if it ended before any member left",
       { size: 5, spec: { replicas: 3 }, ledger: aborted, ...unscheduled(3), jobs: [{ ...protectedJob }] },
       "SuspendJob p",
     ],
     [
-      "begins with pods that no node has room for",
+      "begins with unschedulable pods",
       { size: 5, spec: { replicas: 3, backupCount: 2 }, ...unscheduled(3, 4) },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
-      "goes on with the next of them",
+      "continues with the next unschedulable pod",
       { size: 4, spec: { replicas: 3 }, ledger: shrinking, ...unscheduled(3, 4) },
       "Scale 4→3 Shrink/Leaving Q5",
     ],
     [
-      "begins with a pod that a quota keeps from being made",
+      "begins with a pod that a quota prevents from being created",
       { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3], troubles: [failedCreate] },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
-      "not with one whose predecessor could not mount its volume",
+      "does not begin with a pod whose predecessor could not mount its volume",
       { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3], troubles: [{ ...failedCreate, uid: "pod-4" }] },
       "wait PodsNotReady",
     ],
     [
-      "not with one that is missing for a reason that nobody knows",
+      "does not begin with a pod that is missing for an unknown reason",
       { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3] },
       "wait PodsNotReady",
     ],
     [
-      "not with one that was made a moment ago: it may be on its way",
+      "does not begin with a pod that was just created and may still start",
       {
         size: 5,
         spec: { replicas: 3 },
@@ -251,17 +251,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "not with one whose node is lost: its member may run",
+      "does not begin with a pod whose node is lost, because its member may run",
       { size: 5, spec: { replicas: 3 }, islands: [[0, 1, 2, 3]], pod: { 4: { ...withoutAddress, nodeLost: true } } },
       "blocked NodeUnreachable",
     ],
     [
-      "not while another is silent",
+      "does not begin with such a pod while another member does not respond",
       { size: 5, spec: { replicas: 3 }, ...unscheduled(4), member: { 1: "timeout" } },
       "wait MembersUnknown",
     ],
     [
-      "takes no member past such a pod while another has just gone and comes again",
+      "removes no member past such a pod while another pod is being recreated",
       {
         ...pastThree,
         spec: { replicas: 3, backupCount: 2 },
@@ -270,7 +270,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "but does where Kubernetes has not even tried to make the other, because the first was refused",
+      "removes a member if Kubernetes never tried to create the other pod, because the first was rejected",
       {
         ...pastThree,
         ...{ spec: { replicas: 3, backupCount: 2 }, pods: [0, 1, 2, 5] },
@@ -279,22 +279,22 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 6→5 Shrink/Leaving Q6",
     ],
     [
-      "takes no member while one below it is missing",
+      "removes no member while a lower ordinal is missing",
       { size: 5, spec: { replicas: 3 }, ...unscheduled(1) },
       "wait PodsNotReady",
     ],
     [
-      "ends before it began when more are wanted again: jobs still to be suspended are left alone",
+      "ends before any member leaves when replicas is raised again, and suspends no more jobs",
       { size: 3, spec: { replicas: 3 }, ledger: suspending, jobs: [{ ...protectedJob, status: "STARTING" }] },
       "WriteLedger rest 3 Q3",
     ],
     [
-      "a job let go on that does not get to RUNNING is not waited for",
+      "does not wait for a resumed job that never reaches RUNNING",
       { size: 1, spec: { replicas: 1 }, ledger: resuming(), jobs: [{ ...protectedJob, status: "NOT_RUNNING" }] },
       "WriteLedger rest 1 Q1",
     ],
     [
-      "a job on its way into its suspension is waited for before it goes on",
+      "waits for a job's suspension to finish before resuming it",
       { size: 1, spec: { replicas: 1 }, ledger: resuming(), jobs: [{ ...protectedJob, status: "COMPLETING" }] },
       "wait JobMoving",
     ],
@@ -304,7 +304,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked JobsWouldStrand",
     ],
     [
-      "a protected job that can still start does not hinder",
+      "is not blocked by a protected job that can still start",
       { size: 5, spec: { replicas: 3 }, jobs: [{ ...protectedJob, quorum: 3 }] },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
@@ -314,12 +314,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait QuorumUnknown",
     ],
     [
-      "nor where not even its protection can be read",
+      "not while a job's protection cannot be read",
       { size: 5, spec: { replicas: 1 }, jobs: [{ id: "p", protected: undefined, quorum: undefined }] },
       "wait QuorumUnknown",
     ],
     [
-      "past one that is known to be unprotected",
+      "proceeds past a job that is known to be unprotected",
       { size: 5, spec: { replicas: 1 }, jobs: [{ id: "p", protected: false, quorum: undefined }] },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
@@ -329,12 +329,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait QuorumUnknown",
     ],
     [
-      "which setting the size back ends",
+      "reverting the size ends the wait for an unreadable quorum",
       { size: 4, spec: { replicas: 5 }, ledger: shrinking, jobs: [{ ...protectedJob, quorum: undefined }] },
       "WriteLedger rest 4 Q4",
     ],
     [
-      "suspends first what is refreshed",
+      "first suspends the jobs whose quorum is refreshed",
       { size: 3, spec: { replicas: 1, jobs: { quorumRefresh: "Automatic" } }, jobs: [protectedJob] },
       "WriteLedger Shrink/SuspendingJobs Q3",
     ],
@@ -355,7 +355,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "SuspendJob p",
     ],
     [
-      "waits while the suspension is on its way",
+      "waits while the suspension is in progress",
       { size: 3, spec: { replicas: 1 }, ledger: suspending, jobs: [{ ...protectedJob, status: "COMPLETING" }] },
       "wait JobMoving",
     ],
@@ -386,17 +386,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "SuspendJob q",
     ],
     [
-      "goes on once all are suspended",
+      "continues once all jobs are suspended",
       { size: 3, spec: { replicas: 1 }, ledger: suspending, jobs: [{ ...protectedJob, status: "SUSPENDED" }] },
       "Scale 3→2 Shrink/Leaving Q3",
     ],
     [
-      "takes protection off",
+      "turns protection off",
       { size: 1, spec: { replicas: 1 }, ledger: refreshing(), jobs: [{ ...protectedJob, status: "SUSPENDED" }] },
       "Protection p Off",
     ],
     [
-      "and puts it on again",
+      "turns protection on again",
       {
         size: 1,
         spec: { replicas: 1 },
@@ -406,7 +406,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Protection p On",
     ],
     [
-      "until the quorum fits",
+      "resumes the job once its quorum fits",
       {
         size: 1,
         spec: { replicas: 1 },
@@ -416,7 +416,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "ResumeJob p",
     ],
     [
-      "a job that somebody let go on while its protection was off is suspended again",
+      "suspends a job again that the user resumed while its protection was off",
       {
         size: 1,
         spec: { replicas: 1 },
@@ -426,7 +426,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "SuspendJob p",
     ],
     [
-      "and waited for until it can be",
+      "waits until such a job can be suspended",
       {
         size: 1,
         spec: { replicas: 1 },
@@ -436,12 +436,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait JobMoving",
     ],
     [
-      "a job that somebody let go on with its protection is left alone",
+      "leaves a job alone that the user resumed with its protection on",
       { size: 1, spec: { replicas: 1 }, ledger: refreshing(), jobs: [{ ...protectedJob, quorum: 1 }] },
       "WriteLedger rest 1 Q1",
     ],
     [
-      "a quorum that cannot be read does not pass for a fresh one",
+      "does not treat an unreadable quorum as refreshed",
       {
         size: 1,
         spec: { replicas: 1 },
@@ -461,7 +461,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "ResumeJob p",
     ],
     [
-      "and nothing else",
+      "resumes no other job",
       {
         size: 1,
         spec: { replicas: 1 },
@@ -488,17 +488,17 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     ["a newer operator's template is only pending", { size: 3, templateHash: "other" }, "done"],
     [
-      "not before evictions are held off",
+      "waits until evictions are blocked",
       { size: 3, specHash: "other", budget: { maxUnavailable: 1 } },
       "wait BudgetOpen",
     ],
     [
-      "begins also while a pod is no member: the new template may be what lets it start",
+      "also begins while a pod has not joined: the new template may let it start",
       { size: 3, specHash: "other", pod: { 2: withoutAddress }, islands: [[0, 1]] },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "not while the others still count on the member that it was",
+      "waits while the other members still list that pod's former member",
       { size: 3, specHash: "other", pod: { 2: withoutAddress } },
       "wait ForeignMembers",
     ],
@@ -509,7 +509,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "DeletePod orders-0",
     ],
     [
-      "one after the other",
+      "replaces one pod at a time",
       { size: 3, ledger: rolling, pod: { ...outdated(0, 1), 2: { ready: false } } },
       "wait PodsNotReady",
     ],
@@ -524,17 +524,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "goes on although what all must share was changed meanwhile",
+      "continues although a shared setting was changed meanwhile",
       { size: 3, ledger: rolling, ...{ specHash: "other", restartHash: "other" }, pod: outdated(0, 1) },
       "DeletePod orders-1",
     ],
     [
-      "says so where it cannot end",
+      "reports when it cannot finish",
       { size: 3, ledger: rolling, ...{ specHash: "other", restartHash: "other" }, ...hanging },
       "blocked RestartWaits",
     ],
     [
-      "takes a reverted template at once",
+      "applies a reverted template immediately",
       {
         size: 3,
         ledger: rolling,
@@ -555,12 +555,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "DeletePod orders-2",
     ],
     [
-      "never one behind a partition, where the larger side may be",
+      "never replaces a pod behind a network partition, where the majority may be",
       { size: 5, spec: { replicas: 5, backupCount: 3 }, ledger: rollingFive, ...behindAPartition(0, 1, 2) },
       "blocked NodeUnreachable",
     ],
     [
-      "writes no other template either while a part of the cluster is out of reach",
+      "writes no new template while a part of the cluster is unreachable",
       {
         ...{ size: 5, spec: { replicas: 5, backupCount: 3 }, ledger: rollingFive, specHash: "other" },
         ...behindAPartition(0, 1, 2),
@@ -568,7 +568,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked NodeUnreachable",
     ],
     [
-      "replaces it also while jobs are to be suspended, which only a whole cluster can do",
+      "replaces a pod that never joined even before jobs are suspended, which needs all members",
       {
         size: 3,
         ledger: rollSuspending,
@@ -579,12 +579,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "DeletePod orders-2",
     ],
     [
-      "writes another template also while a member is not ready, which only this may help",
+      "writes a new template while a member is not ready, because it may be the only fix",
       { size: 3, ledger: rolling, specHash: "other", pod: { 2: { ready: false, trouble: "ImagePullBackOff" } } },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "taken back before any pod had it: no more jobs are suspended, and those that were go on",
+      "reverted before any pod was updated: no more jobs are suspended, and suspended ones resume",
       {
         ...{ size: 3, ledger: rollSuspending, specHash: "other", templateHash: "template" },
         jobs: [{ id: "p", status: "STARTING" }],
@@ -592,24 +592,24 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/SuspendingJobs Q3",
     ],
     [
-      "which are let go on then, while others run",
+      "resumes the suspended jobs after a revert while others run",
       { size: 3, ledger: rollSuspending, spec: suspendAll, jobs: [{ id: "p", status: "SUSPENDED" }, { id: "q" }] },
       "ResumeJob p",
     ],
     ["ends when all have the template", { size: 3, ledger: rolling }, "WriteLedger rest 3 Q3"],
     [
-      "of a default that was written out stops nobody, as it makes the same pods",
+      "stops no member for a default that is set explicitly, because the pods are the same",
       { size: 3, specHash: "other", restartHash: "other", templateHash: "template" },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "nor does it stop a single member",
+      "does not stop a single member for an explicit default",
       { size: 1, specHash: "other", templateHash: "template" },
       "WriteTemplate Roll/Replacing Q1",
     ],
-    ["of one member is a restart, refused", { size: 1, specHash: "other" }, "blocked NotLossless"],
+    ["is refused for a single member, because it is a restart", { size: 1, specHash: "other" }, "blocked NotLossless"],
     [
-      "of a cluster-wide key is a restart, refused",
+      "is refused for a cluster-wide key, because it is a restart",
       { size: 3, specHash: "other", restartHash: "other" },
       "blocked NotLossless",
     ],
@@ -619,13 +619,13 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "writes the template while nobody runs",
+      "writes the template while no member runs",
       { size: 0, spec: { replicas: 3 }, specHash: "other", restartHash: "other", ledger: stopped },
       "WriteTemplate stopped Q3",
     ],
   ],
   stop: [
-    ["is refused without losslessness", { size: 3, spec: { suspend: true } }, "blocked NotLossless"],
+    ["is refused without a lossless mode", { size: 3, spec: { suspend: true } }, "blocked NotLossless"],
     [
       "an acceptance of another generation does not count",
       { size: 3, spec: { suspend: true }, metadata: { generation: 2, ...accepted } },
@@ -652,7 +652,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "is written down before the engine is asked",
+      "is recorded before the engine is called",
       { size: 3, spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs },
       "WriteLedger Stop/Quiescing Q3",
     ],
@@ -662,12 +662,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked VolumesMissing",
     ],
     [
-      "asks for PASSIVE",
+      "requests PASSIVE",
       { size: 3, spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: quiescing },
       "PASSIVE",
     ],
     [
-      "until every member says so",
+      "requests PASSIVE until every member reports it",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -678,12 +678,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "PASSIVE",
     ],
     [
-      "then all stop in one write",
+      "stops all members in one write",
       { size: 3, spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: quiescing, member: passive },
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "never with a member silent",
+      "never while a member does not respond",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -706,7 +706,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "is given up when a member came anew",
+      "is aborted when a new member joined",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -717,12 +717,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "is given up when it is not wanted any more",
+      "is aborted when it is no longer requested",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: quiescing, member: passive },
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "is given up when a member was lost: a PASSIVE cluster may not let it in again",
+      "is aborted when a member was lost: a PASSIVE cluster may not readmit it",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -735,7 +735,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "given up, the rest goes back to ACTIVE without the member that was lost",
+      "an abort makes the remaining members ACTIVE without the lost one",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -748,7 +748,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "ACTIVE",
     ],
     [
-      "given up, it becomes ACTIVE although a member is silent to the operator",
+      "an abort makes the cluster ACTIVE although a member does not respond",
       {
         size: 3,
         spec: hotRestart,
@@ -759,17 +759,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "ACTIVE",
     ],
     [
-      "and that member is waited for afterwards",
+      "an abort then waits for the unresponsive member",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: reactivating, member: { 1: "NoAnswer" } },
       "wait MembersUnknown",
     ],
     [
-      "scaled down by hand while PASSIVE goes back to its members",
+      "reverts a manual scale-down while PASSIVE",
       { size: 2, spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: quiescing, member: passive },
       "Scale 2→3 Stop/Quiescing Q3",
     ],
     [
-      "scaled to nobody by hand while PASSIVE: not back with a volume missing",
+      "does not revert a manual scale to zero while PASSIVE if a volume is missing",
       {
         size: 0,
         spec: { ...hotRestart, suspend: true },
@@ -780,7 +780,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked VolumesMissing",
     ],
     [
-      "scaled up by hand stops all that there are by then",
+      "includes the members added by a manual scale-up",
       {
         size: 4,
         spec: { ...hotRestart, suspend: true },
@@ -791,17 +791,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Quiescing Q4",
     ],
     [
-      "given up, it goes back to ACTIVE",
+      "an abort makes the cluster ACTIVE",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: reactivating, member: passive },
       "ACTIVE",
     ],
     [
-      "then to another state, for a master that starts no job after a refused PASSIVE",
+      "an abort then changes the state again, because the master starts no job after a rejected PASSIVE",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: reactivating },
       "NO_MIGRATION",
     ],
     [
-      "which all must have",
+      "an abort requires ACTIVE on all members",
       {
         size: 3,
         spec: hotRestart,
@@ -812,7 +812,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "ACTIVE",
     ],
     [
-      "who answer",
+      "an abort requires ACTIVE only on the members that respond",
       {
         size: 3,
         spec: hotRestart,
@@ -823,12 +823,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/ResumingJobs Q3",
     ],
     [
-      "but not while a job takes the snapshot that PASSIVE waits for",
+      "an abort waits while a job takes the snapshot that PASSIVE waits for",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: reactivating, jobs: [stalledJob(59)] },
       "wait JobMoving",
     ],
     [
-      "which may never end: clients are let in then",
+      "an abort admits clients if that snapshot never finishes",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: reactivating, jobs: [stalledJob(61)] },
       "WriteLedger Stop/Reactivating Q3",
     ],
@@ -844,7 +844,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait JobMoving",
     ],
     [
-      "and back",
+      "an abort returns to ACTIVE afterward",
       {
         size: 3,
         spec: hotRestart,
@@ -855,7 +855,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "ACTIVE",
     ],
     [
-      "and ends when all are",
+      "an abort finishes when all members are ACTIVE",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, ledger: enterStep(reactivating, "ResumingJobs", at) },
       "WriteLedger rest 3 Q3",
     ],
@@ -865,7 +865,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsLeaving",
     ],
     [
-      "names a node that does not report, where one of them was",
+      "reports an unreachable node that hosted one of the pods",
       {
         ...{ size: 0, pods: [1], pod: { 1: { ready: false, terminating: true, nodeLost: true } } },
         ...{ spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: halting },
@@ -883,31 +883,31 @@ const cases: Record<string, [string, Case, string][]> = {
       "done",
     ],
     [
-      "scaled up by hand goes back to nobody",
+      "reverts a manual scale-up to zero",
       { size: 2, spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: stopped },
       "Scale 2→0 stopped Q3",
     ],
     [
-      "a PASSIVE that comes right after the stop was given up is undone",
+      "reverts a PASSIVE that arrives right after the abort",
       { size: 3, member: passive, ledger: abandoned("Reactivating", 60) },
       "ACTIVE",
     ],
     [
-      "so is a NO_MIGRATION on the way back from it",
+      "reverts a NO_MIGRATION that arrives right after the abort",
       { size: 3, member: noMigration, ledger: abandoned("Reactivating", 60) },
       "ACTIVE",
     ],
     [
-      "one that comes minutes later is somebody else's",
+      "treats a PASSIVE that arrives minutes later as set by the user",
       { size: 3, member: passive, ledger: abandoned("Reactivating", 180) },
       "blocked ForeignClusterState",
     ],
     [
-      "so is one after a stop that never asked for it",
+      "treats a PASSIVE as set by the user if the stop never requested it",
       { size: 3, member: passive, ledger: abandoned("ResumingJobs", 1) },
       "blocked ForeignClusterState",
     ],
-    ["a PASSIVE of somebody else's is left alone", { size: 3, member: passive }, "blocked ForeignClusterState"],
+    ["leaves a PASSIVE set by the user alone", { size: 3, member: passive }, "blocked ForeignClusterState"],
   ],
   start: [
     [
@@ -921,7 +921,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked VolumesMissing",
     ],
     [
-      "with one that is restored from a snapshot and is bound only to its pod",
+      "with a volume that is restored from a snapshot and binds only once its pod exists",
       {
         size: 0,
         spec: { ...hotRestart, replicas: 3 },
@@ -932,7 +932,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 0→3 Start/Joining Q3",
     ],
     [
-      "not with an empty one that is not bound",
+      "not with an empty volume that is not bound",
       {
         size: 0,
         spec: { ...hotRestart, replicas: 3 },
@@ -948,7 +948,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsLeaving",
     ],
     [
-      "nor while one of an earlier StatefulSet may still be a member",
+      "not while a pod of an earlier StatefulSet may still be a member",
       {
         size: 0,
         earlierPods: { 4: {} },
@@ -971,12 +971,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait ViewsDiffer",
     ],
     [
-      "then it is written down that jobs go on",
+      "records that jobs are about to resume",
       { size: 3, spec: { ...hotRestart }, ...withFinalizerAndPvcs, ledger: starting, member: passive },
       "WriteLedger Start/Activating Q3",
     ],
     [
-      "and they do",
+      "makes the cluster ACTIVE so that jobs resume",
       {
         size: 3,
         spec: { ...hotRestart },
@@ -987,7 +987,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "ACTIVE",
     ],
     [
-      "that hangs goes back down when a stop is asked for again",
+      "stops again if it hangs and a stop is requested",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -999,7 +999,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "that hangs goes back down for another template",
+      "stops again for a new template if it hangs",
       {
         size: 3,
         spec: hotRestart,
@@ -1012,7 +1012,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "whose last pod a quota keeps from being made goes back down for another template",
+      "stops again for a new template if a quota prevents its last pod from being created",
       {
         ...{ size: 3, spec: hotRestart, specHash: "other", ...withFinalizerAndPvcs, ledger: starting, member: passive },
         ...{ pods: [0, 1], troubles: [{ ...failedCreate, object: "Pod/orders-2" }] },
@@ -1020,7 +1020,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "never goes back down once members may be at work",
+      "never stops again once members may be active",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -1032,12 +1032,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "never goes back down past one that says it works",
+      "never stops again if a member reports that it is active",
       { size: 3, spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: starting, ...hanging },
       "wait PodsNotReady",
     ],
     [
-      "never goes back down past one that is ready and says nothing",
+      "never stops again if a member is ready but does not respond",
       {
         size: 3,
         spec: { ...hotRestart, suspend: true },
@@ -1049,12 +1049,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "from nothing takes another size while its members are not all there",
+      "an empty start adopts a new size while members are still missing",
       { size: 5, spec: { replicas: 3 }, ledger: beginStart(lost, 5, at), ...hanging },
       "Scale 5→0 Stop/Halting Q5",
     ],
     [
-      "and ends",
+      "finishes",
       { size: 3, spec: { ...hotRestart }, ...withFinalizerAndPvcs, ledger: starting },
       "WriteLedger rest 3 Q3",
     ],
@@ -1064,7 +1064,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Create 3 Start/Joining Q3",
     ],
     [
-      "not by another minor version, in which no job of theirs would go on",
+      "not with another minor version, which could not resume their jobs",
       {
         version: "5.5.0",
         spec: { ...hotRestart },
@@ -1074,7 +1074,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked MinorVersionChanged",
     ],
     [
-      "unless that is accepted",
+      "with another minor version if that is accepted",
       {
         version: "5.5.0",
         spec: { ...hotRestart },
@@ -1084,7 +1084,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Create 3 Start/Joining Q3",
     ],
     [
-      "another cluster's volumes are never taken",
+      "another cluster's volumes are never used",
       {
         spec: { ...hotRestart, clusterName: "else" },
         metadata: withFinalizerAndPvcs.metadata,
@@ -1095,19 +1095,19 @@ const cases: Record<string, [string, Case, string][]> = {
   ],
   remove: [
     ["a lossless cluster gets the finalizer", { size: 3, spec: hotRestart, claims: volumes(3) }, "AddFinalizer"],
-    ["any other goes at once", { size: 3, metadata: { deletionTimestamp: at } }, "done"],
+    ["any other cluster gets no finalizer", { size: 3, metadata: { deletionTimestamp: at } }, "done"],
     [
       "stops gracefully first",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, metadata: deletedAgo(1) },
       "WriteLedger Stop/Quiescing Q3",
     ],
     [
-      "goes when stopped",
+      "removes the finalizer once stopped",
       { size: 0, spec: hotRestart, ...withFinalizerAndPvcs, ledger: stopped, metadata: deletedAgo(1) },
       "RemoveFinalizer",
     ],
     [
-      "goes in time whatever the engine does",
+      "removes the finalizer at the timeout, whatever the engine does",
       {
         size: 3,
         spec: { ...hotRestart, deletion: { timeoutSeconds: 30 } },
@@ -1118,7 +1118,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "RemoveFinalizer",
     ],
     [
-      "a damaged ledger is no reason to let a cluster with state go: it is written again first",
+      "rebuilds a damaged ledger first instead of discarding a cluster with state",
       {
         size: 3,
         spec: hotRestart,
@@ -1140,7 +1140,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked LedgerTooNew",
     ],
     [
-      "and yet it goes in time",
+      "removes the finalizer at the timeout despite a newer ledger",
       {
         size: 3,
         spec: hotRestart,
@@ -1151,12 +1151,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "RemoveFinalizer",
     ],
     [
-      "goes at once when nobody is left, whatever the ledger says",
+      "removes the finalizer immediately when no member is left, whatever the ledger contains",
       { size: 0, spec: hotRestart, ...withFinalizerAndPvcs, metadata: deletedAgo(1), ledger: { kind: "absent" } },
       "RemoveFinalizer",
     ],
     [
-      "waits no longer than that",
+      "waits until the timeout",
       {
         size: 3,
         spec: { ...hotRestart, deletion: { timeoutSeconds: 30 } },
@@ -1167,7 +1167,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait MembersUnknown",
     ],
     [
-      "goes at once with its namespace",
+      "removes the finalizer immediately when the namespace is deleted",
       { size: 3, spec: hotRestart, ...withFinalizerAndPvcs, metadata: deletedAgo(1), namespaceTerminating: true },
       "RemoveFinalizer",
     ],
@@ -1175,17 +1175,17 @@ const cases: Record<string, [string, Case, string][]> = {
   "total loss": [
     ["all members new", { size: 3, ledger: formedLedger(3, { members: ["a", "b", "c"] }) }, "WriteLedger rest 3 Q3"],
     [
-      "nothing is done until somebody has taken note",
+      "blocks until the user acknowledges the loss",
       { size: 3, spec: { replicas: 5 }, ledger: formedLedger(3, { stateLost: { at, jobs: ["payments"] } }) },
       "blocked StateLost",
     ],
     [
-      "taken note of",
+      "records the acknowledgment",
       { size: 3, metadata: accepted, ledger: formedLedger(3, { stateLost: { at, jobs: [] } }) },
       "WriteLedger rest 3 Q3",
     ],
     [
-      "taken note of while a pod cannot run, which may wait for just that",
+      "records the acknowledgment while a pod cannot run, because its repair may depend on it",
       { size: 3, metadata: accepted, ...hanging, ledger: formedLedger(3, { stateLost: { at, jobs: [] } }) },
       "WriteLedger rest 3 Q3",
     ],
@@ -1196,27 +1196,27 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
   ],
   "a lost node": [
-    ["is named", { size: 3, pod: { 1: { ready: false, nodeLost: true } } }, "blocked NodeUnreachable"],
+    ["is reported", { size: 3, pod: { 1: { ready: false, nodeLost: true } } }, "blocked NodeUnreachable"],
     [
-      "a pod past its grace too",
+      "is reported for a pod past its grace period",
       { size: 3, pod: { 1: { ready: false, terminating: true, goneBy: now - 120_000 } } },
       "blocked NodeUnreachable",
     ],
     [
-      "with a pod of an earlier StatefulSet, which keeps a new one from being made",
+      "is reported for a pod of an earlier StatefulSet that blocks the creation of a new one",
       { size: 3, pods: [0, 1], earlierPods: { 2: { goneBy: now - 120_000 } } },
       "blocked NodeUnreachable",
     ],
-    ["is no matter where that pod's name is not wanted", { size: 3, earlierPods: { 4: { nodeLost: true } } }, "done"],
+    ["is ignored if that pod's name is not needed", { size: 3, earlierPods: { 4: { nodeLost: true } } }, "done"],
   ],
   "volumes of members that left": [
     [
-      "stay by default",
+      "are kept by default",
       { size: 3, spec: hotRestart, metadata: withFinalizerAndPvcs.metadata, claims: pvcsWithRecord(clusterUid, 5) },
       "done",
     ],
     [
-      "go when asked",
+      "are deleted if configured",
       {
         size: 3,
         spec: { ...hotRestart, ...deleting },
@@ -1226,7 +1226,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "DeleteClaim data-orders-4",
     ],
     [
-      "never on a stop",
+      "are never deleted on a stop",
       {
         size: 0,
         spec: { ...hotRestart, ...deleting, suspend: true },
@@ -1327,7 +1327,7 @@ test("reads the master's address from the view instead of deriving it from ordin
 
 test.each([
   ["a stop", { size: 3, spec: { suspend: true }, metadata: accepted }],
-  ["a loss taken note of", { size: 3, metadata: accepted, ledger: formedLedger(3, { stateLost: { at, jobs: [] } }) }],
+  ["an acknowledged loss", { size: 3, metadata: accepted, ledger: formedLedger(3, { stateLost: { at, jobs: [] } }) }],
 ])("%s records that its acceptance was consumed", (_, scenario) => {
   expect(plan(observe(scenario))).toMatchObject({ effect: { ledger: { accepted: acceptance } } });
 });

@@ -36,21 +36,21 @@ function summarizeBriefly(step: Step): string {
 
 const cases: Record<string, [string, Case, string][]> = {
   "no StatefulSet": [
-    ["a new cluster is formed at the size asked for", { spec: { replicas: 5 } }, "CreateStatefulSet 5 Form Q5"],
+    ["a new cluster is formed at the desired size", { spec: { replicas: 5 } }, "CreateStatefulSet 5 Form Q5"],
     [
-      "an even size is made odd where the user allows it",
+      "an even size is made odd if the user allows it",
       { spec: { replicas: 4, evenReplicas: "RoundUp" } },
       "CreateStatefulSet 5 Form Q5",
     ],
-    ["nothing is made for a cluster that is not wanted", { spec: { suspend: true } }, "done"],
-    ["nothing is made for replicas 0", { spec: { replicas: 0 } }, "done"],
+    ["nothing is created for a suspended cluster", { spec: { suspend: true } }, "done"],
+    ["nothing is created for replicas 0", { spec: { replicas: 0 } }, "done"],
     [
-      "status brings its size and Q back, not the spec",
+      "size and Q are recovered from the status, not from the spec",
       { spec: { replicas: 3 }, status: { replicas: 5, quorum: { base: 7, needed: 4, live: 5 } } },
       "CreateStatefulSet 5 Form Q7",
     ],
     [
-      "status that only knows Q brings that size back",
+      "the size is recovered from Q if the status has nothing else",
       { spec: { replicas: 1 }, status: { replicas: 0, quorum: { base: 5, needed: 3, live: 0 } } },
       "CreateStatefulSet 5 Form Q5",
     ],
@@ -60,32 +60,32 @@ const cases: Record<string, [string, Case, string][]> = {
       "CreateStatefulSet 5 Form Q5",
     ],
     [
-      "of pods and status the larger counts: a cache of pods may lag",
+      "the larger of pod count and status wins, because the pod cache may lag",
       { spec: { replicas: 3 }, pods: [0, 1], status: { replicas: 3, quorum: { base: 3, needed: 2, live: 3 } } },
       "CreateStatefulSet 3 Form Q3",
     ],
     [
-      "once status has said that nobody is asked for, Q says what there may be beyond the pods that are seen",
+      "if the status shows zero replicas, Q accounts for pods that are not observed",
       { spec: { replicas: 5 }, pods: [0, 1, 2, 3], status: { replicas: 0, quorum: { base: 5, needed: 3, live: 4 } } },
       "CreateStatefulSet 5 Form Q5",
     ],
     [
-      "pods that are going do not count",
+      "terminating pods do not count",
       { spec: { replicas: 1 }, pods: [0, 1, 2], pod: { 1: { terminating: true }, 2: { terminating: true } } },
       "CreateStatefulSet 1 Form Q1",
     ],
     [
-      "a claim's stamp brings size and Q back when all else is gone",
+      "size and Q are recovered from a PVC record when everything else is gone",
       { spec: { replicas: 1 }, claims: [{ stamp }] },
       "CreateStatefulSet 5 Form Q7",
     ],
     [
-      "of two stamps the larger epoch counts",
+      "of two PVC records, the one with the larger epoch wins",
       { spec: { replicas: 1 }, claims: [{ stamp }, { stamp: { ...stamp, epoch: 18, quorumBase: 3, formedSize: 3 } }] },
       "CreateStatefulSet 3 Form Q3",
     ],
     [
-      "a claim of another cluster is never mounted by guess",
+      "a PVC of another cluster is never mounted",
       { claims: [{ stamp: { ...stamp, uid: "other" } }] },
       "blocked ForeignVolumes",
     ],
@@ -93,45 +93,45 @@ const cases: Record<string, [string, Case, string][]> = {
   ],
   forming: [
     ["waits for pods", { size: 3, ledger: forming(3), pods: [0, 1] }, "wait PodsNotReady"],
-    ["waits for one view of all", { size: 3, ledger: forming(3), islands: [[0], [1, 2]] }, "wait ViewsDiffer"],
-    ["records the first whole view", { size: 3, ledger: forming(3) }, "WriteLedger rest Q3"],
+    ["waits until all members share one view", { size: 3, ledger: forming(3), islands: [[0], [1, 2]] }, "wait ViewsDiffer"],
+    ["records the first complete view", { size: 3, ledger: forming(3) }, "WriteLedger rest Q3"],
     [
-      "takes another size while nothing has formed",
+      "adopts a new size while nothing has formed",
       { size: 3, ledger: forming(3), pods: [0], spec: { replicas: 5 } },
       "Scale 3→5 Form Q5",
     ],
     [
-      "takes a smaller size but keeps Q until it is seen",
+      "adopts a smaller size but keeps Q until that size is observed",
       { size: 5, ledger: forming(5), pods: [0], spec: { replicas: 3 } },
       "Scale 5→3 Form Q5",
     ],
     [
-      "lowers Q with the first whole view",
+      "lowers Q with the first complete view",
       { size: 3, ledger: resizeBootstrap(forming(5), 3, at) },
       "WriteLedger rest Q3",
     ],
     [
-      "a whole view is recorded before a smaller size counts",
+      "a complete view is recorded before a smaller size applies",
       { size: 5, ledger: forming(5), spec: { replicas: 3 } },
       "WriteLedger rest Q5",
     ],
     [
-      "suspended before anything has formed: nobody is waited for",
+      "suspended before it has formed: no member is waited for",
       { size: 3, ledger: forming(3), pods: [0], spec: { suspend: true } },
       "Scale 3→0 Stop Q3",
     ],
     [
-      "a first template that no member can start from is taken back",
+      "a first template that no member can start from is replaced",
       { size: 3, ledger: forming(3), pods: [0], specHash: "other" },
       "WriteTemplate Form Q3",
     ],
     [
-      "then every pod gets the other one, also those that run",
+      "every pod then gets the new template, including running ones",
       { size: 3, ledger: forming(3), pod: { 1: { templateHash: "bad" } } },
       "DeletePod orders-1 rest Q?",
     ],
     [
-      "a whole view is recorded before another template counts",
+      "a complete view is recorded before a new template applies",
       { size: 3, ledger: forming(3), specHash: "other" },
       "WriteLedger rest Q3",
     ],
@@ -140,22 +140,22 @@ const cases: Record<string, [string, Case, string][]> = {
     ["nothing to do", { size: 3 }, "done"],
     ["a larger size is one write with Q raised", { size: 3, spec: { replicas: 7 } }, "Scale 3→7 Grow Q7"],
     [
-      "no growth while not safe",
+      "no scale-up while partitions are not safe",
       { size: 3, spec: { replicas: 5 }, member: { 0: { safe: false } } },
       "wait PartitionsNotSafe",
     ],
-    ["no growth while divided", { size: 3, spec: { replicas: 5 }, islands: [[0, 1], [2]] }, "wait ViewsDiffer"],
+    ["no scale-up while the cluster is split", { size: 3, spec: { replicas: 5 }, islands: [[0, 1], [2]] }, "wait ViewsDiffer"],
     [
-      "no growth past a member that does not answer",
+      "no scale-up while a member does not respond",
       { size: 3, spec: { replicas: 5 }, member: { 0: "timeout" } },
       "wait MembersUnknown",
     ],
     [
-      "no growth while a member leaves",
+      "no scale-up while a member leaves",
       { size: 3, spec: { replicas: 5 }, member: { 0: { nodeState: "PASSIVE" } } },
       "wait MembersLeaving",
     ],
-    ["no growth while one is asked to stop", { size: 3, spec: { replicas: 5, suspend: true } }, "blocked NotLossless"],
+    ["no scale-up while a stop is requested", { size: 3, spec: { replicas: 5, suspend: true } }, "blocked NotLossless"],
   ],
   growing: [
     [
@@ -168,9 +168,9 @@ const cases: Record<string, [string, Case, string][]> = {
       },
       "wait MembersJoining",
     ],
-    ["records the whole view", { size: 5, ledger: scalingUp }, "WriteLedger rest Q5"],
+    ["records the complete view", { size: 5, ledger: scalingUp }, "WriteLedger rest Q5"],
     [
-      "takes back what has not come when the others fall apart: it could make both sides more than half",
+      "removes pods that have not joined when the cluster splits, because both sides could reach a majority",
       {
         ...{ size: 5, ledger: scalingUp, spec: { replicas: 5 }, jobs: "the sides differ" },
         ...{ ...neverJoined(3, 4), islands: [[0, 1], [2]] },
@@ -183,22 +183,22 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PartitionsNotSafe",
     ],
     [
-      "no longer wanted: the last pod that never joined goes first",
+      "when reverted, removes the last pod that never joined first",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, pods: [0, 1, 2, 3, 4], ...neverJoined(3, 4) },
       "Scale 5→4 Grow Q5",
     ],
     [
-      "a pod whose cache entry is missing may have joined: no view names anybody else",
+      "a pod that is missing from the cache may have joined, so it is not removed",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, pods: [0, 1, 2], member: views(3, 0, 1, 2, 4) },
       "wait PodsNotReady",
     ],
     [
-      "no pod at all is taken back like one that never joined",
+      "a pod that does not exist is removed like one that never joined",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, pods: [0, 1, 2] },
       "Scale 5→4 Grow Q5",
     ],
     [
-      "a joined last member is not taken back, but leaves as in a shrink: Q stays until that has ended",
+      "a joined last member leaves as in a scale-down: Q stays until that has ended",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(3), islands: [[0, 1, 2, 4]] },
       "Scale 5→4 Shrink Q5",
     ],
@@ -208,17 +208,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "a joined last member stays while the one below it is wanted",
+      "a joined last member stays while the one below it is desired",
       { size: 5, ledger: scalingUp, spec: { replicas: 5 }, ...neverJoined(3), islands: [[0, 1, 2, 4]] },
       "wait PodsNotReady",
     ],
     [
-      "a joined last member stays while one of those that stay is away",
+      "a joined last member stays while a remaining member is absent",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(1, 3), islands: [[0, 2, 4]] },
       "wait PodsNotReady",
     ],
     [
-      "what never joined is not taken back where a job has seen more members meanwhile",
+      "pods that never joined are not removed if a job has seen more members meanwhile",
       {
         size: 5,
         ledger: scalingUp,
@@ -229,12 +229,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked JobsWouldStrand",
     ],
     [
-      "nor while the jobs are not known",
+      "pods that never joined are not removed while the jobs are unknown",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(3, 4), jobs: "not asked" },
       "wait JobsUnknown",
     ],
     [
-      "new members behind a partition may run, and are not taken back",
+      "new members behind a network partition may be running and are not removed",
       {
         size: 5,
         ledger: scalingUp,
@@ -246,12 +246,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "blocked NodeUnreachable",
     ],
     [
-      "a silent old member holds the withdrawal",
+      "an unresponsive old member delays the revert",
       { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(3, 4), member: { 0: "timeout" } },
       "wait MembersUnknown",
     ],
     [
-      "a stop asked for takes back what never joined, too",
+      "a requested stop also removes pods that never joined",
       {
         size: 5,
         ledger: scalingUp,
@@ -273,17 +273,17 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 5→0 Stop Q5",
     ],
     [
-      "a withdrawal goes on pod by pod",
+      "a revert proceeds pod by pod",
       { size: 4, ledger: revertingScaleUp, spec: { replicas: 3 }, pods: [0, 1, 2, 3], ...neverJoined(3) },
       "Scale 4→3 Grow Q5",
     ],
     [
-      "a withdrawal stops at the last member that did join",
+      "a revert stops at the last member that joined",
       { size: 4, ledger: revertingScaleUp, spec: { replicas: 3 } },
       "WriteLedger rest Q4",
     ],
     [
-      "a withdrawal that is wanted again ends first",
+      "a revert finishes first even if the larger size is requested again",
       { size: 3, ledger: revertLegacyScaleUp(scalingUp, 3, at), spec: { replicas: 5 } },
       "WriteLedger rest Q3",
     ],
@@ -291,7 +291,7 @@ const cases: Record<string, [string, Case, string][]> = {
   "edited by hand": [
     ["scaled up: Q rises at once", { size: 5, ledger: formedLedger(3), spec: { replicas: 3 } }, "WriteLedger Grow Q5"],
     [
-      "scaled down: back, once the rest agree",
+      "scaled down: reverted once the remaining members agree",
       { size: 1, ledger: formedLedger(3), spec: { replicas: 3 } },
       "Scale 1→3 Grow Q3",
     ],
@@ -301,18 +301,18 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsLeaving",
     ],
     [
-      "scaled down in a growth that has no room: taken back so far",
+      "scaled down during a scale-up with unschedulable pods: the scale-up is reverted to that size",
       { size: 4, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(3) },
       "WriteLedger Grow Q5",
     ],
-    ["scaled to nobody: back", { size: 0, ledger: formedLedger(3), spec: { replicas: 3 } }, "Scale 0→3 Grow Q3"],
+    ["scaled to zero: reverted", { size: 0, ledger: formedLedger(3), spec: { replicas: 3 } }, "Scale 0→3 Grow Q3"],
     [
-      "scaled to nobody: not before they are gone",
+      "scaled to zero: not reverted before the pods are gone",
       { size: 0, ledger: formedLedger(3), spec: { replicas: 3 }, pods: [1] },
       "wait PodsLeaving",
     ],
     [
-      "ledger taken away: written again from what is there",
+      "ledger removed: rebuilt from the observed state",
       {
         size: 5,
         ledger: { kind: "absent" },
@@ -321,9 +321,9 @@ const cases: Record<string, [string, Case, string][]> = {
       },
       "WriteLedger Form Q7",
     ],
-    ["ledger damaged: the same", { size: 3, ledger: { kind: "damaged", detail: "x" } }, "WriteLedger Form Q3"],
+    ["ledger damaged: rebuilt from the observed state", { size: 3, ledger: { kind: "damaged", detail: "x" } }, "WriteLedger Form Q3"],
     [
-      "ledger taken away and scaled to nobody: status says the size",
+      "ledger removed and scaled to zero: the size comes from the status",
       {
         size: 0,
         ledger: { kind: "absent" },
@@ -333,28 +333,28 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Form Q5",
     ],
     [
-      "ledger of a newer operator: hands off",
+      "ledger of a newer operator: nothing is changed",
       { size: 3, ledger: { kind: "tooNew", version: 2 } },
       "blocked LedgerTooNew",
     ],
     [
-      "StatefulSet being deleted: waits for its end",
+      "StatefulSet being deleted: waits until it is gone",
       { size: 3, statefulSet: { deleting: true } },
       "wait StatefulSetDeleting",
     ],
-    ["a name that belongs to somebody else", { namesTaken: ["Service/orders"] }, "blocked NameTaken"],
+    ["a name that another object uses", { namesTaken: ["Service/orders"] }, "blocked NameTaken"],
     [
       "paused",
       { size: 3, spec: { replicas: 5 }, metadata: { annotations: { [annotation.paused]: "true" } } },
       "blocked Paused",
     ],
     [
-      "paused by another word than true",
+      "paused by a value other than true",
       { size: 3, spec: { replicas: 5 }, metadata: { annotations: { [annotation.paused]: "yes" } } },
       "blocked Paused",
     ],
     [
-      "not paused, in so many words",
+      "explicitly not paused",
       { size: 3, spec: { replicas: 5 }, metadata: { annotations: { [annotation.paused]: "false" } } },
       "Scale 3→5 Grow Q5",
     ],

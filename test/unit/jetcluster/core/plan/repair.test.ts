@@ -81,20 +81,20 @@ const newOnes = (pod: Partial<PodFacts>) => ({ pod: { 3: pod, 4: pod }, islands:
 
 const cases: Record<string, [string, Case, string][]> = {
   "no pod can run": [
-    ["at rest", { size: 3, pod: all, jobs, ...corrected }, "WriteTemplate Roll/Replacing Q3"],
-    ["a single one", { size: 1, pod: { 0: bad }, jobs, ...corrected }, "WriteTemplate Roll/Replacing Q1"],
+    ["in steady state", { size: 3, pod: all, jobs, ...corrected }, "WriteTemplate Roll/Replacing Q3"],
+    ["with a single member", { size: 1, pod: { 0: bad }, jobs, ...corrected }, "WriteTemplate Roll/Replacing Q1"],
     [
-      "as each ends again and again",
+      "because each is crash-looping",
       { size: 3, pod: { 0: crashing, 1: crashing, 2: crashing }, member: silent, jobs, ...corrected },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "not while one of these has an answer",
+      "not while one of them responds",
       { size: 3, pod: { 0: crashing, 1: crashing, 2: crashing }, member: { ...silent, 0: {} }, jobs, ...corrected },
       "wait PodsNotReady",
     ],
     [
-      "a single one that ends again and again, in a roll",
+      "with a single crash-looping member in a rolling update",
       {
         ...{ size: 1, pod: { 0: crashing }, member: silent, jobs, ...corrected },
         ledger: beginLegacyRollout(formedLedger(1), { size: 1, version: "5.7.0", jobs: [] }, at),
@@ -102,7 +102,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/Replacing Q1",
     ],
     [
-      "as a quota keeps them from being made",
+      "because a quota prevents their creation",
       {
         ...{ size: 3, pods: [], jobs, ...corrected },
         troubles: [0, 1, 2].map((ordinal) => ({ object: `Pod/orders-${ordinal}`, says: "exceeded quota" })),
@@ -110,7 +110,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "before a stop that is to keep their state",
+      "before a lossless stop",
       {
         size: 3,
         pod: all,
@@ -122,23 +122,23 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "not before one that keeps none",
+      "not before a stop that keeps no state",
       { size: 3, pod: all, jobs, ...corrected, spec: { replicas: 3, suspend: true }, metadata: accepted },
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "without what needs a restart of all",
+      "not with a change that needs a full restart",
       { size: 3, pod: all, jobs, ...shared, ...withFinalizerAndPvcs, spec: { replicas: 3, ...archive } },
       "blocked RestartWaits",
     ],
-    ["in a roll", { size: 3, pod: all, jobs, ...corrected, ledger: rolling }, "WriteTemplate Roll/Replacing Q3"],
+    ["in a rolling update", { size: 3, pod: all, jobs, ...corrected, ledger: rolling }, "WriteTemplate Roll/Replacing Q3"],
     [
       "each is replaced",
       { size: 3, pod: { 0: before, 1: before, 2: before }, jobs, ledger: rolling },
       "DeletePod orders-2",
     ],
     [
-      "also once the next one is on its way",
+      "also while the next pod is starting",
       {
         ...{ size: 3, jobs, ledger: rolling, member: { 2: "NoAnswer: refused" } },
         pod: { 0: before, 1: before, 2: { ready: false } },
@@ -146,22 +146,22 @@ const cases: Record<string, [string, Case, string][]> = {
       "DeletePod orders-1",
     ],
     [
-      "not while a node is lost: who cannot be seen may run",
+      "not while a node is lost: an unreachable member may be running",
       { size: 3, jobs, ...corrected, pod: { ...all, 0: { ready: false, nodeLost: true } }, member: { 0: "timeout" } },
       "blocked NodeUnreachable",
     ],
     [
-      "not while one of them has an address and says nothing: it may run",
+      "not while one has an address but does not respond: it may be running",
       { size: 3, jobs, ...corrected, pod: { ...all, 0: { ready: false } }, member: { 0: "timeout" } },
       "wait PodsNotReady",
     ],
     [
-      "not when they were made a moment ago",
+      "not when they were just created",
       { size: 1, jobs, ...corrected, pod: { 0: { ...bad, createdAt: now - 10_000 } } },
       "blocked NotLossless",
     ],
     [
-      "after the StatefulSet was made again",
+      "after the StatefulSet was recreated",
       { size: 3, pod: all, jobs, ...corrected, ledger: reopened },
       "WriteTemplate Roll/Replacing Q3",
     ],
@@ -179,7 +179,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "after the ledger was lost, with volumes: stopped and started with it, as they may come back PASSIVE",
+      "after the ledger was lost, with volumes: a full restart, because they may come back PASSIVE",
       {
         size: 3,
         pod: all,
@@ -194,7 +194,7 @@ const cases: Record<string, [string, Case, string][]> = {
   ],
   "one pod cannot run": [
     [
-      "at rest, as a quota keeps it from being made",
+      "in steady state, because a quota prevents its creation",
       {
         ...{ size: 3, pods: [0, 1], ...corrected },
         troubles: [{ object: "Pod/orders-2", says: "exceeded quota" }],
@@ -202,22 +202,22 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "before the cluster grows",
+      "before a scale-up",
       { size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, spec: { replicas: 5 } },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "before it shrinks, where that one is to stay",
+      "before a scale-down that keeps the pod",
       { size: 5, pod: { 1: bad }, islands: [[0, 2, 3, 4]], ...corrected, spec: { replicas: 3 } },
       "WriteTemplate Roll/Replacing Q5",
     ],
     [
-      "not where it is to go",
+      "not if a scale-down removes the pod",
       { size: 5, pod: { 4: bad }, islands: [[0, 1, 2, 3]], ...corrected, spec: { replicas: 3 } },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
-      "not where it only starts again",
+      "not if it is merely restarting",
       {
         size: 3,
         pod: { 2: { ready: false, startedAt: now - 10_000 } },
@@ -237,7 +237,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "after the StatefulSet was made again",
+      "after the StatefulSet was recreated",
       { size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ledger: reopened },
       "WriteTemplate Roll/Replacing Q3",
     ],
@@ -258,12 +258,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait PodsNotReady",
     ],
     [
-      "in a start whose jobs go on from an archive",
+      "in a start that resumes jobs from an archive",
       { ...stopping("Preparing"), ledger: releasing },
       "WriteTemplate Roll/SuspendingJobs Q3",
     ],
     [
-      "in a start whose other members work already",
+      "in a start whose other members are already active",
       {
         ...{
           size: 3,
@@ -280,12 +280,12 @@ const cases: Record<string, [string, Case, string][]> = {
   ],
   "one that stays cannot run in a shrink": [
     [
-      "comes first, with the jobs that are suspended",
+      "is repaired first, and jobs stay suspended",
       { size: 4, ledger: shrinking, pod: { 1: bad }, islands: [[0, 2, 3]], ...corrected, spec: { replicas: 3 } },
       "WriteTemplate Shrink/Leaving Q5",
     ],
     [
-      "also while quorums are refreshed, which the roll goes on with",
+      "is also repaired during a quorum refresh, which the rolling update continues",
       {
         ...{ size: 3, pod: { 1: bad }, islands: [[0, 2]], ...corrected, spec: { replicas: 3 } },
         ledger: enterStep(withOperationRecord(shrinking, { replicas: 3 }), "RefreshingQuorum", at),
@@ -295,12 +295,12 @@ const cases: Record<string, [string, Case, string][]> = {
   ],
   "the roll that it began is in the way of fewer members": [
     [
-      "the pod that cannot run goes",
+      "the pod that cannot run is removed",
       { size: 5, ledger: rollingFive, spec: { replicas: 3 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
-      "also while jobs are suspended for the roll: it takes nothing with it",
+      "the pod is also removed while jobs are suspended for the rolling update, because it holds no data",
       {
         ...{ size: 5, spec: { replicas: 3 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
         ledger: beginLegacyRollout(
@@ -312,7 +312,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
-      "the others get the template when it has gone",
+      "the other members get the template once it is gone",
       {
         size: 3,
         ledger: removeNextMember(beginLegacyScaleDown(rollingFive, { from: 5, to: 3 }, [], at), at),
@@ -321,7 +321,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Roll/Replacing Q3",
     ],
     [
-      "also where a growth had brought the template",
+      "the other members also get a template that a scale-up introduced",
       {
         size: 3,
         ledger: removeNextMember(beginLegacyScaleDown(retemplated, { from: 5, to: 3 }, [], at), at),
@@ -330,7 +330,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Roll/Replacing Q3",
     ],
     [
-      "which a shrink of its own does not do",
+      "an ordinary scale-down starts no rolling update",
       {
         size: 3,
         ledger: removeNextMember(beginLegacyScaleDown(formedLedger(5), { from: 5, to: 3 }, [], at), at),
@@ -339,26 +339,26 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger rest 3 Q3",
     ],
     [
-      "one that is wanted is waited for",
+      "a pod that is still desired is waited for",
       { size: 5, ledger: rollingFive, spec: { replicas: 5 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
       "wait PodsNotReady",
     ],
   ],
   "a member cannot run in a stop": [
     ["that is being prepared", { ...stopping("Preparing"), spec: suspended }, "WriteTemplate Roll/Replacing Q3"],
-    ["that is to be ACTIVE again, after its state has changed once", stopping("Reactivating"), "NO_MIGRATION"],
+    ["that is being aborted, after the cluster state has changed once", stopping("Reactivating"), "NO_MIGRATION"],
     [
       "not while a PASSIVE may still come",
       { ...stopping("Reactivating"), jobs: [{ status: "COMPLETING" }] },
       "wait JobMoving",
     ],
     [
-      "after the Job that was to save has let go of the volume",
+      "after the save Job has released the volume",
       { ...stopping("Preparing"), archive: savingCase.archive! },
       "DeleteArchiveJob",
     ],
     [
-      "not where volumes may bring all of them back PASSIVE",
+      "not if their volumes may bring all members back PASSIVE",
       { ...stopping("Reactivating"), pod: all, jobs, spec: { replicas: 3, ...hotRestart } },
       "wait MembersUnknown",
     ],
@@ -374,20 +374,20 @@ const cases: Record<string, [string, Case, string][]> = {
       { size: 5, ledger: growing, ...newOnes(bad), ...corrected, member: { 0: { safe: false } } },
       "wait PodsNotReady",
     ],
-    ["not with what all must share", { size: 5, ledger: growing, ...newOnes(bad), ...shared }, "wait PodsNotReady"],
-    ["and are replaced", { size: 5, ledger: retemplated, ...newOnes(before) }, "DeletePod orders-4"],
+    ["not with a change of a shared setting", { size: 5, ledger: growing, ...newOnes(bad), ...shared }, "wait PodsNotReady"],
+    ["are replaced", { size: 5, ledger: retemplated, ...newOnes(before) }, "DeletePod orders-4"],
     [
-      "while the others keep theirs",
+      "the other members keep their template",
       { size: 5, ledger: retemplated, islands: [[0, 1, 2]], pod: { 0: { templateHash: "before" }, 3: bad, 4: bad } },
       "wait PodsNotReady",
     ],
     [
-      "until the growth has ended",
+      "the other members are updated once the scale-up has finished",
       { size: 5, ledger: retemplated, pod: { 0: { templateHash: "before" } } },
       "WriteLedger Roll/Replacing Q5",
     ],
     [
-      "or was taken back",
+      "the other members are updated once the scale-up is reverted",
       {
         size: 3,
         ledger: revertLegacyScaleUp(retemplated, 3, at),
@@ -397,12 +397,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Roll/Replacing Q3",
     ],
     [
-      "which nobody else's earlier pods do",
+      "other outdated pods start no rolling update",
       { size: 5, ledger: growing, pod: { 0: { templateHash: "before" } } },
       "WriteLedger rest 5 Q5",
     ],
     [
-      "can still be taken back",
+      "the scale-up can still be reverted",
       { size: 5, ledger: retemplated, spec: { replicas: 3 }, ...newOnes(bad) },
       "Scale 5→4 Grow/Withdrawing Q5",
     ],

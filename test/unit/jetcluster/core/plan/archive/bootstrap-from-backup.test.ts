@@ -68,7 +68,10 @@ test("ignores restoreFrom once the cluster exists", () => {
 test("blocks until the user decides if the volume has an archive of an earlier cluster with this name", () => {
   const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), uid: "earlier" }, "orders");
   const step = planWith({ claim: { ...claim, stamp }, work: undefined });
-  expect(step).toMatchObject({ kind: "blocked", by: [{ check: "ForeignVolumes", needed: "one of both" }] });
+  expect(step).toMatchObject({
+    kind: "blocked",
+    by: [{ check: "ForeignVolumes", needed: "either the archive or the backup, not both" }],
+  });
 });
 
 describe("with ifNoBackup: StartEmpty", () => {

@@ -69,28 +69,28 @@ const abortedForSpace = finishOperation(
 const scaledUp = finishOperation(beginLegacyScaleUp(aborted, { from: 1, to: 3 }, at), 3, at);
 
 test.each<[string, Case, string]>([
-  ["ends the stop before the cluster is PASSIVE", suspended(incomplete), "WriteLedger Stop/ResumingJobs Q3"],
+  ["aborts the stop before the cluster is PASSIVE", suspended(incomplete), "WriteLedger Stop/ResumingJobs Q3"],
   [
-    "or, found out late, before anybody is let go",
+    "aborts the stop before any member stops if it is detected late",
     suspended(incomplete, enterStep(suspending, "Saving", at), { member: savingCase.member!, archive: verified }),
     "WriteLedger Stop/Reactivating Q3",
   ],
-  ["not where it is whole", suspended(complete), "WriteLedger Stop/Quiescing Q3"],
-  ["nor where nobody can compare it any more", suspended(unchecked), "WriteLedger Stop/Quiescing Q3"],
+  ["does not abort if the snapshot is complete", suspended(complete), "WriteLedger Stop/Quiescing Q3"],
+  ["does not abort if the snapshot can no longer be checked", suspended(unchecked), "WriteLedger Stop/Quiescing Q3"],
   [
-    "nor where its user had suspended it before",
+    "does not abort if the user had suspended the job earlier",
     suspended(incomplete, { ...suspending, operation: { ...suspending.operation!, jobs: [] } }),
     "WriteLedger Stop/Quiescing Q3",
   ],
   [
-    "nor where that was accepted at its begin",
+    "does not abort if the loss was accepted when the stop began",
     suspended(incomplete, begun("Suspend", acceptance)),
     "WriteLedger Stop/Quiescing Q3",
   ],
-  ["nor for a deletion", suspended(incomplete, begun("Remove")), "WriteLedger Stop/Quiescing Q3"],
-  ["nor for one that comes in the middle", suspended(incomplete, suspending, deleted), "WriteLedger Stop/Quiescing Q3"],
+  ["does not abort a deletion", suspended(incomplete, begun("Remove")), "WriteLedger Stop/Quiescing Q3"],
+  ["does not abort if a deletion arrives during the stop", suspended(incomplete, suspending, deleted), "WriteLedger Stop/Quiescing Q3"],
   [
-    "or accepted since, once that is written down",
+    "records an acceptance that was given during the stop",
     suspended(incomplete, suspending, accepting),
     "WriteLedger Stop/SuspendingJobs Q3",
   ],
@@ -100,22 +100,22 @@ test.each<[string, Case, string]>([
 
 test.each<[string, Case, string]>([
   [
-    "is for a person to accept, also when snapshots are whole",
+    "needs the user's acceptance even if snapshots are complete",
     stopping(aborted, { completeness: complete }),
     "blocked SnapshotIncomplete",
   ],
   [
-    "is so also when an accepted attempt came to nothing before",
+    "needs a new acceptance after an accepted attempt failed",
     stopping(abortedForSpace, { completeness: complete }),
     "blocked SnapshotIncomplete",
   ],
-  ["begins with that word", stopping(aborted, { completeness: complete }, accepting), "WriteLedger Stop/Preparing Q3"],
+  ["begins once the user accepts", stopping(aborted, { completeness: complete }, accepting), "WriteLedger Stop/Preparing Q3"],
   [
-    "begins where no job is so large any more",
+    "begins if no job is that large any more",
     stopping(aborted, { completeness: small }),
     "WriteLedger Stop/Preparing Q3",
   ],
-  ["begins after a growth", stopping(scaledUp, { completeness: complete }), "WriteLedger Stop/Preparing Q3"],
+  ["begins after a scale-up", stopping(scaledUp, { completeness: complete }), "WriteLedger Stop/Preparing Q3"],
 ])("the next stop after such a loss: %s", (_, scenario, expected) => {
   expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
 });

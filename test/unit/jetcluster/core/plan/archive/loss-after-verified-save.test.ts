@@ -76,10 +76,10 @@ const reactivating: Case = {
 };
 
 test.each<[string, Case]>([
-  ["members are waited for", reactivating],
-  ["a corrected spec reaches a pod that cannot run", { ...reactivating, ...unschedulable, specHash: "new" }],
+  ["waiting for members", reactivating],
+  ["repairing a pod that cannot run", { ...reactivating, ...unschedulable, specHash: "new" }],
   [
-    "somebody goes back to the one before",
+    "the user rolls back to the previous archive",
     {
       ...reactivating,
       ledger: { ...reactivating.ledger!, partLost: { at, says: "2 of 3 members were missing", certain: false } },
@@ -100,10 +100,10 @@ test("records the archive's jobs when the save begins, because no member may be 
 
 test.each<[string, Case]>([
   ["of another cluster", stopCase(aborted, verified({ clusterId: "other" }))],
-  ["with other jobs than there were", stopCase(aborted, verified({ jobs: 0 }))],
-  ["with a job's last snapshot that lacks entries", stopCase(withOperation({ lacking: true }))],
-  ["made after a part was lost", stopCase({ ...aborted, partLost: { at, says: "a member came back", certain: true } })],
-  ["of a deletion, which asks for no loss", { ...stopCase(aborted), metadata: deleted }],
+  ["with a different set of jobs", stopCase(aborted, verified({ jobs: 0 }))],
+  ["with an incomplete final snapshot", stopCase(withOperation({ lacking: true }))],
+  ["saved after a partial loss", stopCase({ ...aborted, partLost: { at, says: "a member came back", certain: true } })],
+  ["saved by a deletion, which needs no acceptance of a loss", { ...stopCase(aborted), metadata: deleted }],
   [
     "that was not verified",
     stopCase(aborted, { claim, work: { ...verified().work!, phase: "Failed", result: undefined } }),

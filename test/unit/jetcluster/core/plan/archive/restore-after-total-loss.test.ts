@@ -59,14 +59,14 @@ const deleted = { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_0
 const disabled = { losslessRestart: { mode: "Disabled" as const }, replicas: 3 };
 
 const rows: [string, Case, string][] = [
-  ["restores nothing by itself", lost(), "blocked StateLost"],
+  ["does not restore automatically", lost(), "blocked StateLost"],
   [
-    "lets all members go, and every client with them, where the newest archive is accepted",
+    "stops all members, which disconnects all clients, once the restore is accepted",
     accepted(),
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "once a corrected spec has reached a pod that cannot run",
+    "first applies a corrected spec to a pod that cannot run",
     accepted({
       ...{ specHash: "new", templateHash: "new", islands: [[0, 1]] },
       ledger: { ...lostWith(saved), members: [0, 1].map(uuidAt) },
@@ -75,57 +75,57 @@ const rows: [string, Case, string][] = [
     "WriteTemplate Roll/Replacing Q3",
   ],
   [
-    "not for another version of the spec",
+    "ignores an acceptance for another generation of the spec",
     accepted({ metadata: { ...accepting("restore-archive"), generation: 8 } }),
     "blocked StateLost",
   ],
-  ["not where there is none", accepted({ ledger: lostWith(undefined) }), "blocked StateLost"],
-  ["not in another mode", accepted({ spec: disabled }), "RemoveFinalizer"],
-  ["not beside other jobs", accepted({ jobs: [{ id: "x", name: "new" }] }), "blocked ForeignJobs"],
-  ["not while it is not known which jobs there are", accepted({ jobs: "no answer" }), "wait JobsUnknown"],
+  ["does not restore if there is no archive", accepted({ ledger: lostWith(undefined) }), "blocked StateLost"],
+  ["does not restore in another mode", accepted({ spec: disabled }), "RemoveFinalizer"],
+  ["does not restore while other jobs exist", accepted({ jobs: [{ id: "x", name: "new" }] }), "blocked ForeignJobs"],
+  ["waits while the jobs are unknown", accepted({ jobs: "no answer" }), "wait JobsUnknown"],
   [
-    "not without the volume",
+    "is blocked without the volume",
     accepted({ archive: { claim: undefined, work: undefined } }),
     "blocked ArchiveVolumeMissing",
   ],
   [
-    "not with fewer members than its jobs need",
+    "is blocked with fewer members than its jobs need",
     accepted({ ledger: lostWith(highQuorumArchive) }),
     "blocked TooFewForJobs",
   ],
   [
-    "with fewer, where it is accepted that they need fewer",
+    "restores with fewer members if a lower job quorum is accepted",
     accepted({ ledger: lostWith(highQuorumArchive), metadata: accepting("lower-job-quorum") }),
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "not for that alone where there are enough",
+    "does not restore on a quorum acceptance alone if there are enough members",
     accepted({ metadata: accepting("lower-job-quorum") }),
     "blocked StateLost",
   ],
-  ["not while a member does not answer", accepted({ member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
+  ["waits while a member does not respond", accepted({ member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
   [
-    "goes on without it where the loss is taken note of",
+    "continues without the archive once the loss is acknowledged",
     lost({ metadata: accepting("lose-data") }),
     "WriteLedger rest 3 Q3",
   ],
   [
-    "is not saved over the archive when it is to stop",
+    "does not overwrite the archive on a stop",
     lost({ spec: { losslessRestart, replicas: 3, suspend: true } }),
     "blocked StateLost",
   ],
   [
-    "is stopped again at once where it is to stop",
+    "is stopped again immediately if a stop is requested",
     accepted({ spec: { losslessRestart, replicas: 3, suspend: true } }),
     "Scale 3→0 Stop/Halting Q3",
   ],
-  ["and where its size is 0", accepted({ spec: { losslessRestart, replicas: 0 } }), "Scale 3→0 Stop/Halting Q3"],
+  ["is stopped again immediately if replicas is 0", accepted({ spec: { losslessRestart, replicas: 0 } }), "Scale 3→0 Stop/Halting Q3"],
   [
-    "nobody restores it while it is deleted",
+    "is not restored during a deletion",
     accepted({ metadata: { ...accepting("restore-archive"), ...deleted } }),
     "Scale 3→0 Stop/Halting Q3",
   ],
-  ["is not saved over the archive when it is deleted", lost({ metadata: deleted }), "Scale 3→0 Stop/Halting Q3"],
+  ["does not overwrite the archive on a deletion", lost({ metadata: deleted }), "Scale 3→0 Stop/Halting Q3"],
   [
     "is saved when it is deleted with jobs of its own",
     lost({ metadata: deleted, jobs: [{ id: "x" }] }),

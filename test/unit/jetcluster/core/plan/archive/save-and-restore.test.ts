@@ -119,41 +119,41 @@ const longAgo = new Date(now - 301_000).toISOString();
 
 const cases: Record<string, [string, Case, string][]> = {
   save: [
-    ["is written down first", stopping(ready), "WriteLedger Stop/Preparing Q3"],
+    ["records the stop first", stopping(ready), "WriteLedger Stop/Preparing Q3"],
     [
-      "not without its volume",
+      "is blocked without the volume",
       stopping(ready, { archive: { claim: undefined, work: undefined } }),
       "blocked ArchiveVolumeMissing",
     ],
     [
-      "not by an operator that does not know its own image",
+      "is blocked without the archive image",
       stopping(ready, { archive: { ...volume, withoutImage: true } }),
       "blocked ArchiveImageMissing",
     ],
     [
-      "not when Kubernetes would not take the list of its jobs",
+      "is blocked if the job list does not fit in the ledger",
       stopping(ready, { jobs: Array.from({ length: 1_700 }, (_, index) => ({ id: `job-${index}` })) }),
       "blocked TooManyJobs",
     ],
     [
-      "not while the cluster is not safe",
+      "waits while the cluster is not safe",
       stopping(ready, { member: { 1: { safe: false } } }),
       "wait PartitionsNotSafe",
     ],
     [
-      "not again right after one that failed",
+      "waits before retrying a failed attempt",
       stopping({ ...ready, lastOperation: { kind: "Stop", result: "Abandoned", finishedAt: justNow } }),
       "wait SaveFailed",
     ],
     ["starts the Job before anything else", stopping(preparing), "CreateArchiveJob save"],
-    ["once all members can be named to it", stopping(preparing, { member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
+    ["starts the Job only once all members are known", stopping(preparing, { member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
     [
-      "ends the Job of an earlier attempt",
+      "deletes the Job of an earlier attempt",
       stopping(preparing, { archive: withArchiveJob({ run: "save/other" }) }),
       "DeleteArchiveJob",
     ],
     [
-      "waits until that is gone",
+      "waits until the earlier Job is gone",
       stopping(preparing, { archive: withArchiveJob({ run: "save/other", deleting: true }) }),
       "wait ArchiveBusy",
     ],
@@ -163,30 +163,30 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait ArchiveNotReady",
     ],
     [
-      "touches nothing when the Job cannot be had",
+      "aborts without changes if the Job cannot run",
       stopping(preparing, { archive: withArchiveJob({ phase: "Failed", trouble: "no room" }) }),
       "WriteLedger Stop/ResumingJobs Q3",
     ],
     [
-      "names the jobs that run before the first is suspended",
+      "records the running jobs before suspending the first",
       stopping(preparing, { archive: withArchiveJob({}), jobs: [{ id: "r" }] }),
       "WriteLedger Stop/SuspendingJobs Q3",
     ],
     ["suspends them", stopping(suspending, { archive: withArchiveJob({}), jobs: [{ id: "r" }] }), "SuspendJob r"],
     [
-      "names a job that came before clients were kept out, and suspends it as well",
+      "records a job submitted before clients were blocked, to suspend it too",
       stopping(suspending, { archive: withArchiveJob({}), jobs: [...listed, { id: "x" }] }),
       "WriteLedger Stop/SuspendingJobs Q3",
     ],
     [
-      "waits for a job that nobody can suspend now",
+      "waits for a job that cannot be suspended yet",
       stopping(enterStep(suspending, "SuspendingJobs", justNow), {
         ...{ archive: withArchiveJob({}), jobs: [{ id: "x", status: "STARTING" }] },
       }),
       "wait JobsNotSuspended",
     ],
     [
-      "not while that still gets to a snapshot",
+      "keeps waiting while the job's snapshot makes progress",
       stopping(enterStep(suspending, "SuspendingJobs", longAgo), {
         archive: withArchiveJob({}),
         jobs: [
@@ -208,7 +208,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait JobMoving",
     ],
     [
-      "waits for one that has long tried to start before clients are kept out",
+      "waits for a job that is stuck starting before it blocks clients",
       stopping(preparing, {
         archive: withArchiveJob({}),
         jobs: [...listed, { id: "x", status: "STARTING", submittedAt: now - 61_000, recordedAt: now - 2_000 }],
@@ -216,12 +216,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait JobsNotSuspended",
     ],
     [
-      "and before anything is begun",
+      "waits for such a job before the stop begins",
       stopping(ready, { jobs: [{ id: "x", status: "NOT_RUNNING", submittedAt: now - 61_000 }] }),
       "wait JobsNotSuspended",
     ],
     [
-      "does not wait there for one that was just submitted",
+      "does not wait for a job that was just submitted",
       stopping(preparing, {
         archive: withArchiveJob({}),
         jobs: [{ id: "x", status: "STARTING", submittedAt: now - 5_000 }],
@@ -234,23 +234,23 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/ResumingJobs Q3",
     ],
     [
-      "nor when it is gone, whatever is waited for",
+      "aborts if the Job is gone, even while waiting for something else",
       stopping(suspending, { jobs: [{ id: "x", status: "STARTING" }] }),
       "WriteLedger Stop/ResumingJobs Q3",
     ],
     [
-      "does not ask for PASSIVE when the Job is gone",
+      "does not request PASSIVE when the Job is gone",
       stopping(quiescing, { jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
-    ["asks for PASSIVE when all are", stopping(quiescing, { archive: withArchiveJob({}), jobs: listed }), "PASSIVE"],
+    ["requests PASSIVE when all jobs are suspended", stopping(quiescing, { archive: withArchiveJob({}), jobs: listed }), "PASSIVE"],
     [
-      "goes back when a job runs all the same",
+      "aborts if a job is still running",
       stopping(quiescing, { archive: withArchiveJob({}), member: passive, jobs: [{ id: "r" }] }),
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "copies what stands still",
+      "saves the quiesced cluster",
       stopping(quiescing, { archive: withArchiveJob({}), member: passive, jobs: listed }),
       "WriteLedger Stop/Saving Q3",
     ],
@@ -260,7 +260,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait Archiving",
     ],
     [
-      "gives up a copy that takes longer than its user allows",
+      "aborts a save that exceeds the deadline",
       stopping(saving, {
         spec: {
           ...archiveMode,
@@ -277,7 +277,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "does not take the copy of another cluster",
+      "rejects the archive of another cluster",
       stopping(saving, {
         archive: withArchiveJob({ phase: "Succeeded", result: { ...result, clusterId: "other" } }),
         ...{ member: passive, jobs: listed },
@@ -285,12 +285,12 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "is not begun while nobody can say how many members a job needs",
+      "does not begin while a job's quorum is unknown",
       stopping(ready, { jobs: [unreadableJob] }),
       "wait QuorumUnknown",
     ],
     [
-      "nor ended",
+      "does not finish while a job's quorum is unknown",
       stopping(saving, {
         archive: withArchiveJob({ phase: "Succeeded", result }),
         member: passive,
@@ -299,7 +299,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait QuorumUnknown",
     ],
     [
-      "does not take the copy of another attempt",
+      "rejects the archive of another attempt",
       stopping(saving, {
         archive: withArchiveJob({ phase: "Succeeded", result: { ...result, nonce: "other" } }),
         ...{ member: passive, jobs: listed },
@@ -307,27 +307,27 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "goes back when the Job failed",
+      "aborts when the Job failed",
       stopping(saving, { archive: withArchiveJob({ phase: "Failed" }), member: passive, jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "goes back when the Job is gone",
+      "aborts when the Job is gone",
       stopping(saving, { member: passive, jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "goes back when somebody made it ACTIVE meanwhile",
+      "aborts when the user made the cluster ACTIVE meanwhile",
       stopping(saving, { archive: withArchiveJob({}), jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "notes first that a member was replaced meanwhile, which took what it held with it",
+      "first records the data loss when a member was replaced meanwhile",
       stopping({ ...saving, members: ["a", "b", "c"] }, { archive: withArchiveJob({}), member: passive, jobs: listed }),
       "WriteLedger Stop/Saving Q3",
     ],
     [
-      "goes back when a member was replaced meanwhile",
+      "aborts when a member was replaced meanwhile",
       stopping(
         { ...saving, members: ["a", "b", "c"], partLost: { at: "", says: "", certain: true } },
         { archive: withArchiveJob({}), member: passive, jobs: listed },
@@ -335,38 +335,38 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "goes back when it is not wanted any more",
+      "aborts when the stop is no longer requested",
       stopping(saving, { ...startRequested, archive: withArchiveJob({}), member: passive, jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
-    ["goes back to ACTIVE", stopping(reactivating, { member: passive, jobs: listed }), "ACTIVE"],
+    ["an abort makes the cluster ACTIVE", stopping(reactivating, { member: passive, jobs: listed }), "ACTIVE"],
     [
-      "also when PASSIVE comes late, after jobs went on",
+      "an abort reverts a PASSIVE that arrives after jobs have resumed",
       stopping(resuming, { member: passive, jobs: listed }),
       "ACTIVE",
     ],
-    ["then its jobs go on", stopping(resuming, { jobs: listed }), "ResumeJob r"],
+    ["an abort resumes the jobs", stopping(resuming, { jobs: listed }), "ResumeJob r"],
     [
-      "and the Job goes",
+      "an abort deletes the Job",
       stopping(resuming, { archive: withArchiveJob({ phase: "Failed" }), jobs: [{ id: "r" }, listed[1] ?? {}] }),
       "DeleteArchiveJob",
     ],
-    ["and it is over", stopping(resuming, { jobs: [{ id: "r" }, listed[1] ?? {}] }), "WriteLedger rest 3 Q3"],
+    ["an abort finishes", stopping(resuming, { jobs: [{ id: "r" }, listed[1] ?? {}] }), "WriteLedger rest 3 Q3"],
   ],
   restore: [
-    ["begins empty, at the size that is asked for", starting(stopped, { size: 0 }), "Scale 0→3 Start/Joining Q3"],
+    ["starts empty members at the desired size", starting(stopped, { size: 0 }), "Scale 0→3 Start/Joining Q3"],
     [
-      "at a larger one",
+      "starts at a larger size",
       starting(stopped, { size: 0, spec: { ...archiveMode, replicas: 5 } }),
       "Scale 0→5 Start/Joining Q5",
     ],
     [
-      "not smaller than its jobs need",
+      "is blocked at a size smaller than its jobs need",
       starting(stopped, { size: 0, spec: { ...archiveMode, replicas: 1 } }),
       "blocked TooFewForJobs",
     ],
     [
-      "smaller all the same, where it is accepted that they need fewer",
+      "starts at a smaller size if a lower job quorum is accepted",
       starting(stopped, {
         size: 0,
         spec: { ...archiveMode, replicas: 1 },
@@ -375,103 +375,103 @@ const cases: Record<string, [string, Case, string][]> = {
       "Scale 0→1 Start/Joining Q3",
     ],
     [
-      "not with another minor version",
+      "is blocked with another minor version",
       starting(stopped, { size: 0, version: "5.5.0", spec: { ...archiveMode, replicas: 3, version: "5.5.0" } }),
       "blocked ArchiveOfOtherVersion",
     ],
     [
-      "not without its volume",
+      "is blocked without the volume",
       starting(stopped, { size: 0, archive: { claim: undefined, work: undefined } }),
       "blocked ArchiveVolumeMissing",
     ],
     [
-      "lets the volume go first",
+      "releases the volume first",
       starting(stopped, { size: 0, archive: withArchiveJob({ phase: "Succeeded" }) }),
       "DeleteArchiveJob",
     ],
     ["waits for all members", starting(joining, { member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
-    ["not into a cluster with jobs", starting(joining, { jobs: [{ id: "x" }] }), "blocked ForeignJobs"],
-    ["writes down that it loads", starting(joining), "WriteLedger Start/Loading Q3"],
+    ["is blocked if the cluster has jobs", starting(joining, { jobs: [{ id: "x" }] }), "blocked ForeignJobs"],
+    ["records that loading begins", starting(joining), "WriteLedger Start/Loading Q3"],
     ["starts the Job", starting(loading), "CreateArchiveJob restore"],
     [
-      "ends the Job where other members are there than were filled",
+      "deletes the Job if members were replaced",
       starting(
         { ...loading, ...replacedMember },
         { archive: withArchiveJob({ phase: "Succeeded" }, "restore"), jobs: listed },
       ),
       "DeleteArchiveJob",
     ],
-    ["and fills these", starting({ ...loading, ...replacedMember }), "WriteLedger Start/Loading Q3"],
-    ["waits for it", starting(loading, { archive: withArchiveJob({}, "restore") }), "wait Restoring"],
+    ["restores into the new members", starting({ ...loading, ...replacedMember }), "WriteLedger Start/Loading Q3"],
+    ["waits for the Job", starting(loading, { archive: withArchiveJob({}, "restore") }), "wait Restoring"],
     [
-      "waits a minute after it failed",
+      "waits a minute after the Job failed",
       starting(loading, { archive: withArchiveJob({ phase: "Failed", endedAt: now - 5_000 }, "restore") }),
       "blocked RestoreFailed",
     ],
     [
-      "and tries it again",
+      "retries after a minute",
       starting(loading, { archive: withArchiveJob({ phase: "Failed", endedAt: now - 90_000 }, "restore") }),
       "DeleteArchiveJob",
     ],
     [
-      "loads again where the jobs are not there: members crashed",
+      "restores again if jobs are missing because members crashed",
       starting(loading, { archive: withArchiveJob({ phase: "Succeeded" }, "restore") }),
       "DeleteArchiveJob",
     ],
     [
-      "is loaded when exactly its jobs are there, suspended",
+      "finishes loading when exactly the archive's jobs exist and are suspended",
       starting(loading, { archive: withArchiveJob({ phase: "Succeeded" }, "restore"), jobs: listed }),
       "WriteLedger Start/Loaded Q3",
     ],
     [
-      "lets the volume go before any job goes on",
+      "releases the volume before any job resumes",
       starting(loaded, { archive: withArchiveJob({ phase: "Succeeded" }, "restore"), jobs: listed }),
       "DeleteArchiveJob",
     ],
-    ["loads again when all was lost meanwhile", starting(loaded), "WriteLedger Start/Loading Q3"],
+    ["restores again after a total loss", starting(loaded), "WriteLedger Start/Loading Q3"],
     [
-      "and when members went that may have held part of it alone",
+      "restores again after a possible partial loss",
       starting({ ...loaded, ...replacedMember }, { jobs: listed }),
       "WriteLedger Start/Loading Q3",
     ],
-    ["then its jobs may go on", starting(loaded, { jobs: listed }), "WriteLedger Start/Releasing Q3"],
+    ["records that the jobs may resume", starting(loaded, { jobs: listed }), "WriteLedger Start/Releasing Q3"],
     [
-      "not where members went before the first of them did",
+      "restores again if members were lost before the first job resumed",
       starting({ ...releasing, ...replacedMember }, { jobs: [{ ...listed[0], autoScaling: true }, listed[1] ?? {}] }),
       "WriteLedger Start/Loading Q3",
     ],
     [
-      "but where the engine itself may have suspended it since",
+      "resumes a job that the engine may have suspended since",
       starting({ ...releasing, ...replacedMember }, { jobs: [{ ...listed[0], autoScaling: false }, listed[1] ?? {}] }),
       "ResumeJob r",
     ],
     [
-      "and where they have gone on already it is over",
+      "finishes if the jobs have already resumed",
       starting({ ...releasing, ...replacedMember }, { jobs: [{ id: "r" }, listed[1] ?? {}] }),
       "WriteLedger rest 3 Q3",
     ],
-    ["those that ran", starting(releasing, { jobs: listed }), "ResumeJob r"],
-    ["and no other", starting(releasing, { jobs: [{ id: "r" }, listed[1] ?? {}] }), "WriteLedger rest 3 Q3"],
-    ["may be taken back until jobs go on", starting(loading, { ...stopRequested }), "Scale 3→0 Stop/Halting Q3"],
+    ["resumes the jobs that were running", starting(releasing, { jobs: listed }), "ResumeJob r"],
+    ["resumes no other job", starting(releasing, { jobs: [{ id: "r" }, listed[1] ?? {}] }), "WriteLedger rest 3 Q3"],
+    ["can be aborted until jobs resume", starting(loading, { ...stopRequested }), "Scale 3→0 Stop/Halting Q3"],
     [
-      "goes back down for another template where a pod cannot mount what its own asks for",
+      "stops again for a new template if a pod cannot mount a volume",
       starting(joining, {
         ...{ specHash: "other", pod: { 2: { ready: false, address: undefined } } },
         troubles: [{ object: "Pod/orders-2", uid: "pod-2", says: 'FailedMount: secret "tls" not found' }],
       }),
       "Scale 3→0 Stop/Halting Q3",
     ],
-    ["and not afterwards", starting(releasing, { ...stopRequested, jobs: listed }), "ResumeJob r"],
+    ["cannot be aborted once jobs resume", starting(releasing, { ...stopRequested, jobs: listed }), "ResumeJob r"],
   ],
   "a restart for what members cannot take one by one": [
     ["begins with a save", running({ ...fullRestartChange }), "WriteLedger Stop/Preparing Q3"],
     [
-      "also of a single member",
+      "also saves a single member",
       running({ size: 1, spec: { ...archiveMode, replicas: 1 }, specHash: "other" }),
       "WriteLedger Stop/Preparing Q1",
     ],
     [
-      "not to another minor version, in which its jobs would not go on",
+      "is blocked for another minor version, which could not resume the jobs",
       running({ ...fullRestartChange, version: "5.6.0", jobs: listed }),
       "blocked MinorVersionChanged",
     ],
@@ -481,7 +481,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Stop/Preparing Q3",
     ],
     [
-      "goes on although the change is there",
+      "continues while the change is pending",
       stopping(saving, {
         ...startRequested,
         ...fullRestartChange,
@@ -492,21 +492,21 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait Archiving",
     ],
     [
-      "is given up when it is taken back",
+      "is aborted when the change is reverted",
       stopping(saving, { ...startRequested, archive: withArchiveJob({}), member: passive, jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
     [
-      "brings the change while nobody runs",
+      "applies the change while no member runs",
       starting(stopped, { size: 0, ...fullRestartChange }),
       "WriteTemplate stopped Q3",
     ],
-    ["and then restores", starting(stopped, { size: 0 }), "Scale 0→3 Start/Joining Q3"],
-    ["waits for a roll that is under way", running({ ...fullRestartChange, ledger: rolling }), "WriteLedger rest 3 Q3"],
+    ["restores after the change is applied", starting(stopped, { size: 0 }), "Scale 0→3 Start/Joining Q3"],
+    ["waits for a rolling update in progress", running({ ...fullRestartChange, ledger: rolling }), "WriteLedger rest 3 Q3"],
   ],
   "a cluster whose StatefulSet or JetCluster was made anew": [
     [
-      "is the stopped one, where the claim says so",
+      "is recovered as stopped if the PVC record shows a stop",
       {
         ...startRequested,
         ...withFinalizer,
@@ -518,7 +518,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Create 0 stopped Q3",
     ],
     [
-      "is a new one, where it ran when that went",
+      "is a new cluster if it was running when it was deleted",
       {
         ...startRequested,
         ...withFinalizer,
@@ -530,7 +530,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "Create 3 Form/Joining Q3",
     ],
     [
-      "ends its stop before it is let go",
+      "finishes its stop before the finalizer is removed",
       {
         ...{
           size: 0,
@@ -542,7 +542,7 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger stopped Q3",
     ],
     [
-      "is not let go before the claim says so",
+      "keeps the finalizer until the PVC records the stop",
       {
         ...{ size: 0, ledger: stopped, ...startRequested, archive: volume },
         metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() },
@@ -640,8 +640,8 @@ test("refuses another minor version, and names both versions and both remedies",
 
 test.each([
   ["an accepted loss counts until the last job is suspended", "Suspend", "a/7/lose-data", "SuspendJob r"],
-  ["one that nobody has accepted holds the stop up", "Suspend", undefined, "blocked SnapshotIncomplete"],
-  ["a deletion does not ask for it", "Remove", undefined, "SuspendJob r"],
+  ["a loss that is not accepted blocks the stop", "Suspend", undefined, "blocked SnapshotIncomplete"],
+  ["a deletion needs no acceptance", "Remove", undefined, "SuspendJob r"],
 ] as const)("incomplete snapshots: %s", (_, because, accepted, expected) => {
   const begun = beginArchiveStop(ready, { size: 3, because, nonce, accepted }, at);
   const ledger = suspendForArchive(begun, [{ id: "r", refresh: false }], at);
@@ -684,9 +684,9 @@ test("a deletion after a total loss keeps the old archive once all members confi
 });
 
 test.each([
-  ["at rest", { ledger: ready }, "DeleteArchiveJob"],
-  ["while it grows", { size: 5, ledger: beginLegacyScaleUp(ready, { from: 3, to: 5 }, at) }, "DeleteArchiveJob"],
-  ["not while it is restored", { ledger: loading }, "wait Restoring"],
+  ["in steady state", { ledger: ready }, "DeleteArchiveJob"],
+  ["during a scale-up", { size: 5, ledger: beginLegacyScaleUp(ready, { from: 3, to: 5 }, at) }, "DeleteArchiveJob"],
+  ["not during a restore", { ledger: loading }, "wait Restoring"],
 ])("deletes a late restore Job before it overwrites newer data: %s", (_, scenario, expected) => {
   const archive = withArchiveJob({ phase: "Ready" }, "restore");
   expect(

@@ -56,31 +56,31 @@ describe.each(Object.entries(absent))("a save without a pod %s", (_, scenario) =
   const quiesced = { member: { ...scenario.member, ...passive }, jobs: suspended };
   test.each<[string, Case, string]>([
     [
-      "begins with who is there",
+      "first records the members that are present",
       { ledger: formedLedger(3, { clusterId: "cluster-id" }), archive: { claim, work: undefined } },
       "WriteLedger rest 3 Q3",
     ],
-    ["is begun", { ledger: ready, archive: { claim, work: undefined } }, "WriteLedger Stop/Preparing Q3"],
-    ["has its Job", { ledger: preparing, archive: { claim, work: undefined } }, "CreateArchiveJob save"],
+    ["begins the stop", { ledger: ready, archive: { claim, work: undefined } }, "WriteLedger Stop/Preparing Q3"],
+    ["creates the Job", { ledger: preparing, archive: { claim, work: undefined } }, "CreateArchiveJob save"],
     ["suspends the jobs", { ledger: preparing, archive: withArchiveJob({}) }, "WriteLedger Stop/SuspendingJobs Q3"],
     [
-      "goes on when they are",
+      "continues when the jobs are suspended",
       { ledger: recordClientsBlocked(suspending, at), archive: withArchiveJob({}), jobs: suspended },
       "WriteLedger Stop/Quiescing Q3",
     ],
-    ["asks for PASSIVE", { ledger: quiescing, archive: withArchiveJob({}), jobs: suspended }, "PASSIVE"],
+    ["requests PASSIVE", { ledger: quiescing, archive: withArchiveJob({}), jobs: suspended }, "PASSIVE"],
     [
-      "copies when the others are",
+      "saves when the other members are PASSIVE",
       { ledger: quiescing, archive: withArchiveJob({}), ...quiesced },
       "WriteLedger Stop/Saving Q3",
     ],
     [
-      "stops all when it is verified",
+      "stops all members when the archive is verified",
       { ledger: saving, archive: withArchiveJob({ phase: "Succeeded", result }), ...quiesced },
       "Scale 3→0 Stop/Halting Q3",
     ],
     [
-      "is given up when another member goes",
+      "is aborted when another member leaves",
       {
         ledger: saving,
         archive: withArchiveJob({}),
@@ -100,17 +100,17 @@ const withArchive = (more: Partial<Ledger>): Ledger => ({ ...ready, archive: sav
 
 test.each<[string, Case, string]>([
   [
-    "at rest the next loss is counted from those that are left",
+    "in steady state, the next loss is counted from the remaining members",
     { ...withUnschedulablePod, spec: archiveMode, ledger: formedLedger(3, { clusterId: "cluster-id" }) },
     "WriteLedger rest 3 Q3",
   ],
   [
-    "no restart of all is begun without it: it would never end",
+    "a full restart does not begin without the pod, because it would never finish",
     { ...withUnschedulablePod, spec: archiveMode, ...{ specHash: "other", restartHash: "other" }, ledger: ready },
     "wait PodsNotReady",
   ],
   [
-    "one that joins the others counts at once, also while backups are still made",
+    "a member that joins counts immediately, even while partition backups are being restored",
     {
       ...withUnschedulablePod,
       islands: [[0, 1, 2]],
@@ -122,7 +122,7 @@ test.each<[string, Case, string]>([
     "WriteLedger rest 3 Q3",
   ],
   [
-    "deleted when all members were lost: what was saved before stays, and nothing is saved over it",
+    "a deletion after a total loss keeps the earlier archive and does not overwrite it",
     {
       ...withUnschedulablePod,
       ...{ spec: archiveMode, metadata: onLostNode.metadata! },
@@ -131,17 +131,17 @@ test.each<[string, Case, string]>([
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "deleted when all others are new: the one on the lost node may have what they lost",
+    "a deletion is blocked if all other members are new, because the one on the lost node may have their data",
     { ...onLostNode, ledger: withArchive({ members: [0, 1, 2].map((ordinal) => `before-${ordinal}`) }) },
     "blocked NodeUnreachable",
   ],
   [
-    "deleted long after a part was lost: the node that is lost now is no reason to save nothing",
+    "a deletion long after a partial loss still saves despite a lost node",
     { ...onLostNode, ledger: withArchive({ partLost: { at, says: "long ago", certain: false } }) },
     "WriteLedger Stop/Preparing Q3",
   ],
   [
-    "a pod that got room just before PASSIVE has taken nobody's place: the stop is given up, and nothing was lost",
+    "a pod scheduled just before PASSIVE replaced no member: the stop is aborted without a loss",
     {
       ...{ ...withUnschedulablePod, islands: [[0, 1, 2]], pod: {}, ledger: { ...saving, archive: savedArchive } },
       ...{ member: { ...passive, 1: { clusterState: "PASSIVE" } }, jobs: suspended },

@@ -164,9 +164,9 @@ describe("a backup in progress", () => {
 
 test.each([
   ["a running cluster", running, "cluster-id"],
-  ["one that has lost all", lost, undefined],
-  ["one that may have lost a part", withPartialLoss(running, { at, says: "some", certain: true }), undefined],
-  ["one that is being stopped", beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at), undefined],
+  ["a cluster after a total loss", lost, undefined],
+  ["a cluster after a possible partial loss", withPartialLoss(running, { at, says: "some", certain: true }), undefined],
+  ["a cluster that is being stopped", beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at), undefined],
 ])("decides whether to schedule backups of %s", (_, ledger, clusterId) => {
   expect(backupSource(observe(cluster({ ledger })), ledger)?.clusterId).toBe(clusterId);
 });

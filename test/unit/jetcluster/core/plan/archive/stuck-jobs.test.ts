@@ -70,7 +70,7 @@ const done = { archive: withArchiveJob(saving, { phase: "Succeeded", result }), 
 
 test("waits for a stuck job until its deadline, then saves without waiting for it", () => {
   expect(leftBehind.operation).toMatchObject({ step: "SuspendingJobs", busy });
-  expect(leftBehind.operation?.archive, "whoever saves has to know of it").not.toBe(nonce);
+  expect(leftBehind.operation?.archive, "the save Job must know about the stuck job").not.toBe(nonce);
   expect(next(stopping(leftBehind, { archive: withArchiveJob(suspending) })).says).toBe("DeleteArchiveJob");
   const start = plan(observe(stopping(leftBehind, { archive: { claim, work: undefined } })));
   expect(start).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save", busy: ["b"] } } });
@@ -101,20 +101,20 @@ const deleted = (seconds: number): Case => ({
 
 describe("a stuck job is waited for", () => {
   test.each<[string, Partial<JobFacts>, Case, boolean]>([
-    ["five minutes", moving(299), {}, true],
-    ["and no longer", moving(301), {}, false],
-    ["as long as its snapshot gets on", moving(4_000, 10), {}, true],
+    ["for five minutes", moving(299), {}, true],
+    ["not for longer than five minutes", moving(301), {}, false],
+    ["as long as its snapshot makes progress", moving(4_000, 10), {}, true],
     [
       "five times as long as its last snapshot took",
       { ...moving(301), snapshot: { ...snapshot, startedAt: endedAt - 70_000 } },
       {},
       true,
     ],
-    ["as long as its user wants", moving(31), { spec: { losslessRestart: shortJobTimeout, suspend: true } }, false],
-    ["by a deletion for half of its time", moving(290), deleted(290), true],
-    ["and no longer than that, whether its snapshot gets on or not", moving(290, 1), deleted(301), false],
-    ["by nobody who never saw it so", { moving: undefined }, {}, true],
-    ["also where it does not start", { status: "NOT_RUNNING", ...moving(301) }, {}, false],
+    ["for the configured timeout", moving(31), { spec: { losslessRestart: shortJobTimeout, suspend: true } }, false],
+    ["during a deletion, for half of the deletion timeout", moving(290), deleted(290), true],
+    ["during a deletion, not for longer even if its snapshot makes progress", moving(290, 1), deleted(301), false],
+    ["if it has not been observed as stuck yet", { moving: undefined }, {}, true],
+    ["only until the timeout if it does not start", { status: "NOT_RUNNING", ...moving(301) }, {}, false],
   ])("%s", (_, job, more, waits) => {
     const { says } = next(stopping(suspending, { jobs: [suspendedJob, { ...stuck, ...job }], ...more }));
     expect(says).toBe(waits ? "wait JobMoving" : "WriteLedger Stop/SuspendingJobs Q3");
@@ -140,16 +140,16 @@ test("restarts the save with a new Job if the stuck job is suspended after all",
 test.each<[string, Case]>([
   ["the job runs again", { ...done, jobs: [suspendedJob, { ...stuck, status: "RUNNING" }] }],
   [
-    "the job comes to rest, and has more than was copied",
+    "the job becomes suspended with newer state than was saved",
     { ...done, jobs: [suspendedJob, { ...suspendedJob, id: "b" }] },
   ],
-  ["another job neither runs nor rests", { ...done, jobs: [...jobs, { ...stuck, id: "c" }] }],
+  ["another job is neither running nor suspended", { ...done, jobs: [...jobs, { ...stuck, id: "c" }] }],
   ["the Job failed", { archive: withArchiveJob(saving, { phase: "Failed" }), member: noMigration }],
   [
-    "a member went",
+    "a member left",
     { ...done, islands: [[0, 1]], pod: { 2: { ready: false } }, member: { ...noMigration, 2: "NoAnswer" } },
   ],
-  ["it is not wanted any more", { ...done, spec: archiveMode }],
+  ["the stop is no longer requested", { ...done, spec: archiveMode }],
 ])("aborts the stop when %s", (_, more) => {
   expect(next(stopping(saving, more)).says).toBe("WriteLedger Stop/ResumingJobs Q3");
 });
@@ -194,14 +194,14 @@ describe("a job that was already terminating before the stop tried to suspend it
   });
 
   test.each<[string, Ledger]>([
-    ["while the Job that saves is made ready", begun],
+    ["while the save Job is being prepared", begun],
     ["while the others are suspended", others],
   ])("is left behind only after the engine has reported its termination mode: %s", (_, ledger) => {
     expect(next(stopping(ledger)).says).toBe("SuspendJob b");
     const { says, ledger: after } = next(stopping(ledger, rejectedInMode("RESTART_GRACEFUL")));
     expect(says).toMatch(/^WriteLedger Stop/);
     expect(after.operation).toMatchObject({ busy: [{ id: "b" }] });
-    expect(next(stopping(after)).says, "it is not asked twice").not.toBe("SuspendJob b");
+    expect(next(stopping(after)).says, "the engine is not queried twice").not.toBe("SuspendJob b");
   });
 
   test.each([
@@ -239,7 +239,7 @@ test("does not begin a stop with more stuck jobs than fit into the ledger", () =
   }
   expect(ledger.operation?.archived).toHaveLength(650);
   expect(writeLedger(ledger).length).toBeLessThan(256 * 1_024);
-  expect((writeLedger(ledger).length * 1_000) / 650, "a thousand would not fit").toBeGreaterThan(256 * 1_024);
+  expect((writeLedger(ledger).length * 1_000) / 650, "a thousand jobs would not fit").toBeGreaterThan(256 * 1_024);
 });
 
 test("warns immediately if a stop begins with a job that cannot start", () => {

@@ -171,13 +171,13 @@ describe("the steady-state and partition safety gates", () => {
     ["a policy", { ...noPod, troubles: [failedCreate("ValidatingAdmissionPolicy 'p' denied")] }, "'p'", /webhook/],
     ["too little memory", pending(insufficientMemory), "Insufficient memory", /spec\.resources/],
     [
-      "a node selector that nobody matches",
+      "a node selector that no node matches",
       pending("Unschedulable: 0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector."),
       "didn't match",
       /spec.scheduling/,
     ],
     [
-      "a claim that does not bind",
+      "a PVC that does not bind",
       {
         ...pending("Unschedulable: 0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims."),
         claims: [{}, {}, { bound: false }],
@@ -192,7 +192,7 @@ describe("the steady-state and partition safety gates", () => {
       /kubectl describe persistentvolumeclaim/,
     ],
     [
-      "a volume that another node has",
+      "a volume that is attached to another node",
       unmounted('FailedAttachVolume: Multi-Attach error for volume "pvc-1" Volume is already used by pod(s) orders-2'),
       "Multi-Attach",
       /kubectl taint node .*out-of-service/,
@@ -204,12 +204,12 @@ describe("the steady-state and partition safety gates", () => {
       /kubectl describe pod/,
     ],
     [
-      "a Secret that is not there",
+      "a missing Secret",
       unmounted('FailedMount: MountVolume.SetUp failed for volume "tls" : secret "tls" not found'),
       'secret "tls"',
       /KEY=VALUE/,
     ],
-    ["what nobody knows", pending("SchedulerError: unheard of"), "unheard of", /kubectl describe pod/],
+    ["an unknown cause", pending("SchedulerError: unheard of"), "unheard of", /kubectl describe pod/],
   ])("report the cause and a remedy for a pod that is blocked by %s", (_, scenario, given, remedy) => {
     const blocker = firstBlocker(observe(scenario), steadyStateGates);
     expect(blocker?.check).toBe("PodsNotReady");

@@ -39,7 +39,7 @@ test.each([
     "a stop",
     { spec: { suspend: true, losslessRestart: { mode: "Archive" as const } }, metadata: { finalizers: [finalizer] } },
   ],
-  ["a restart of all", { specHash: "mended", restartHash: "other" }],
+  ["a full restart", { specHash: "mended", restartHash: "other" }],
 ])("ends the rolling update early for %s", (_, requested) => {
   const step = plan(observe({ size: 3, ledger, pod: { 0: old, 1: old, 2: failingSidecar }, ...requested }));
   expect(step).toMatchObject({ effect: { kind: "WriteLedger" } });

@@ -53,13 +53,13 @@ const suspending: Case = {
   pod: { 2: { templateHash: "old" } },
 };
 const steps: [string, Case, string][] = [
-  ["a shrink", scaleDownCase, "Scale"],
-  ["a roll", rolloutCase, "WriteTemplate"],
+  ["a scale-down", scaleDownCase, "Scale"],
+  ["a rolling update", rolloutCase, "WriteTemplate"],
   ["a lossless stop", stop, "WriteLedger"],
   ["a restart", restart, "WriteLedger"],
-  ["the next member of a shrink", shrinking, "Scale"],
-  ["the next pod of a roll", rolling, "DeletePod"],
-  ["the suspension of a job before a roll", suspending, "SuspendJob"],
+  ["the next member of a scale-down", shrinking, "Scale"],
+  ["the next pod of a rolling update", rolling, "DeletePod"],
+  ["the suspension of a job before a rolling update", suspending, "SuspendJob"],
 ];
 
 function summarizeStepKind(step: Step): string {
@@ -76,9 +76,9 @@ function refusal(scenario: Case): Blocker | undefined {
 describe.each(steps)("%s", (_, scenario, effect) => {
   test.each<[string, Partial<Case>, string]>([
     ["is refused while the engine loses entries of a job's snapshots", job(incomplete), "blocked SnapshotIncomplete"],
-    ["waits for a large snapshot to be compared", job(unchecked), "wait SnapshotUnchecked"],
-    ["goes on with large snapshots that are whole", job(complete), effect],
-    ["goes on with small snapshots", job({ kind: "Small", chunks: 3 }), effect],
+    ["waits for a large snapshot to be checked", job(unchecked), "wait SnapshotUnchecked"],
+    ["proceeds with large snapshots that are complete", job(complete), effect],
+    ["proceeds with small snapshots", job({ kind: "Small", chunks: 3 }), effect],
     ["waits while the jobs are not known", { jobs: "asked once" }, "wait JobsUnknown"],
   ])("%s", (__, more, expected) => {
     expect(summarizeStepKind(plan(observe({ ...scenario, ...more })))).toBe(expected);
@@ -109,8 +109,8 @@ test.each(removingSteps)(
 );
 
 test.each<[string, Case]>([
-  ["a roll", { size: 3, specHash: "new" }],
-  ["a shrink", { size: 5, spec: { replicas: 3 } }],
+  ["a rolling update", { size: 3, specHash: "new" }],
+  ["a scale-down", { size: 5, spec: { replicas: 3 } }],
 ])(
   "%s right after another operation waits for the resumed jobs, so that it can suspend those that need it",
   (_, scenario) => {
@@ -166,20 +166,20 @@ describe("jobs that take their final snapshots at the same time", () => {
   const one = { jobs: { duringDisruption: "Suspend" as const } };
 
   test.each<[string, Case, string]>([
-    ["hold up a roll when together they are too large", { ...rolloutCase, ...two(half) }, "blocked SnapshotsTogether"],
-    ["hold up a lossless stop", { ...stop, ...two(half) }, "blocked SnapshotsTogether"],
+    ["block a rolling update when they are too large together", { ...rolloutCase, ...two(half) }, "blocked SnapshotsTogether"],
+    ["block a lossless stop", { ...stop, ...two(half) }, "blocked SnapshotsTogether"],
     [
-      "do not when they are suspended one after the other",
+      "do not block when they are suspended one after the other",
       { ...rolloutCase, spec: one, ...two(half) },
       "WriteTemplate",
     ],
     [
-      "do not when they are small together",
+      "do not block when they are small together",
       { ...rolloutCase, ...two({ kind: "Small", chunks: 900 }) },
       "WriteTemplate",
     ],
     [
-      "do not for one of them alone",
+      "do not block when there is only one",
       { ...rolloutCase, jobs: [{ completeness: { ...half, chunks: 3_500 } }] },
       "WriteTemplate",
     ],

@@ -73,8 +73,8 @@ describe("jobs without auto-scaling", () => {
   });
 
   test.each<[string, Partial<JobFacts>, string[]]>([
-    ["by a loss, as its record tells", suspended, [snapshotKey]],
-    ["by nobody knows whom", byUser, []],
+    ["by a member loss, according to their record,", suspended, [snapshotKey]],
+    ["for an unknown reason", byUser, []],
   ])("are recorded as waiting if they were suspended %s while a member is missing", (_, job, snapshots) => {
     const records = { waiting: [{ ...loss, snapshots }], vanished: [] };
     expect(planned({ size: 3, pods: [0, 1], ledger: withJobRecords(ran), jobs: [job] })).toEqual(records);
@@ -101,9 +101,9 @@ describe("jobs without auto-scaling", () => {
   });
 
   test.each<[string, Partial<JobFacts>, string[]]>([
-    ["only named where their record tells of a loss", suspended, []],
+    ["only reported if their record shows a member loss", suspended, []],
     [
-      "noted where they were seen at work on the same snapshot",
+      "recorded if they were seen running on the same snapshot",
       { ...suspended, lastActive: { snapshot } },
       [snapshotKey],
     ],
@@ -113,7 +113,7 @@ describe("jobs without auto-scaling", () => {
   });
 
   test.each<[string, Partial<JobFacts>]>([
-    ["as their user does it", byUser],
+    ["by the user", byUser],
     ["long ago", { ...suspended, snapshot: { ...snapshot, endedAt: 0 }, recordedAt: now - 300_000 }],
   ])("that were never recorded are left alone when suspended %s", (_, job) => {
     expect(planned({ size: 3, pods: [0, 1], jobs: [job] })).toBe("wait PodsNotReady");
@@ -131,10 +131,10 @@ describe("jobs without auto-scaling", () => {
   });
 
   test.each<[string, Case]>([
-    ["their user suspended while all members were there", { jobs: [suspended] }],
-    ["have ended", { jobs: [{ ...running, status: "COMPLETED" }] }],
-    ["the engine suspended for their snapshot", { jobs: [{ ...suspended, suspension: "is corrupted" }] }],
-    ["keep no state any more", { jobs: [{ ...running, keepsState: false }] }],
+    ["those that the user suspended while all members were present", { jobs: [suspended] }],
+    ["those that have ended", { jobs: [{ ...running, status: "COMPLETED" }] }],
+    ["those that the engine suspended because of their snapshot", { jobs: [{ ...suspended, suspension: "is corrupted" }] }],
+    ["those that no longer keep state", { jobs: [{ ...running, keepsState: false }] }],
   ])("are dropped from the records: %s", (_, scenario) => {
     const here = withJobRecords({ unscaled: { members: three, jobs: ["f"] } });
     expect(planned({ size: 3, ledger: here, ...scenario })).toBeUndefined();
@@ -188,19 +188,19 @@ describe("a waiting job", () => {
   });
 
   test.each<[string, Case, string]>([
-    ["before the view has stood long enough", { ledger: waiting(59) }, "done"],
-    ["where the user wants to resume it", { ledger: waiting(), spec: { jobs: { resume: "Manual" } } }, "done"],
+    ["before the view has been stable long enough", { ledger: waiting(59) }, "done"],
+    ["if resuming is manual", { ledger: waiting(), spec: { jobs: { resume: "Manual" } } }, "done"],
     ["while a member is unsafe", { ledger: waiting(), member: { 1: { safe: false } } }, "wait PartitionsNotSafe"],
-    ["while a member is silent", { ledger: waiting(), member: { 1: "timeout" } }, "wait MembersUnknown"],
+    ["while a member does not respond", { ledger: waiting(), member: { 1: "timeout" } }, "wait MembersUnknown"],
     ["while a pod is missing", { ledger: waiting(), pods: [0, 1], islands: [[0, 1, 2]] }, "wait PodsNotReady"],
     ["while the jobs are unknown", { ledger: waiting(), jobs: "asked once" }, "done"],
     [
-      "while its suspension is on its way",
+      "while its suspension is in progress",
       { ledger: waiting(), jobs: [{ ...suspended, status: "COMPLETING" }] },
       "done",
     ],
     [
-      "with half of what it was suspended in, though Q has fallen",
+      "with half of the members that it was suspended with, even if Q is now lower",
       { ledger: withJobRecords({ waiting: [{ ...loss, size: 6 }], settled: stableFor(60) }) },
       "done",
     ],
@@ -210,7 +210,7 @@ describe("a waiting job", () => {
       "done",
     ],
     [
-      "whose suspender nobody knows",
+      "if it is unknown who suspended it",
       { ledger: withJobRecords({ waiting: [{ ...loss, snapshots: [] }], settled: stableFor(60) }) },
       "done",
     ],
@@ -225,7 +225,7 @@ describe("a waiting job", () => {
 
   test.each<[string, Partial<JobFacts> | undefined]>([
     ["runs", running],
-    ["has run since, on a newer snapshot, so that it is its user's", later],
+    ["has since run to a newer snapshot, so the user suspended it", later],
     ["has ended", { ...running, status: "FAILED" }],
     ["is damaged", { ...suspended, suspension: "is corrupted" }],
     ["is gone", undefined],
@@ -280,8 +280,8 @@ describe("a stop of the whole cluster", () => {
   };
 
   test.each<[string, Case["jobs"], string[]]>([
-    ["by the snapshot that it took for the stop", [{ ...running, status: "NOT_RUNNING" }], [snapshotKey]],
-    ["without one where the jobs are unknown", "asked once", []],
+    ["with the snapshot that it took for the stop", [{ ...running, status: "NOT_RUNNING" }], [snapshotKey]],
+    ["without a snapshot if the jobs are unknown", "asked once", []],
   ])("records a job that the engine will not restart, %s", (_, jobs, snapshots) => {
     const name = snapshots.length > 0 ? { name: "fixed" } : {};
     const waits = { id: "f", ...name, by: "Stop", size: 3, snapshots };
@@ -385,8 +385,8 @@ describe("the minority side of a split", () => {
   test.each<[string, Partial<JobFacts>]>([
     ["protected", { ...unprotectedJob, protected: true }],
     ["of unknown protection", { ...unprotectedJob, protected: undefined }],
-    ["on its way into another state", { ...unprotectedJob, status: "STARTING" }],
-    ["suspended by its user before", { ...unprotectedJob, status: "SUSPENDED", suspension: "" }],
+    ["changing state", { ...unprotectedJob, status: "STARTING" }],
+    ["already suspended by the user", { ...unprotectedJob, status: "SUSPENDED", suspension: "" }],
   ])("does not suspend a job that is %s", (_, job) => {
     expect(planned(minorityWith(job))).toBe("wait ViewsDiffer");
   });
@@ -436,19 +436,19 @@ describe("a job that the engine no longer lists", () => {
   });
 
   test.each<[string, Case]>([
-    ["the cluster is not whole", { member: { 1: { safe: false } } }],
+    ["the cluster is not healthy", { member: { 1: { safe: false } } }],
     ["the jobs are unknown", { jobs: "asked once" }],
     ["it has ended", { jobs: [{ id: "v", status: "FAILED" }] }],
-    ["the cluster's id was never heard", { ledger: withoutId() }],
+    ["the cluster ID was never observed", { ledger: withoutId() }],
     [
       "so many have ended that the engine may have forgotten it",
       { jobs: Array.from({ length: 900 }, (_, n) => ({ id: `e${n}`, status: "COMPLETED" as const })) },
     ],
     [
-      "the engine was told to forget ended jobs sooner",
+      "the engine is configured to forget ended jobs sooner",
       { spec: { config: { properties: { "hazelcast.jet.job.results.ttl.seconds": "60" } } } },
     ],
-    ["it was told of before", { status: { jobs: [{ id: "v", status: "VANISHED" }] } }],
+    ["it was already reported", { status: { jobs: [{ id: "v", status: "VANISHED" }] } }],
   ])("is not recorded as vanished if %s", (_, scenario) => {
     const step = planned({ size: 3, ...listedInStatus, ...scenario });
     expect((step as LedgerJobRecords | undefined)?.vanished ?? []).toEqual([]);

@@ -41,11 +41,11 @@ test("records the loss in the ledger and on the PVC before it removes the finali
 });
 
 test.each<[string, Case]>([
-  ["in time", { ...deletionCase(formedLedger(3), false), deletionSeenAt: now - 10_000 }],
-  ["before it had formed", deletionCase({ ...formedLedger(3), formedSize: undefined as never }, true)],
-  ["where nothing can be written any more", { ...deletionCase(formedLedger(3), false), namespaceTerminating: true }],
+  ["before the timeout", { ...deletionCase(formedLedger(3), false), deletionSeenAt: now - 10_000 }],
+  ["before the cluster has formed", deletionCase({ ...formedLedger(3), formedSize: undefined as never }, true)],
+  ["if nothing can be written any more", { ...deletionCase(formedLedger(3), false), namespaceTerminating: true }],
   [
-    "nor is it waited for",
+    "and does not wait for the record either",
     {
       ...deletionCase(formedLedger(3), false),
       refused: [{ object: "StatefulSet/orders", effect: "WriteLedger", says: "no" }],

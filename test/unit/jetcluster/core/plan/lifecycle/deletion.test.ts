@@ -29,45 +29,45 @@ const deleting = { size: 0, ledger: stopped, spec: archiveMode, ...deletedBefore
 const writeRejected = { refused: [{ object: "PersistentVolumeClaim/orders-archive", says: "no" }] };
 
 test.each<[string, Case, string]>([
-  ["goes when its claims stay, as they are to", { ...deleting, archive: unownedPvc }, "RemoveFinalizer"],
-  ["not while they would be deleted with it", { ...deleting, archive: ownedPvc }, "wait RetentionPending"],
+  ["is removed when its PVCs are retained as configured", { ...deleting, archive: unownedPvc }, "RemoveFinalizer"],
+  ["waits while PVCs to retain would be deleted with it", { ...deleting, archive: ownedPvc }, "wait RetentionPending"],
   [
-    "unless they are to",
+    "is removed when its PVCs are deleted as configured",
     { ...deleting, spec: { ...archiveMode, ...deletePvcs }, archive: ownedPvc },
     "RemoveFinalizer",
   ],
   [
-    "not while they would stay although they are not to",
+    "waits while PVCs to delete would be retained",
     { ...deleting, spec: { ...archiveMode, ...deletePvcs }, archive: unownedPvc },
     "wait RetentionPending",
   ],
   [
-    "nor when the operator was away until the deletion's time was over",
+    "also waits if the operator was down until the deletion timed out",
     { ...deleting, ...deletedBefore(90_000), archive: ownedPvc },
     "wait RetentionPending",
   ],
   [
-    "nor then before the claim says what was saved",
+    "waits after the timeout until the PVC records what was saved",
     { ...deleting, ledger: halting, ...deletedBefore(90_000), archive: { claim, work: undefined } },
     "wait StampMissing",
   ],
   [
-    "but then, where the API server refuses the write",
+    "is removed after the timeout if the API server rejects the write",
     { ...deleting, ...deletedBefore(90_000), ...writeRejected, archive: ownedPvc },
     "RemoveFinalizer",
   ],
   [
-    "where the namespace goes too, so do they",
+    "is removed if the namespace is deleted, along with the PVCs",
     { ...deleting, namespaceTerminating: true, archive: ownedPvc },
     "RemoveFinalizer",
   ],
   [
-    "also where the StatefulSet is gone before",
+    "also waits if the StatefulSet is already gone",
     { spec: archiveMode, ...deletedBefore(1), archive: ownedPvc },
     "wait RetentionPending",
   ],
   [
-    "another cluster's claim is never touched, and not waited for",
+    "neither changes nor waits for another cluster's PVC",
     {
       ...{ spec: { ...archiveMode, ...deletePvcs }, ...deletedBefore(1) },
       archive: { claim: { ...claim, stamp: { ...stamp, uid: "other" } }, work: undefined },
@@ -79,10 +79,10 @@ test.each<[string, Case, string]>([
 });
 
 test.each<[string, Case, boolean]>([
-  ["no StatefulSet is seen, which may only lack its label", deletedBefore(1), true],
+  ["no StatefulSet is cached, although one may exist without the label", deletedBefore(1), true],
   ["its StatefulSet has stopped", { ...deleting, archive: unownedPvc }, false],
-  ["its time is over, whatever still runs", deletedBefore(90_000), false],
-  ["its namespace goes too", { ...deletedBefore(1), namespaceTerminating: true }, false],
+  ["the deletion timed out, even if members still run", deletedBefore(90_000), false],
+  ["its namespace is being deleted", { ...deletedBefore(1), namespaceTerminating: true }, false],
 ])("removes the finalizer because %s", (_, scenario, unseen) => {
   expect(plan(observe(scenario))).toMatchObject({ effect: { kind: "RemoveFinalizer", unseen } });
 });
@@ -92,7 +92,7 @@ test("the deletion timeout starts when the operator first sees the deletion, bec
   expect(summarizeStep(plan(observe({ ...running, ledger: { ...formedLedger(3), unsaved: { at, jobs: [] } } })))).toBe(
     "wait StampMissing",
   );
-  expect(summarizeStep(plan(observe(running))), "what is lost is written down first").toBe("WriteLedger rest 3 Q3");
+  expect(summarizeStep(plan(observe(running))), "the loss is recorded first").toBe("WriteLedger rest 3 Q3");
   expect(summarizeStep(plan(observe({ ...running, deletionSeenAt: now - 1_000 })))).toBe(
     "WriteLedger Stop/Preparing Q3",
   );

@@ -25,10 +25,10 @@ const unschedulable = {
 describe("outside all maintenance windows", () => {
   test.each<[string, Case, string]>([
     ["a rollout waits", { ...rollout, spec: closed }, "done"],
-    ["a restart of all waits", { ...fullRestart, metadata: accepted, spec: closed }, "done"],
-    ["a restart that is refused is refused at once", { ...fullRestart, spec: closed }, "blocked NotLossless"],
-    ["a growth begins", { ...rollout, spec: { ...closed, replicas: 5 } }, "Scale 3→5 Grow/Joining Q5"],
-    ["a shrink begins", { ...rollout, size: 5, spec: { ...closed, replicas: 3 } }, "Scale 5→4 Shrink/Leaving Q5"],
+    ["a full restart waits", { ...fullRestart, metadata: accepted, spec: closed }, "done"],
+    ["a restart that is refused is blocked immediately", { ...fullRestart, spec: closed }, "blocked NotLossless"],
+    ["a scale-up begins", { ...rollout, spec: { ...closed, replicas: 5 } }, "Scale 3→5 Grow/Joining Q5"],
+    ["a scale-down begins", { ...rollout, size: 5, spec: { ...closed, replicas: 3 } }, "Scale 5→4 Shrink/Leaving Q5"],
     [
       "a stop begins",
       { ...rollout, metadata: accepted, spec: { ...closed, suspend: true } },
@@ -45,7 +45,7 @@ describe("outside all maintenance windows", () => {
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
-      "a pod that only starts again begins no rollout",
+      "a pod that is merely restarting begins no rollout",
       {
         ...rollout,
         spec: closed,
@@ -89,10 +89,10 @@ const repairing = beginLegacyRollout(
 describe("after a repair", () => {
   test.each<[string, Case, string]>([
     ["the other members are left alone", { ...repaired, ledger: repairing, spec: closed }, "WriteLedger rest 3 Q3"],
-    ["they wait for a window", { ...repaired, spec: closed }, "done"],
-    ["they get the template in it", { ...repaired, spec: open }, "WriteLedger Roll/Replacing Q3"],
-    ["the next is replaced then", { ...repaired, ledger: repairing, spec: open }, "DeletePod orders-1"],
-    ["they get it at once without windows", { ...repaired, ledger: repairing }, "DeletePod orders-1"],
+    ["the other members wait for a window", { ...repaired, spec: closed }, "done"],
+    ["the other members get the template in a window", { ...repaired, spec: open }, "WriteLedger Roll/Replacing Q3"],
+    ["the next member is replaced in a window", { ...repaired, ledger: repairing, spec: open }, "DeletePod orders-1"],
+    ["the other members get the template immediately if there are no windows", { ...repaired, ledger: repairing }, "DeletePod orders-1"],
   ])("%s", (_, scenario, expected) => {
     expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
   });
@@ -101,7 +101,7 @@ describe("after a repair", () => {
 describe("in a maintenance window", () => {
   test.each<[string, Case, string]>([
     ["a rollout begins", { ...rollout, spec: open }, "WriteTemplate Roll/Replacing Q3"],
-    ["a restart of all begins", { ...fullRestart, metadata: accepted, spec: open }, "Scale 3→0 Stop/Halting Q3"],
+    ["a full restart begins", { ...fullRestart, metadata: accepted, spec: open }, "Scale 3→0 Stop/Halting Q3"],
   ])("%s", (_, scenario, expected) => {
     expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
   });

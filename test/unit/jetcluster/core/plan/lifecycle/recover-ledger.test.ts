@@ -42,13 +42,13 @@ const pvcRecordFrom = (ledger: Ledger, clusterName = "orders"): ArchiveFacts =>
 const pvcWithRecord = (stamp: ClaimRecord): ArchiveFacts => ({ claim: { ...claim, stamp }, work: undefined });
 
 test.each<[string, Ledger, true | undefined]>([
-  ["while it runs", running, undefined],
-  ["from the write on by which all members go", halting, true],
-  ["while nobody runs", stopped, true],
-  ["while its members hold nothing that the archive has not", enterLoading(joining, identity, at), true],
-  ["no longer when jobs go on", beginReleasing(enterLoading(joining, identity, at), identity, at), undefined],
-  ["not where its state was given up", lossy, undefined],
-  ["nor when it starts without it", beginStart(finishStop(lossy, at), 3, at), undefined],
+  ["not while it runs", running, undefined],
+  ["from the write that stops all members", halting, true],
+  ["while no member runs", stopped, true],
+  ["while its members hold nothing beyond the archive", enterLoading(joining, identity, at), true],
+  ["no longer once jobs resume", beginReleasing(enterLoading(joining, identity, at), identity, at), undefined],
+  ["not if its state was discarded", lossy, undefined],
+  ["not if it starts without the archive", beginStart(finishStop(lossy, at), 3, at), undefined],
 ])("the PVC record marks the cluster as stopped with an archive: %s", (_, ledger, expected) => {
   expect(toClaimRecord(ledger, "orders").stopped).toBe(expected);
 });
@@ -61,42 +61,42 @@ const stopRequested = { size: 3, spec: { ...archiveMode, suspend: true }, ...wit
 describe("an archive of another JetCluster on the archive PVC", () => {
   test.each<[string, Case, string]>([
     [
-      "keeps a new one from being formed over it",
+      "blocks a new cluster from forming over it",
       { ...archiveCluster, archive: pvcWithRecord(foreign) },
       "blocked ForeignVolumes",
     ],
     [
-      "not one that does not use the claim",
+      "does not block a cluster that does not use the PVC",
       { spec: { replicas: 3 }, archive: pvcWithRecord(foreign) },
       "Create 3 Form/Joining Q3",
     ],
     [
-      "nor where nothing was ever saved",
+      "does not block if nothing was ever saved",
       { ...archiveCluster, archive: pvcWithRecord(empty) },
       "Create 3 Form/Joining Q3",
     ],
     [
-      "is not pushed out by the next stop, where the mode became Archive later",
+      "is not overwritten by the next stop if the mode became Archive later",
       { ...stopRequested, archive: pvcWithRecord(foreign) },
       "blocked ForeignVolumes",
     ],
     [
-      "nor is that of a predecessor that was stopped with it",
+      "is not overwritten if a predecessor was stopped with it",
       { ...stopRequested, archive: pvcWithRecord(predecessor) },
       "blocked ForeignVolumes",
     ],
     [
-      "which is no other one's where this cluster was made from it",
+      "is not foreign if this cluster was created from it",
       { ...stopRequested, ledger: running, archive: pvcWithRecord(predecessor) },
       "WriteLedger Stop/Preparing Q3",
     ],
     [
-      "nor is what this very cluster saved before its mode was another",
+      "is not foreign if this cluster saved it before its mode changed",
       { ...stopRequested, archive: pvcRecordFrom(stopped) },
       "WriteLedger Stop/Preparing Q3",
     ],
     [
-      "is gone with its claim",
+      "no longer blocks once its PVC is deleted",
       { ...stopRequested, archive: { claim, work: undefined } },
       "WriteLedger Stop/Preparing Q3",
     ],
@@ -121,17 +121,17 @@ function summarizeRecovery(scenario: Case): string {
 describe("a cluster that has lost its ledger keeps its archive", () => {
   test.each<[string, Case, string]>([
     [
-      "deleted too late, and made again from the same manifest: it is the stopped one",
+      "deleted too late and recreated from the same manifest: it is recovered as stopped",
       { ...archiveCluster, metadata: { ...withFinalizer.metadata, uid: "new" }, archive: pvcRecordFrom(halting) },
       "Create 0 stopped Q3, archive 4, of any cluster",
     ],
     [
-      "deleted without a save, and made again with another size: what was lost is known, the size is the new one",
+      "deleted without a save and recreated with another size: the loss is known, and the new size applies",
       { ...archiveCluster, metadata: { ...withFinalizer.metadata, uid: "new" }, archive: pvcRecordFrom(ofFive) },
       "Create 3 Form/Joining Q3, archive 4, of cluster-id",
     ],
     [
-      "the same while a member of it is still there, which may know jobs that need all of them",
+      "the same while an old member remains, which may have jobs that need the old size",
       {
         ...archiveCluster,
         metadata: { ...withFinalizer.metadata, uid: "new" },
@@ -141,27 +141,27 @@ describe("a cluster that has lost its ledger keeps its archive", () => {
       "Create 5 Form/Joining Q5, archive 4, of cluster-id",
     ],
     [
-      "the ledger taken away while it was stopped, and its mode is Disabled by now",
+      "the ledger was removed while it was stopped, and its mode is now Disabled",
       { spec: { replicas: 3 }, status, size: 0, ledger: { kind: "absent" }, archive: pvcRecordFrom(stopped) },
       "WriteLedger stopped Q3, archive 4, of any cluster",
     ],
     [
-      "the StatefulSet deleted while it ran: whether the members are others the cluster's id will tell",
+      "the StatefulSet was deleted while it ran: the cluster ID will show whether the members were replaced",
       { ...archiveCluster, status, archive: pvcRecordFrom(running) },
       "Create 3 Form/Joining Q3, archive 4, of cluster-id",
     ],
     [
-      "the ledger taken away while it ran",
+      "the ledger was removed while it ran",
       { ...archiveCluster, status, size: 3, ledger: { kind: "absent" }, archive: pvcRecordFrom(running) },
       "WriteLedger Start/Activating Q3, archive 4, of cluster-id",
     ],
     [
-      "the ledger taken away while it was stopped",
+      "the ledger was removed while it was stopped",
       { ...archiveCluster, status, size: 0, ledger: { kind: "absent" }, archive: pvcRecordFrom(stopped) },
       "WriteLedger stopped Q3, archive 4, of any cluster",
     ],
     [
-      "the ledger taken away while its members were filled: they hold only a part of the archive",
+      "the ledger was removed during a restore: the members hold only a part of the archive",
       {
         ...archiveCluster,
         status,
@@ -172,7 +172,7 @@ describe("a cluster that has lost its ledger keeps its archive", () => {
       "WriteLedger stopped Q3, archive 4, of any cluster",
     ],
     [
-      "the ledger taken away and all members with it: a loss, and no stop with this archive",
+      "the ledger and all members were removed: it counts as a loss, not as a stop with this archive",
       { ...archiveCluster, status, size: 0, ledger: { kind: "absent" }, archive: pvcRecordFrom(running) },
       "WriteLedger stopped Q3, archive 4, of cluster-id",
     ],
@@ -210,11 +210,11 @@ describe("a cluster that has lost its ledger keeps its archive", () => {
   const leaving = { 0: { terminating: true }, 1: { terminating: true }, 2: { terminating: true } };
   const ledgerGone: Case = { size: 3, ledger: { kind: "absent" } };
   test.each<[string, Ledger, Case]>([
-    ["a stop had suspended when the ledger went", suspending, ledgerGone],
-    ["a restore had not yet let go on when the ledger went", beginReleasing(loadingLedger, identity, at), ledgerGone],
-    ["a stop had suspended when the StatefulSet alone went", suspending, { pods: [0, 1, 2] }],
+    ["a stop had suspended when the ledger was lost", suspending, ledgerGone],
+    ["a restore had not yet resumed when the ledger was lost", beginReleasing(loadingLedger, identity, at), ledgerGone],
+    ["a stop had suspended when only the StatefulSet was deleted", suspending, { pods: [0, 1, 2] }],
     [
-      "a stop had suspended when all went, and members hand over to new ones",
+      "a stop had suspended when everything was deleted, while members hand over to new ones",
       suspending,
       { pods: [0, 1, 2], pod: leaving },
     ],

@@ -64,9 +64,9 @@ describe("the predecessor was deleted without saving, and its archive is older t
   const { clusterId: _, ...withoutId } = running;
   const unsavedOnes: [string, Ledger][] = [
     ["while it ran", running],
-    ["while it ran, by a stamp of an older operator", withoutId],
-    ["after it had lost everything, before anybody had decided", lost],
-    ["the same, stopped by its deletion", finishStop(enterHalting(lost, unsaved, at), at)],
+    ["while it ran, with a PVC record of an older operator", withoutId],
+    ["after a total loss, before the user had decided", lost],
+    ["after a total loss, stopped by its deletion", finishStop(enterHalting(lost, unsaved, at), at)],
   ];
 
   test.each(unsavedOnes)("%s: reports the loss and offers the archive", (_, before) => {
@@ -77,7 +77,7 @@ describe("the predecessor was deleted without saving, and its archive is older t
       "Scale 3→0 Stop/Halting Q3",
     );
     const suspended = { ...idle, spec: { ...archiveMode, replicas: 3, suspend: true } };
-    expect(summarizeStep(plan(observe(suspended))), "nothing is saved over it").toBe("blocked StateLost");
+    expect(summarizeStep(plan(observe(suspended))), "the archive is not overwritten").toBe("blocked StateLost");
   });
 
   test("reports the loss only once", () => {
@@ -155,7 +155,7 @@ describe("the predecessor had another lossless mode", () => {
 
   test.each<[string, Case, string]>([
     [
-      "a claim that never had an archive",
+      "a PVC that never had an archive",
       { ...persisting, archive: archiveLeft(formedLedger(3)) },
       "Create 3 Form/Joining Q3",
     ],

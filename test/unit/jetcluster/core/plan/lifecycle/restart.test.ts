@@ -27,7 +27,7 @@ test.each<[string, Case, string]>([
   ["with another patch version", { ...hotRestartCluster, version: "5.7.1", jobs }, "WriteLedger Stop/Quiescing Q3"],
   ["not with another minor version", { ...hotRestartCluster, version: "5.6.0", jobs }, "blocked MinorVersionChanged"],
   [
-    "not while nothing is known of its jobs",
+    "not while its jobs are unknown",
     { ...hotRestartCluster, version: "5.6.0", jobs: "no answer" },
     "wait JobsUnknown",
   ],
@@ -43,29 +43,29 @@ const unreadableJobs = { jobs: "Not in GZIP format", otherSerialization: true };
 const consensus = { config: { hazelcast: { "cp-subsystem": { "cp-member-count": 3 } } } };
 
 test.each<[string, Case, string]>([
-  ["one by one where they share nothing of it", changed, "WriteTemplate Roll/Replacing Q3"],
+  ["one by one if no shared setting changes", changed, "WriteTemplate Roll/Replacing Q3"],
   [
     "together for a key that all must share",
     { ...changed, sharedChanges: [serializers] },
     "WriteLedger Stop/Quiescing Q3",
   ],
   [
-    "not at all where the new ones could not read what is saved",
+    "not at all if the new members could not read the saved state",
     { ...changed, sharedChanges: [serializers, compression] },
     "blocked ConfigurationLosesState",
   ],
   [
-    "one by one where that lets them read again what they hold",
+    "one by one if the change makes their data readable again",
     { ...changed, ...unreadableJobs, sharedChanges: [{ ...compression, replaces: true }] },
     "WriteTemplate Roll/Replacing Q3",
   ],
   [
-    "not at all where it is the change that they could not read with",
+    "not at all if the change itself would make their data unreadable",
     { ...changed, ...unreadableJobs, sharedChanges: [compression] },
     "blocked ConfigurationLosesState",
   ],
   [
-    "together for whatever changes, where they hold CP data",
+    "together for any change if they hold CP data",
     { ...changed, spec: { ...hotRestartCluster.spec, ...consensus } },
     "WriteLedger Stop/Quiescing Q3",
   ],
@@ -109,7 +109,7 @@ const stoppedWith = (stopped: { id: string; name: string }[]): Case => ({
 test.each<[string, Case, string]>([
   ["with another patch version", { ...stoppedWith(jobs), version: "5.7.1" }, "WriteTemplate stopped Q3"],
   ["not with another minor version", { ...stoppedWith(jobs), version: "5.6.0" }, "blocked MinorVersionChanged"],
-  ["where there was no job", { ...stoppedWith([]), version: "5.6.0" }, "WriteTemplate stopped Q3"],
+  ["if there was no job", { ...stoppedWith([]), version: "5.6.0" }, "WriteTemplate stopped Q3"],
 ])("a stopped cluster in HotRestart mode starts: %s", (_, scenario, expected) => {
   expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
 });
@@ -118,7 +118,7 @@ test.each<[string, Case, boolean]>([
   ["a restart", restarting, true],
   ["a stop", { size: 3, spec: { suspend: true } }, true],
   ["a restart with another minor version", { ...restarting, version: "5.6.0" }, true],
-  ["one with 4.5, which no archive of 5.x helps through", { ...restarting, version: "4.5.4" }, false],
+  ["a restart with 4.5, which cannot read an archive of 5.x", { ...restarting, version: "4.5.4" }, false],
 ])("without a lossless mode, the remedy suggests one only if it would help: %s", (_, scenario, named) => {
   const step = plan(observe(scenario));
   expect(summarizeStep(step)).toBe("blocked NotLossless");
@@ -156,13 +156,13 @@ test.each<[string, Case, string]>([
     inArchive(savedWithDefaults, savedCompressed),
     "blocked ConfigurationLosesState",
   ],
-  ["not without them", inArchive(savedCompressed, {}), "blocked ConfigurationLosesState"],
+  ["not without the keys that it was saved with", inArchive(savedCompressed, {}), "blocked ConfigurationLosesState"],
   ["not with another serializer", inArchive(savedBy("a.B"), savedBy("a.C")), "blocked ConfigurationLosesState"],
   ["with a first serializer", inArchive(savedWithDefaults, savedBy("a.B")), "Scale 0→3 Start/Joining Q3"],
   ["with the same keys", inArchive(savedCompressed, savedCompressed), "Scale 0→3 Start/Joining Q3"],
-  ["by the edit that sets them back", { ...inArchive(savedWithDefaults, {}), ...edited }, "WriteTemplate stopped Q3"],
+  ["after the edit that reverts the keys", { ...inArchive(savedWithDefaults, {}), ...edited }, "WriteTemplate stopped Q3"],
   [
-    "not by an edit that costs what is not known to be saved otherwise",
+    "not after an edit that loses state, if the saved settings are unknown",
     { ...inArchive(undefined, {}), ...edited },
     "blocked ConfigurationLosesState",
   ],

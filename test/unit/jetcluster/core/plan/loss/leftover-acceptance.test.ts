@@ -41,7 +41,7 @@ test.each<[string, Case, (ledger: Ledger) => unknown]>([
     (ledger) => ledger.stateLost,
   ],
   [
-    "of a part",
+    "of some data",
     { ledger: formedLedger(3, { archive: savedArchive }), islands: [[2]], pod: { 0: down, 1: down }, member: silent },
     (ledger) => ledger.partLost,
   ],

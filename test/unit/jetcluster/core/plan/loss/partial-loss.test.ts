@@ -76,53 +76,53 @@ const joining = beginRestore(losing, 3, { archive: savedArchive }, since);
 const without = (ledger: Ledger): Case => ({ ledger, member: { 2: "x" }, spec: { ...archiveMode, replicas: 3 } });
 
 const rows: [string, Case, string][] = [
-  ["goes on at work", withLoss(vanished(since)), "done"],
+  ["keeps running", withLoss(vanished(since)), "done"],
   [
-    "is not tried again and again, each time with its jobs suspended, where all had been lost before",
+    "does not retry the stop and suspend jobs repeatedly after an earlier total loss",
     withLoss({ ...lacking, stateLost: { at: before, jobs: [] } }, stopRequested),
     "blocked StatePartlyLost",
   ],
   [
-    "is not saved over its archive without a job of it",
+    "does not overwrite its archive if a job is missing",
     withLoss(vanished(since), stopRequested),
     "blocked StatePartlyLost",
   ],
-  ["nor with a damaged one", withLoss({}, { ...stopRequested, jobs: damaged }), "blocked StatePartlyLost"],
-  ["nor where members were missing", withLoss(membersMissing, stopRequested), "blocked StatePartlyLost"],
-  ["nor for a restart", withLoss(membersMissing, { specHash: "new", restartHash: "new" }), "blocked StatePartlyLost"],
+  ["does not overwrite its archive if a job is damaged", withLoss({}, { ...stopRequested, jobs: damaged }), "blocked StatePartlyLost"],
+  ["does not overwrite its archive if members were missing", withLoss(membersMissing, stopRequested), "blocked StatePartlyLost"],
+  ["does not overwrite its archive for a restart", withLoss(membersMissing, { specHash: "new", restartHash: "new" }), "blocked StatePartlyLost"],
   [
-    "is saved where the archive is newer than the loss",
+    "is saved if the archive is newer than the loss",
     withLoss(vanished(before), stopRequested),
     "WriteLedger Stop/Preparing Q3",
   ],
   [
-    "is saved where no archive could be lost by it",
+    "is saved if no archive could be overwritten",
     withLoss({ ...vanished(since), archive: undefined }, stopRequested),
     "WriteLedger Stop/Preparing Q3",
   ],
   [
-    "is not stopped again and again for a first archive that lacks the same each time",
+    "does not retry the stop for a first archive that would be incomplete each time",
     withLoss(lacking, stopRequested),
     "blocked StatePartlyLost",
   ],
   [
-    "but once more where somebody has seen to it",
+    "retries the stop once the user has acknowledged the loss",
     withLoss(lacking, { ...stopRequested, ...lossAccepted }),
     "WriteLedger rest 3 Q3",
   ],
-  ["is saved beside it when it is deleted", withLoss(vanished(since), deleted), "WriteLedger Stop/Preparing Q3"],
+  ["is saved beside the archive when it is deleted", withLoss(vanished(since), deleted), "WriteLedger Stop/Preparing Q3"],
   [
-    "reads the archive first where going back to it is accepted",
+    "verifies the archive first when the restore is accepted",
     withLoss(vanished(since), restoreAccepted),
     "CreateArchiveJob check",
   ],
   [
-    "keeps its members while that goes on",
+    "keeps its members during the verification",
     withLoss(vanished(since), { ...restoreAccepted, ...checking({ phase: "Starting" }) }),
     "wait ArchiveNotReady",
   ],
   [
-    "and where the archive is damaged, or no node can have its volume",
+    "keeps its members if the archive is damaged or its volume cannot be attached",
     withLoss(vanished(since), {
       ...restoreAccepted,
       ...checking({ phase: "Failed", endedAt: now, trouble: "damaged at byte 7" }),
@@ -130,65 +130,65 @@ const rows: [string, Case, string][] = [
     "blocked RestoreFailed",
   ],
   [
-    "and reads it again after a minute",
+    "retries the verification after a minute",
     withLoss(vanished(since), { ...restoreAccepted, ...checking({ phase: "Failed", endedAt: now - 61_000 }) }),
     "DeleteArchiveJob",
   ],
   [
-    "is not held by what was read for somebody who wants it no more",
+    "deletes the verification Job when the restore is no longer requested",
     withLoss(vanished(since), checking({})),
     "DeleteArchiveJob",
   ],
-  ["goes back to an archive that is whole", withLoss(vanished(since), archiveVerified), "Scale 3→0 Stop/Halting Q3"],
-  ["with a damaged job, too", withLoss({}, { ...archiveVerified, jobs: damaged }), "Scale 3→0 Stop/Halting Q3"],
+  ["rolls back to an intact archive", withLoss(vanished(since), archiveVerified), "Scale 3→0 Stop/Halting Q3"],
+  ["rolls back with a damaged job", withLoss({}, { ...archiveVerified, jobs: damaged }), "Scale 3→0 Stop/Halting Q3"],
   [
-    "also when it is to stop",
+    "rolls back when a stop is requested",
     withLoss(membersMissing, { ...stopRequested, ...archiveVerified }),
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "also while a member does not come back",
+    "rolls back while a member does not come back",
     withLoss(membersMissing, { ...archiveVerified, member: { 2: "x" } }),
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "also in a roll that waits for one",
+    "rolls back during a rolling update that waits for a member",
     withLoss({}, { ...archiveVerified, ...without(rolling) }),
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "also in a stop that does",
+    "rolls back during a stop that waits for a member",
     withLoss({}, { ...archiveVerified, ...without(preparing) }),
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "not before what is being restored is there",
+    "does not roll back during a restore",
     withLoss({}, { ...restoreAccepted, ...without(joining) }),
     "wait MembersUnknown",
   ],
   [
-    "not while it is deleted",
+    "does not roll back during a deletion",
     withLoss(membersMissing, { metadata: { ...restoreAccepted.metadata, ...deleted.metadata } }),
     "WriteLedger Stop/Preparing Q3",
   ],
-  ["not where nothing is lost", withLoss({}, restoreAccepted), "done"],
+  ["does not roll back if nothing is lost", withLoss({}, restoreAccepted), "done"],
   [
-    "not while an eviction may come between",
+    "does not roll back while an eviction is possible",
     withLoss(membersMissing, { ...archiveVerified, budget: { maxUnavailable: 1 } }),
     "wait BudgetOpen",
   ],
   [
-    "not to the archive of another minor version",
+    "does not roll back to an archive of another minor version",
     withLoss({ ...membersMissing, archive: { ...savedArchive, version: "5.5.0" } }, restoreAccepted),
     "blocked ArchiveOfOtherVersion",
   ],
   [
-    "not without the volume",
+    "does not roll back without the volume",
     withLoss(membersMissing, { ...restoreAccepted, archive: { claim: undefined, work: undefined } }),
     "blocked ArchiveVolumeMissing",
   ],
   [
-    "goes on without what is lost where that is accepted",
+    "continues without the lost data once the loss is acknowledged",
     withLoss(membersMissing, { ...stopRequested, ...lossAccepted }),
     "WriteLedger rest 3 Q3",
   ],
@@ -376,19 +376,19 @@ describe("members that are missing at the same time", () => {
   });
 
   const harmless: [string, Case][] = [
-    ["with enough backups", withLoss({}, { ...gone, spec: { ...archiveMode, backupCount: 2 }, stateSize: onlyJobs })],
-    ["one alone", withLoss({}, { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } })],
-    ["with a pod that is ready and silent", withLoss({}, { ...gone, pod: { 0: down } })],
+    ["with enough partition backups", withLoss({}, { ...gone, spec: { ...archiveMode, backupCount: 2 }, stateSize: onlyJobs })],
+    ["with only one missing", withLoss({}, { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } })],
+    ["with a pod that is ready but unresponsive", withLoss({}, { ...gone, pod: { 0: down } })],
     ["when all are new", withLoss({ members: ["a", "b", "c"] }, gone)],
-    ["where each has its volume", withLoss({}, { ...gone, spec: { losslessRestart: { mode: "HotRestart" } } })],
+    ["if each has its own volume", withLoss({}, { ...gone, spec: { losslessRestart: { mode: "HotRestart" } } })],
   ];
   const seenByOthers: Case = { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED", 1: "no answer" } };
   const disabled: Case = { spec: { losslessRestart: { mode: "Disabled" } }, metadata: { generation: 7 } };
   const unarchived: [string, Case][] = [
     ["before the first archive", withLoss({ archive: undefined }, gone)],
-    ["where nothing is archived", withLoss({}, { ...gone, ...disabled })],
+    ["without archiving", withLoss({}, { ...gone, ...disabled })],
     [
-      "while another, which the others see, does not answer us",
+      "while the operator cannot reach another member that the others see",
       withLoss({}, { ...seenByOthers, spec: { ...archiveMode, backupCount: 0 }, stateSize: onlyJobs }),
     ],
   ];
@@ -468,8 +468,8 @@ test.each<[string, Partial<Ledger>, Case, "Any" | undefined]>([
     deleted,
     "Any",
   ],
-  ["nothing is known to be", {}, deleted, undefined],
-  ["somebody can still decide", {}, { ...stopRequested, jobs: damaged }, undefined],
+  ["no damage is known", {}, deleted, undefined],
+  ["the user can still decide", {}, { ...stopRequested, jobs: damaged }, undefined],
 ])("decides whether a deletion saves despite a damaged snapshot: %s", (_, loss, more, snapshots) => {
   const ledger = beginArchiveStop(formedLedger(3, loss), { size: 3, because: "Remove", nonce: "n" }, since);
   const step = plan(observe(withLoss({}, { ledger, ...more })));
@@ -529,7 +529,7 @@ describe("status", () => {
 
   test.each([
     ["before the first archive", withLoss({ ...membersMissing, archive: undefined })],
-    ["where nothing is archived", withLoss(membersMissing, { spec: { losslessRestart: { mode: "Disabled" } } })],
+    ["without archiving", withLoss(membersMissing, { spec: { losslessRestart: { mode: "Disabled" } } })],
   ])("reports a possible loss %s without blocking a stop", (_, scenario) => {
     const { lost, jobs } = conditions(scenario);
     expect(lost).toMatchObject({ status: "Unknown", reason: "StatePartlyLost" });

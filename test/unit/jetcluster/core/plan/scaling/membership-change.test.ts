@@ -94,9 +94,9 @@ describe("a scale-down whose target is lowered further", () => {
   });
 
   test.each<[string, Case, readonly number[]]>([
-    ["a pod without room went first", { size: 5, ledger: formedLedger(5) }, [4]],
+    ["an unschedulable pod was removed first", { size: 5, ledger: formedLedger(5) }, [4]],
     [
-      "edited on the way",
+      "the spec was edited during the scale-down",
       { size: 5, ledger: inOperation({ kind: "Shrink", from: 7, to: 5, replicas: 5, step: "Leaving" }) },
       [],
     ],

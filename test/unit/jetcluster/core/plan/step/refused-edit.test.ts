@@ -109,7 +109,7 @@ describe("quorumRefresh: Automatic on an idle cluster", () => {
     ],
     ["it has no snapshots", { jobs: [{ ...strict, keepsState: false }] }],
     [
-      "a maintenance window has to be awaited",
+      "it must wait for a maintenance window",
       {
         spec: { ...idle.spec, maintenanceWindows: [{ name: "night", schedule: "0 2 * * *", durationSeconds: 3_600 }] },
       },
