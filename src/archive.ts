@@ -30,7 +30,7 @@ async function main(argv: readonly string[]): Promise<number> {
   if (!work && !isStorageCommand) return runCommand(argv, output);
   const shutdown = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {
-    process.once(name, () => shutdown.abort(new Error(`ended by ${name} before it was done`)));
+    process.once(name, () => shutdown.abort(new Error(`interrupted by ${name} before completion`)));
   }
   const { signal } = shutdown;
   if (work) return runArchiveJob(work, rest, { output, signal, lastWords });

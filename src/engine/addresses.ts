@@ -92,7 +92,7 @@ function createPolicy(blocked: readonly BlockedRange[]): AddressPolicy {
     refusal({ host, port }) {
       const version = isIP(host);
       if (version === 0 || host.includes("%")) return "the host is not a plain IP address";
-      if (!Number.isInteger(port) || port < 1 || port > 65_535) return `port ${port} is not within 1 and 65535`;
+      if (!Number.isInteger(port) || port < 1 || port > 65_535) return `port ${port} is not between 1 and 65535`;
       const family = version === 4 ? "ipv4" : "ipv6";
       const address = new SocketAddress({ address: host, family });
       return lists[family].find(({ list }) => list.check(address))?.name;

@@ -29,11 +29,11 @@ export function createEngineClients(addresses: AddressPolicy = podAddressPolicy(
   return {
     async connected(address, signal) {
       const refusal = addresses.refusal(address);
-      if (refusal) return unknown("Refused", `${refusal} is never asked`);
+      if (refusal) return unknown("Refused", `the operator does not connect to this address: ${refusal}`);
       const reply = await exchange(address, { method: "GET", path: "/hazelcast/rest/cluster" }, defaultLimits, signal);
       if (!reply.known) return reply;
       const parsed = clusterSchema.safeParse(tryParseJson(reply.value.body));
-      return parsed.success ? known(parsed.data.connectionCount - 1) : unknown("Malformed", "no number of connections");
+      return parsed.success ? known(parsed.data.connectionCount - 1) : unknown("Malformed", "the response has no connection count");
     },
     async disconnect(target, signal) {
       const disconnected = await ask(target, signal, async (session) => {

@@ -33,7 +33,7 @@ export async function readClusterMetadata({ address, peer, ask }: Connection): P
   } catch (error) {
     if (!isNotTrusted(error) || !isPlatform(peer.serverVersion)) throw error;
     const health = await fetchHealth(address);
-    if (!health.known) throw new NoAnswerError(`no word of the cluster's state: ${health.reason}`);
+    if (!health.known) throw new NoAnswerError(`cannot read the cluster state: ${health.reason}`);
     return { state: health.value.clusterState, memberVersion: peer.serverVersion, jetVersion: undefined };
   }
 }

@@ -7,6 +7,6 @@ const clusterStates: readonly ClusterState[] = ["ACTIVE", "NO_MIGRATION", "FROZE
 /** @throws MalformedError if the ordinal is unknown */
 export function clusterStateFromOrdinal(ordinal: number): ClusterState {
   const name = clusterStates[ordinal];
-  if (!name) throw new MalformedError(`cluster state ${ordinal}`);
+  if (!name) throw new MalformedError(`unknown cluster state ${ordinal}`);
   return name;
 }

@@ -11,7 +11,7 @@ export function isPlatform(serverVersion: string): boolean {
 /** @throws MalformedError if the version is invalid */
 export function isVersionAtLeast(serverVersion: string, major: number, minor: number): boolean {
   const found = /^(\d{1,3})\.(\d{1,3})(\.|-|$)/.exec(serverVersion);
-  if (!found) throw new MalformedError("a server version that is none");
+  if (!found) throw new MalformedError("invalid server version");
   const [foundMajor, foundMinor] = [Number(found[1]), Number(found[2])];
   return foundMajor > major || (foundMajor === major && foundMinor >= minor);
 }
@@ -22,6 +22,6 @@ export function isVersionAtLeast(serverVersion: string, major: number, minor: nu
  */
 export function engineMinorVersion(version: string): string {
   const [, minorVersion] = /^(\d{1,3}\.\d{1,3})(\.|-|$)/.exec(version) ?? [];
-  if (minorVersion === undefined) throw new MalformedError("a version that is none");
+  if (minorVersion === undefined) throw new MalformedError("invalid version");
   return minorVersion;
 }

@@ -35,7 +35,7 @@ export async function openCluster(access: ClusterAccess, signal: AbortSignal): P
  */
 export async function liveJobs({ access, jobs, signal }: OpenCluster): Promise<readonly Job[]> {
   const [address] = access.members;
-  if (!address) throw new RangeError("no member is named; at least one is needed");
+  if (!address) throw new RangeError("no member address was given; at least one is required");
   const { jobs: listed } = unwrap(
     await jobs.list({ address, clusterName: access.clusterName }, signal),
     "list of jobs",

@@ -19,18 +19,18 @@ export class UsageError extends Error {
 
 export const usage = `Usage: archive <command> <directory> [--generation N] [--json]
 
-  list     the generations on a volume, newest first
-  show     what a generation holds: jobs, maps, what is not in it (default: the newest complete one)
-  verify   reads every file back and compares it with the manifest (default: all generations)
-  inventory  the stop archives and the backups as one line of JSON, for kubectl jet backup
+  list     list the generations on a volume, newest first
+  show     show a generation's jobs, maps and omitted items (default: the newest complete one)
+  verify   read every file and compare it with the manifest (default: all generations)
+  inventory  print the stop archives and the backups as one line of JSON, for kubectl jet backup
 
-  <directory>       where the archive volume is mounted; nothing in it is changed
-  --generation N    one generation, by its number
-  --json            for programs
+  <directory>       the mount path of the archive volume, which is never modified
+  --generation N    select one generation by its number
+  --json            print the result as JSON
 
 Archives in object storage: archive upload --help
 
-Ends with 0, with 1 when something is damaged, missing or cannot be read, with 2 for arguments that are not accepted.
+The exit code is 0 on success, 1 if something is damaged, missing or cannot be read, and 2 for invalid arguments.
 `;
 
 const commands = ["list", "show", "verify", "inventory"] as const;
@@ -40,17 +40,17 @@ export function parseArguments(argv: readonly string[]): Arguments {
   const [command, directory, ...more] = positionals(argv);
   const known = commands.find((name) => name === command);
   if (!known) {
-    const given = command === undefined ? "no command" : `command "${command}"`;
-    throw new UsageError(`${given}: ${commands.join(", ")} are accepted`);
+    const given = command === undefined ? "missing command" : `unknown command "${command}"`;
+    throw new UsageError(`${given}; valid commands: ${commands.join(", ")}`);
   }
   if (directory === undefined) throw new UsageError(`${known}: the volume's directory is missing`);
-  if (more.length > 0) throw new UsageError(`argument "${more[0]}": one directory is accepted`);
+  if (more.length > 0) throw new UsageError(`unexpected argument "${more[0]}"; specify only one directory`);
   const { generation, json = false } = flags(argv).values;
   if (generation !== undefined && !/^[1-9]\d{0,8}(-[0-9a-f]{16})?$/.test(generation)) {
-    throw new UsageError(`--generation "${generation}": a number as \`archive list\` shows it is accepted`);
+    throw new UsageError(`--generation "${generation}": must be a generation number from \`archive list\``);
   }
   if (generation !== undefined && (known === "list" || known === "inventory")) {
-    throw new UsageError(`--generation: not accepted by ${known}`);
+    throw new UsageError(`--generation cannot be used with ${known}`);
   }
   return { command: known, directory, generation, json };
 }

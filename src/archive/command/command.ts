@@ -63,7 +63,7 @@ const handlers: Record<Arguments["command"], (parsed: Arguments, output: Output)
     const { content } = chosen;
     if (content.kind === "unreadable") throw content.error;
     if (content.kind === "interrupted")
-      throw new ArchiveError(chosen.directory, "has no manifest: its save did not end");
+      throw new ArchiveError(chosen.directory, "has no manifest: the save did not finish");
     const { manifest, digest, verified } = content;
     print(json ? jsonText({ digest, verified, manifest }) : formatManifest(manifest, digest));
     return 0;
@@ -110,7 +110,7 @@ function formatVerdict({ number, verdict, problem, files }: Verdict): string {
   const what = {
     good: `good: ${files.length} files, ${entries} entries, ${sizeText(bytes)}`,
     damaged: `DAMAGED: ${problems.length} problem${problems.length === 1 ? "" : "s"}`,
-    interrupted: "no manifest: its save did not end, it is no archive",
+    interrupted: "no manifest: the save did not finish, so this is not a usable archive",
   }[verdict];
   return `Generation ${number}: ${what}\n${problems.map((each) => `  ${printableName(each)}\n`).join("")}`;
 }
@@ -119,6 +119,6 @@ function rejectGenerationDirectory(directory: string): void {
   const number = /^generation-(\d+)-[0-9a-f]{16}$/.exec(basename(directory))?.[1];
   if (number === undefined) return;
   throw new UsageError(
-    `directory "${directory}" is one generation: the volume's directory and --generation ${number} are accepted`,
+    `directory "${directory}" is a single generation; specify the volume's directory and --generation ${number} instead`,
   );
 }

@@ -34,11 +34,11 @@ export function selectGeneration<T extends Found>(
   if (one && others.length === 0) return one;
   if (one) {
     const names = matching.map(({ number, nonce }) => `${number}-${nonce}`).join(", ");
-    throw new UsageError(`${flag} ${requested}: there are several; one of ${names} is accepted`);
+    throw new UsageError(`${flag} ${requested} matches several generations; specify one of ${names}`);
   }
   const available = found.map(({ number }) => number).join(", ");
   throw new ArchiveError(
     place,
-    `holds no generation ${requested}; ${available === "" ? "there is none" : `there are ${available}`}`,
+    `holds no generation ${requested}; ${available === "" ? "no generations exist" : `available generations: ${available}`}`,
   );
 }

@@ -24,7 +24,7 @@ export function formatManifest(manifest: Manifest, digest: string): string {
       ? section(
           "JOB",
           ["NAME", "STATUS", "QUORUM", "SNAPSHOT"],
-          jobs.map((job) => [...jobRow(job), job.snapshotAt ?? "none: it begins from nothing"]),
+          jobs.map((job) => [...jobRow(job), job.snapshotAt ?? "none: starts without state"]),
         )
       : section("JOB", ["NAME", "BEFORE THE STOP", "QUORUM"], jobs.map(jobRow)),
     section("MAP", contentColumns, maps.map(contentRow)),

@@ -240,16 +240,16 @@ class BlockReader {
     const counted = {
       entries: this.#entries,
       bytes: this.#bytes,
-      digest: this.#digest.end() ?? "of other bytes than before",
+      digest: this.#digest.end() ?? "changed between reads",
     };
     const footer = decodeFooter(payload);
     for (const field of ["entries", "bytes", "digest"] as const) {
       if (counted[field] !== footer[field]) {
-        const [found, expected] = [`${field} ${counted[field]}`, `${footer[field]} by its footer`];
+        const [found, expected] = [`${field} ${counted[field]}`, `${footer[field]} according to the footer`];
         throw new DamagedFileError(this.#path, { offset: at, found, expected });
       }
       if (counted[field] !== this.#expected[field]) {
-        const [found, expected] = [String(counted[field]), `${this.#expected[field]} by the manifest`];
+        const [found, expected] = [String(counted[field]), `${this.#expected[field]} according to the manifest`];
         throw new WrongFileError(this.#path, field, { found, expected });
       }
     }
@@ -263,7 +263,7 @@ class BlockReader {
       if (head.storedBytes !== footerPayloadBytes) this.#badLength(at, head, `${footerPayloadBytes} for a footer`);
     } else {
       this.#digest.update(bytes);
-      if (head.storedBytes > left) this.#badLength(at, head, `at most the ${left} that are left`);
+      if (head.storedBytes > left) this.#badLength(at, head, `at most the remaining ${left} bytes`);
       if (head.rawBytes > maxEntryBytes) this.#badLength(at, head, `at most ${maxEntryBytes} unpacked`);
     }
     this.#head = head;
@@ -301,7 +301,7 @@ class BlockReader {
       const { bytesRead } = await this.#handle.read(bytes, filled, length - filled, this.#offset + filled);
       if (bytesRead === 0) {
         const found = `the end of the file after ${this.#offset + filled} bytes`;
-        throw new DamagedFileError(this.#path, { offset: this.#offset, found, expected: `${length} bytes more` });
+        throw new DamagedFileError(this.#path, { offset: this.#offset, found, expected: `${length} more bytes` });
       }
       filled += bytesRead;
     }

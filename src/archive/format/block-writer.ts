@@ -102,7 +102,7 @@ class BlockWriter implements MapFileWriter {
   async #addOne(key: Buffer, value: Buffer): Promise<void> {
     const size = entryHeadBytes + key.length + value.length;
     if (size > maxEntryBytes) {
-      throw new RangeError(`an entry of ${size} bytes: at most ${maxEntryBytes} can be archived`);
+      throw new RangeError(`an entry of ${size} bytes is too large; at most ${maxEntryBytes} can be archived`);
     }
     if (size > this.#block.length - this.#used) await this.#seal();
     const at = this.#begin(key.length, value.length);

@@ -46,7 +46,7 @@ export class UnknownFormatError extends ArchiveError {
   constructor(file: string, version: number, known: number | string) {
     super(
       file,
-      `format version ${version} is not known; this operator reads version ${known}: use the one that wrote it`,
+      `format version ${version} is not known; this operator reads version ${known}: use the operator version that wrote the file`,
     );
     this.version = version;
   }
@@ -57,7 +57,7 @@ const enlargeVolumeRemedy = "make the volume larger (spec.losslessRestart.archiv
 /** Remedies by operating system error code, for errors whose own message does not suggest one. */
 const remedies: Readonly<Record<string, string>> = {
   EROFS:
-    "the volume is read-only, as a node makes it after an error of the disk: look at the node's kernel log, and repair or replace the volume",
+    "the volume is read-only, which can happen after a disk error: check the node's kernel log, and repair or replace the volume",
   ENOSPC: enlargeVolumeRemedy,
   EDQUOT: enlargeVolumeRemedy,
 };

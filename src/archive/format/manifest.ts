@@ -46,8 +46,8 @@ const collectionSchema = <K extends readonly [string, ...string[]]>(kinds: K) =>
       /** One file for each stream. An empty map has no files. */
       files: z.array(mapFile),
     })
-    .refine(({ entries, files }) => entries === sum(files, "entries"), "entries are not those of its files")
-    .refine(({ bytes, files }) => bytes === sum(files, "bytes"), "bytes are not those of its files");
+    .refine(({ entries, files }) => entries === sum(files, "entries"), "the entry count does not match the sum of its files")
+    .refine(({ bytes, files }) => bytes === sum(files, "bytes"), "the byte count does not match the sum of its files");
 
 type Files = readonly z.output<typeof mapFile>[];
 
@@ -115,13 +115,13 @@ const content = z.strictObject({
   schemas: z.array(schema).readonly(),
   maps: z
     .array(collectionSchema(mapKinds))
-    .refine((maps) => areUnique(maps.map(({ name }) => name)), "a map is named twice"),
+    .refine((maps) => areUnique(maps.map(({ name }) => name)), "a map is listed twice"),
   notArchived: z.array(notArchived),
   /** Added in version 2. Files of queues and similar structures hold the items in order, with empty keys. */
   structures: z
     .array(collectionSchema(structureKinds))
     .min(1)
-    .refine((all) => areUnique(all.map(({ kind, name }) => `${kind} ${name}`)), "a structure is named twice")
+    .refine((all) => areUnique(all.map(({ kind, name }) => `${kind} ${name}`)), "a structure is listed twice")
     .optional(),
   /**
    * Present if the cluster was running during the copy. Each entry is as it was at some moment between `since` and
@@ -143,12 +143,12 @@ const manifest = content
       formatVersion === minimumFormatVersion({ structures, live, runTime }),
     {
       path: ["formatVersion"],
-      message: "not the first version that can hold this",
+      message: "must be the lowest format version that supports this content",
     },
   )
   .refine((all) => areUnique(archivedCollections(all).flatMap(({ files }) => files.map(({ path }) => path))), {
     path: ["maps"],
-    message: "a file is named twice",
+    message: "a file is listed twice",
   });
 
 export type Manifest = z.output<typeof content>;
@@ -249,7 +249,7 @@ function jsonObject(file: string, text: string): Record<string, unknown> {
   try {
     return z.record(z.string(), z.unknown()).parse(JSON.parse(text));
   } catch (cause) {
-    const found = cause instanceof SyntaxError ? cause.message : "no object";
+    const found = cause instanceof SyntaxError ? cause.message : "a value that is not an object";
     throw new DamagedFileError(file, { offset: 0, found, expected: "a manifest in JSON" });
   }
 }

@@ -78,9 +78,9 @@ export interface RecordHead {
 /** @throws RangeError if the format cannot represent the nonce or the name */
 export function encodeHeader({ nonce, map }: MapFileHeader): Buffer {
   const name = Buffer.from(map);
-  if (!/^[0-9a-f]{16}$/.test(nonce)) throw new RangeError(`nonce "${nonce}": 16 hexadecimal digits are accepted`);
+  if (!/^[0-9a-f]{16}$/.test(nonce)) throw new RangeError(`nonce "${nonce}": must be 16 hexadecimal digits`);
   if (name.length > maxNameBytes) {
-    throw new RangeError(`name of map of ${name.length} bytes: at most ${maxNameBytes} are accepted`);
+    throw new RangeError(`the map name is ${name.length} bytes long; the limit is ${maxNameBytes}`);
   }
   const bytes = Buffer.alloc(fixedHeaderBytes + nonceBytes + name.length + crcBytes);
   magic.copy(bytes);

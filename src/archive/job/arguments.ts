@@ -148,7 +148,7 @@ const mapStores = z
   .transform((given, context) => {
     const stores = readMapStores(given);
     if (stores) return stores;
-    context.addIssue({ code: "custom", message: "not names of map configurations with true or false" });
+    context.addIssue({ code: "custom", message: "must be JSON that maps each map configuration name to true or false" });
     return z.NEVER;
   });
 
@@ -210,7 +210,7 @@ const backup = z
   })
   .refine((given) => given.member.length > 0 || given["members-of"], {
     path: ["members-of"],
-    message: "the name that has the members' addresses is needed, with their port, or --member for each",
+    message: "requires the DNS name that resolves to the members, with their port, or one --member for each member",
   });
 const save = z.strictObject({
   ...archiving,
@@ -295,5 +295,5 @@ function describeFlagError(error: z.ZodError, values: Record<string, unknown>): 
   const issue = error.issues[0];
   const flag = String(issue?.path[0] ?? "");
   const given = values[flag] === undefined ? "missing" : JSON.stringify(values[flag]);
-  return flag === "" ? (issue?.message ?? "not accepted") : `--${flag}: ${given}: ${issue?.message}`;
+  return flag === "" ? (issue?.message ?? "invalid arguments") : `--${flag}: ${given}: ${issue?.message}`;
 }

@@ -25,7 +25,7 @@ export async function prepareVolume({ directory, owner, keep, noted, pinned }: A
   await requireWritable(directory);
   const sizes = await verifiedSizes(directory);
   const needed = requiredFreeBytes(sizes[0] ?? 0);
-  await requireFreeSpace(directory, needed, "for an archive half as large again as the newest");
+  await requireFreeSpace(directory, needed, "for an archive 1.5 times the size of the newest one");
   return sizes;
 }
 
@@ -37,7 +37,7 @@ export async function prepareVolume({ directory, owner, keep, noted, pinned }: A
 export async function requireSpaceForStop(volume: string, backupBytes: number): Promise<void> {
   const [newest = 0] = await verifiedSizes(volume);
   const needed = requiredFreeBytes(Math.max(newest, backupBytes));
-  await requireFreeSpace(volume, needed, "beside this backup, for the archive of the next stop");
+  await requireFreeSpace(volume, needed, "for the archive of the next stop, in addition to this backup");
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;

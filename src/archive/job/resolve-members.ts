@@ -12,7 +12,7 @@ export async function resolveMembers({ name, port }: MemberService): Promise<Mem
     const found = await lookup(name, { all: true });
     return found.map(({ address: host }) => ({ host, port }));
   } catch (error) {
-    const observed = `no member is found by the name ${name}: ${error instanceof Error ? error.message : error}`;
-    throw new ArchiveRefusedError("NoMembers", observed, "the next backup is made when members run");
+    const observed = `no member found at the DNS name ${name}: ${error instanceof Error ? error.message : error}`;
+    throw new ArchiveRefusedError("NoMembers", observed, "the next backup runs when members are running");
   }
 }

@@ -38,29 +38,29 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
        archive inventory s3://BUCKET/PREFIX
 
   --directory DIRECTORY   the archive volume, or its directory of backups
-  --name NAME             one archive, by its number or its directory's name (default: the newest good one)
-  --keep N                of the good archives in the bucket only the newest N stay
-  --keep-days N           and none older than N days, but always the newest
-  --noted NONCE           this one stays beside them, as do all of an earlier JetCluster of the same name
-  --pinned NONCE          this one stays too, because it is about to be restored
-  --bytes-per-second N    sends no more than these
-  --owner NAMESPACE/NAME  the JetCluster whose volume it is, if it is another one than that of the archives
+  --name NAME             select one archive by number or directory name (default: the newest valid one)
+  --keep N                keep only the newest N valid archives in the bucket
+  --keep-days N           delete archives older than N days, but always keep the newest
+  --noted NONCE           also keep this archive, and all archives of an earlier JetCluster of the same name
+  --pinned NONCE          also keep this archive, because it is about to be restored
+  --bytes-per-second N    limit the upload rate to N bytes per second
+  --owner NAMESPACE/NAME  the JetCluster that owns the volume, if it differs from the owner of the archives
   --allow-empty           succeed without a download if the bucket exists and has no objects under the prefix
 
-  --endpoint URL          of a store other than Amazon's
+  --endpoint URL          the endpoint of an object store other than Amazon S3
   --region NAME           default: the region that the store reports, starting with AWS_REGION or us-east-1
-  --path-style            the bucket is part of the path, not of the host's name
-  --ca FILE               authorities that signed the store's certificate, in PEM
-  --credentials DIRECTORY with files AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and perhaps AWS_SESSION_TOKEN
-                          (default: variables of these names, or the pod's identity)
+  --path-style            put the bucket name in the URL path instead of the host name
+  --ca FILE               the CAs that signed the store's certificate, in PEM format
+  --credentials DIRECTORY contains the files AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN
+                          (default: the environment variables with these names, or the pod's identity)
   --env-proxy             use the proxy in HTTPS_PROXY or HTTP_PROXY, except for the hosts in NO_PROXY
   --spec-field PATH       name the fields under this JetCluster path in errors, instead of flags
-  --json                  for programs
+  --json                  print the result as JSON
 
-A download is read back on the volume. A generation without manifest.json is an upload that did not end.
+A download is verified on the volume. A generation without manifest.json is an upload that did not finish.
 
 The exit code is 0 on success, 1 on failure, 2 for invalid arguments, and 143 after a signal.
-In a pod the result, or why it failed, is its termination message.
+In a pod, the result or the error is written to the termination message.
 `;
 
 const stringFlag = { type: "string" } as const;
@@ -93,12 +93,12 @@ const flagsByCommand = {
 /** @throws UsageError that names the given value and the accepted values */
 export function parseStorageTask([command = "", ...argv]: readonly string[]): StorageTask {
   if (command !== "list" && command !== "inventory" && command !== "upload" && command !== "download") {
-    throw new UsageError(`command "${command}": inventory, list, upload and download are accepted for object storage`);
+    throw new UsageError(`unknown command "${command}"; valid commands for object storage: inventory, list, upload, download`);
   }
   const { values, positionals } = parseFlags(argv, flagsByCommand[command]);
   const given = (name: string) => (typeof values[name] === "string" ? values[name] : undefined);
   const [location, ...more] = positionals;
-  if (more.length > 0) throw new UsageError(`argument "${more[0]}": one too many`);
+  if (more.length > 0) throw new UsageError(`unexpected argument "${more[0]}"`);
   const common = {
     location: parseLocationArgument(location),
     access: {
@@ -142,7 +142,7 @@ function parseFlags(argv: readonly string[], options: NonNullable<Parameters<typ
 
 function parseLocationArgument(given = ""): StorageLocation {
   const location = parseLocation(given);
-  if (!location) throw new UsageError(`location "${given}": s3://bucket/prefix is accepted`);
+  if (!location) throw new UsageError(`location "${given}": must have the form s3://bucket/prefix`);
   return location;
 }
 
@@ -150,7 +150,7 @@ function parseAccessFlags(given: (name: string) => string | undefined): StorageA
   const [endpoint, region] = [given("endpoint"), given("region")];
   const [authorities, credentials] = [given("ca"), given("credentials")];
   if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) {
-    throw new UsageError("--endpoint: a URL with http or https is accepted");
+    throw new UsageError("--endpoint: must be a URL with http or https");
   }
   return {
     ...(endpoint !== undefined && { endpoint }),
@@ -164,31 +164,31 @@ function parseNameFlag(given: string | undefined): string | undefined {
   if (given === undefined) return undefined;
   const [, name] = /^(?:generation-)?([1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given) ?? [];
   if (name !== undefined) return name;
-  throw new UsageError(`--name "${given}": a number as \`archive list\` shows it, or a directory's name, is accepted`);
+  throw new UsageError(`--name "${given}": must be a generation number from \`archive list\` or a generation's directory name`);
 }
 
 function parseNonceFlag(flag: string, given: string | undefined): string | undefined {
   if (given === undefined || /^[0-9a-f]{16}$/.test(given)) return given;
   throw new UsageError(
-    `--${flag} "${given}": the 16 hexadecimal digits at the end of a generation's name are accepted`,
+    `--${flag} "${given}": must be the 16 hexadecimal digits at the end of a generation's name`,
   );
 }
 
 /** Enforces a minimum rate, because one 8 MiB part would take minutes at a lower one. */
 function parseRateFlag(given: string | undefined): number | undefined {
   if (given === undefined || /^[1-9]\d{5,8}$/.test(given)) return given === undefined ? undefined : Number(given);
-  throw new UsageError(`--bytes-per-second "${given}": 100000 to 999999999 is accepted`);
+  throw new UsageError(`--bytes-per-second "${given}": must be between 100000 and 999999999`);
 }
 
 function parseCountFlag(name: string, given: string | undefined): number | undefined {
   if (given === undefined) return undefined;
   if (/^[1-9]\d{0,4}$/.test(given)) return Number(given);
-  throw new UsageError(`--${name} "${given}": 1 to 99999 is accepted`);
+  throw new UsageError(`--${name} "${given}": must be between 1 and 99999`);
 }
 
 function parseOwnerFlag(given: string | undefined): VolumeOwner | undefined {
   if (given === undefined) return undefined;
   const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(given) ?? [];
   if (namespace !== undefined && name !== undefined) return { namespace, name };
-  throw new UsageError(`--owner "${given}": NAMESPACE/NAME is accepted`);
+  throw new UsageError(`--owner "${given}": must have the form NAMESPACE/NAME`);
 }

@@ -167,7 +167,7 @@ export class Bucket {
           losses = 0;
           yield bytes;
         }
-        if (received < whole.bytes) throw new Error(`the answer ended after ${received} of ${whole.bytes} bytes`);
+        if (received < whole.bytes) throw new Error(`the response ended after ${received} of ${whole.bytes} bytes`);
       } catch (error) {
         signal.throwIfAborted();
         losses += 1;
@@ -251,7 +251,7 @@ function requireListing({ Name, KeyCount, IsTruncated, Contents }: ListObjectsV2
  * response that started promptly.
  */
 async function* withIdleTimeout(body: Readable, millis: number): AsyncGenerator<Buffer, void, void> {
-  const idleTimer = setTimeout(() => body.destroy(new Error(`nothing came for ${millis / 1_000} s`)), millis);
+  const idleTimer = setTimeout(() => body.destroy(new Error(`no data received for ${millis / 1_000} s`)), millis);
   try {
     for await (const bytes of body) {
       yield bytes;

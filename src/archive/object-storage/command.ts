@@ -151,7 +151,7 @@ async function downloadTo(storage: Storage, task: StorageTask & { does: "downloa
   if (task.allowEmpty && name === undefined && found.length === 0) return confirmEmpty(storage, signal);
   const chosen = name === undefined ? newestComplete(place, found) : selectGeneration(place, found, name, "--name");
   const owner = task.owner ?? (await storageOwner(storage, signal));
-  if (!owner) throw new ArchiveError(place, `has no ${ownerFileName}: name the volume's JetCluster (--owner)`);
+  if (!owner) throw new ArchiveError(place, `has no ${ownerFileName}: specify the JetCluster that owns the volume (--owner)`);
   await claimDirectory(directory, owner);
   return transferResult(storage, await download(storage, chosen, directory, signal), startedAt);
 }
@@ -187,8 +187,8 @@ function formatTransferResult(does: "upload" | "download", result: TransferResul
   const { generation, entries, storedBytes, location, removed = 0, notRemoved } = result;
   const what = `Generation ${generation}: ${entries} entries, ${sizeText(storedBytes)}`;
   const lines = [
-    does === "upload" ? `${what}, brought to ${location}` : `${what}, brought from ${location} and read back`,
-    ...(removed > 0 ? [`Older ones removed: ${removed}`] : []),
+    does === "upload" ? `${what}, uploaded to ${location}` : `${what}, downloaded from ${location} and verified`,
+    ...(removed > 0 ? [`Older generations removed: ${removed}`] : []),
     ...(notRemoved === undefined ? [] : [`Not removed: ${printableName(notRemoved)}`]),
   ];
   return `${lines.join("\n")}\n`;

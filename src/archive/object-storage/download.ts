@@ -31,7 +31,7 @@ export async function download(
   const { content } = stored;
   const place = storage.bucket.placeOf(objectKey(storage, stored, ""));
   if (content.kind === "unreadable") throw content.error;
-  if (content.kind === "interrupted") throw new ArchiveError(place, "has no manifest: its upload did not end");
+  if (content.kind === "interrupted") throw new ArchiveError(place, "has no manifest: the upload did not finish");
   const { manifest, digest } = content;
   const existing = (await listGenerations(volume)).find(({ nonce }) => nonce === stored.nonce);
   if (existing && (await isIntact(existing, content, signal))) return content;

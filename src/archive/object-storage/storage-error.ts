@@ -20,14 +20,14 @@ export class StorageError extends ArchiveError {
 }
 
 const grantPermissions =
-  "the credentials need s3:ListBucket and s3:ListBucketMultipartUploads for the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload for what is below the prefix";
-const renewCredentials = "the credentials are not valid any more: renew them";
+  "the credentials need s3:ListBucket and s3:ListBucketMultipartUploads for the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload for the objects under the prefix";
+const renewCredentials = "the credentials are no longer valid: renew them";
 const correctCredentials = "correct the credentials (--credentials)";
 const setRegion = "set --region to the bucket's region";
-const retryLater = "the store went on refusing when it was asked again: try later, or with fewer uploads at once";
+const retryLater = "the store also rejected the retries: try again later, or run fewer uploads at once";
 const checkConnectivity =
   "check --endpoint, and whether a NetworkPolicy or firewall blocks this pod or a proxy is required (--env-proxy)";
-const freeUpStorage = "the store is full: give it room, or remove backups that are not needed and keep fewer";
+const freeUpStorage = "the store is full: add capacity, or remove backups that are not needed and keep fewer";
 const setCa = "set --ca to the CA that signed the store's certificate";
 const checkPathStyle = "check --endpoint, and set --path-style if the store does not have a host name for each bucket";
 
@@ -46,7 +46,7 @@ const remedies: Readonly<Record<string, string>> = {
   // The only files that a request reads are the credentials.
   ENOENT: "--credentials must provide the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
   InvalidObjectState:
-    "a lifecycle rule of the bucket has put the object away: restore it there, and let the rule spare what is below the prefix",
+    "a lifecycle rule of the bucket has moved the object to archival storage: restore it in the bucket, and exclude the prefix from the rule",
   NoSuchBucket: "create the bucket, or correct its name",
   PermanentRedirect: setRegion,
   AuthorizationHeaderMalformed: setRegion,
@@ -96,7 +96,7 @@ export function storageError(place: string, error: unknown, secrets: readonly st
   const code = typeof given === "string" && status === undefined ? given : name;
   const redactedMessage = secrets.reduce((text, secret) => text.replaceAll(secret, "…"), message).slice(0, 300);
   const codeAndStatus = status === undefined ? code : `${code}, HTTP ${status}`;
-  const attemptsNote = attempts > 1 ? `, asked ${attempts} times` : "";
+  const attemptsNote = attempts > 1 ? `, ${attempts} attempts` : "";
   const remedy = remedies[code];
   const problem = `${redactedMessage === "" ? "no reason given" : redactedMessage} (${codeAndStatus}${attemptsNote})${remedy === undefined ? "" : `; ${remedy}`}`;
   return new StorageError(place, code, problem, { status });

@@ -64,12 +64,12 @@ export async function checkOwner(
   signal: AbortSignal,
 ): Promise<boolean> {
   const place = storage.bucket.placeOf(`${storage.prefix}${ownerFileName}`);
-  const remedy = "give each JetCluster a prefix of its own";
+  const remedy = "give each JetCluster its own prefix";
   const found = await storageOwner(storage, signal);
   if (found) {
     if (encodeOwnerFile(found) === encodeOwnerFile(owner)) return true;
     const [theirs, ours] = [found, owner].map(({ namespace, name }) => `${namespace}/${name}`);
-    throw new ArchiveError(place, `the archives here are of ${theirs}, not of ${ours}: ${remedy}`);
+    throw new ArchiveError(place, `the archives here belong to ${theirs}, not to ${ours}: ${remedy}`);
   }
   const stored = await listStored(storage, signal);
   const sources = stored.flatMap(({ content }) => (content.kind === "complete" ? [content.manifest.cluster] : []));
@@ -174,7 +174,7 @@ async function readStoredContent(
   }
   const missing = findMissingObject(storage, read.manifest, objects);
   if (missing === undefined) return { kind: "complete", verified: true, ...read };
-  const problem = "missing, or not as large as the manifest says";
+  const problem = "missing, or its size does not match the manifest";
   return { kind: "unreadable", error: new ArchiveError(storage.bucket.placeOf(missing), problem) };
 }
 

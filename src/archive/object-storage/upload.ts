@@ -45,8 +45,8 @@ export async function upload(
 ): Promise<Uploaded> {
   const { content, directory } = generation;
   if (content.kind === "unreadable") throw content.error;
-  if (content.kind === "interrupted") throw new ArchiveError(directory, "has no manifest: its save did not end");
-  if (!content.verified) throw new ArchiveError(directory, "was not read back after it was written: it is no backup");
+  if (content.kind === "interrupted") throw new ArchiveError(directory, "has no manifest: the save did not finish");
+  if (!content.verified) throw new ArchiveError(directory, "was not verified after it was written, so it is not a valid backup");
   const { manifest, digest } = content;
   const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
   if (!hasOwnerFile) await writeOwner(storage, owner, signal);
@@ -152,5 +152,5 @@ async function requireAllUploaded(
   for await (const object of storage.bucket.objects(objectKey(storage, generation, ""), signal)) objects.push(object);
   const missing = findMissingObject(storage, manifest, objects);
   if (missing === undefined) return;
-  throw new ArchiveError(storage.bucket.placeOf(missing), "is not there, or not whole, although the store took it");
+  throw new ArchiveError(storage.bucket.placeOf(missing), "is missing or incomplete, although the store accepted the upload");
 }

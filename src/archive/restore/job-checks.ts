@@ -15,7 +15,7 @@ import type { LoadOptions } from "./load-map.ts";
 
 const emptyClusterRemedy = "restore into a cluster that no job has been submitted to";
 const restoreAgainRemedy =
-  "set suspend to true and then to false to begin again from the archive: what the job did since is lost";
+  "set suspend to true and then to false to restart from the archive; the job's progress since then is lost";
 
 /**
  * Checks that the cluster has no jobs or job records, except for unchanged ones that an earlier restore of this archive
@@ -28,7 +28,7 @@ export async function requireOnlyArchivedJobs(cluster: OpenCluster, options: Loa
   for (const job of await liveJobs(cluster)) requireSuspendedArchivedJob(job, archivedIds);
   for (const id of decodeJobIds(await readAllEntries(cluster.maps, recordsMap))) {
     if (!archivedIds.has(id))
-      throw new ArchiveRefusedError("OtherJobs", `there is a record of job ${id}`, emptyClusterRemedy);
+      throw new ArchiveRefusedError("OtherJobs", `the cluster already has a record of job ${id}`, emptyClusterRemedy);
   }
   const existing = decodeExecutionRecords(await readAllEntries(cluster.maps, executionRecordsMap));
   if (existing.size === 0) return;
@@ -36,7 +36,7 @@ export async function requireOnlyArchivedJobs(cluster: OpenCluster, options: Loa
   for (const [id, { snapshot }] of existing) {
     const before = archived.get(id);
     if (!before)
-      throw new ArchiveRefusedError("OtherJobs", `there is an execution record of job ${id}`, emptyClusterRemedy);
+      throw new ArchiveRefusedError("OtherJobs", `the cluster already has an execution record of job ${id}`, emptyClusterRemedy);
     if (snapshot?.id === before.snapshot?.id) continue;
     const observed = `job ${id} has snapshot ${snapshot?.id ?? "none"} here and ${before.snapshot?.id ?? "none"} in the archive`;
     throw new ArchiveRefusedError("JobWentOn", observed, restoreAgainRemedy);
@@ -54,7 +54,7 @@ export async function requireNoJobs(cluster: OpenCluster): Promise<void> {
 
 function requireSuspendedArchivedJob({ id, name, status, light }: Job, archivedIds: ReadonlySet<JobId>): void {
   if (light || !archivedIds.has(id)) {
-    throw new ArchiveRefusedError("OtherJobs", `there is job ${name ?? id}, ${status}`, emptyClusterRemedy);
+    throw new ArchiveRefusedError("OtherJobs", `the cluster already has job ${name ?? id}, which is ${status}`, emptyClusterRemedy);
   }
   if (status !== "SUSPENDED") {
     throw new ArchiveRefusedError("JobWentOn", `job ${name ?? id} is ${status}, not SUSPENDED`, restoreAgainRemedy);
@@ -104,7 +104,7 @@ export async function waitForRestoredJobs(cluster: OpenCluster, ids: readonly Jo
     if (listed && waiting.length === 0) return;
     if (performance.now() > deadline) {
       const observed = `${waiting.length} of ${ids.length} jobs are not SUSPENDED, the first is ${waiting[0]}`;
-      throw new ArchiveRefusedError("NotTakenOver", observed, "look at the master's log, and repeat the restore");
+      throw new ArchiveRefusedError("NotTakenOver", observed, "check the master's log, and repeat the restore");
     }
     await pause(pollMillis, undefined, { signal: cluster.signal });
   }
@@ -129,7 +129,7 @@ async function tryListJobs(cluster: OpenCluster): Promise<readonly Job[] | undef
  */
 function notSuspended(listed: readonly Job[], ids: readonly JobId[]): JobId[] {
   const other = listed.find(({ id }) => !ids.includes(id));
-  if (other) throw new ArchiveRefusedError("OtherJobs", `there is job ${other.name ?? other.id}`, emptyClusterRemedy);
+  if (other) throw new ArchiveRefusedError("OtherJobs", `the cluster already has job ${other.name ?? other.id}`, emptyClusterRemedy);
   const suspended = new Set(listed.filter(({ status }) => status === "SUSPENDED").map(({ id }) => id));
   return ids.filter((id) => !suspended.has(id));
 }

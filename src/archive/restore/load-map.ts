@@ -62,7 +62,7 @@ export async function loadMap(
   // Read back only the written partitions. The size check shows that the others are empty.
   const actual = await readBackChecksum(maps, name, partitions, options);
   if (String(actual) !== String(content))
-    throwNotAllWritten(expectedMap, `other content (${actual}, archived ${content})`);
+    throwNotAllWritten(expectedMap, `different content (${actual}, archived ${content})`);
 }
 
 /** Maps that jobs depend on are read back and compared by content. */
@@ -71,8 +71,8 @@ function needsContentCheck({ kind }: ArchivedMap): boolean {
 }
 
 function throwNotAllWritten({ name, entries }: ArchivedMap, found: string): never {
-  const observed = `map ${name} has ${found} after ${entries} archived ones were written`;
-  throw new ArchiveRefusedError("NotAllWritten", observed, "keep clients out, and repeat the restore");
+  const observed = `map ${name} has ${found} after ${entries} archived entries were written`;
+  throw new ArchiveRefusedError("NotAllWritten", observed, "prevent clients from connecting, and repeat the restore");
 }
 
 /**

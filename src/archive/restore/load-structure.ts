@@ -37,13 +37,13 @@ export async function loadStructure(
   const actual = await readBackWhenReplicated(structures, archived, written.entries);
   if (String(actual) === String(written)) return;
   const { kind, name, entries } = archived;
-  const observed = `${kind} ${name} has ${actual.entries} entries after ${entries} archived ones were written`;
+  const observed = `${kind} ${name} has ${actual.entries} entries after ${entries} archived entries were written`;
   const settings = await readStructureSettings(maps, archived);
   const tooSmall = actual.entries < entries ? neededSetting(archived, settings) : undefined;
   if (tooSmall !== undefined) throw new ArchiveRefusedError("TooSmall", observed, `it needs ${tooSmall}`);
   const mayExpire = kind === "ringbuffer" && actual.entries < entries && settings["time-to-live-seconds"] !== "0";
   if (mayExpire && (await structures.ringbufferWrites(name)) === entries) return;
-  throw new ArchiveRefusedError("NotAllWritten", observed, "keep clients out, and repeat the restore");
+  throw new ArchiveRefusedError("NotAllWritten", observed, "prevent clients from connecting, and repeat the restore");
 }
 
 type Settings = StructureConfig["settings"];

@@ -127,19 +127,19 @@ export async function restoreInto(
 async function checkTargetCluster({ maps }: OpenCluster, manifest: Manifest, jobs: RestoredAs): Promise<string> {
   const { clusterId, state, engineVersion } = await maps.look();
   if (state !== "ACTIVE") {
-    throw new ArchiveRefusedError("ClusterState", `the cluster is ${state}, not ACTIVE`, "set it ACTIVE");
+    throw new ArchiveRefusedError("ClusterState", `the cluster is ${state}, not ACTIVE`, "set the cluster state to ACTIVE");
   }
   if (clusterId === manifest.cluster.id) {
-    const remedy = "resume its jobs: their state is newer than the archive or the same";
-    throw new ArchiveRefusedError("SameCluster", "this is the cluster that the archive was made of", remedy);
+    const remedy = "resume its jobs: their state is at least as recent as the archive";
+    throw new ArchiveRefusedError("SameCluster", "the archive was created from this same cluster", remedy);
   }
   const { version, line } = manifest.engine;
-  const observed = `the cluster runs ${engineVersion}, and the archive is of ${version}`;
+  const observed = `the cluster runs ${engineVersion}, but the archive was created with ${version}`;
   if (jobs === undefined && engineMinorVersion(engineVersion) !== line) {
-    throw new ArchiveRefusedError("EngineVersion", observed, `start it with a version ${line}`);
+    throw new ArchiveRefusedError("EngineVersion", observed, `start the cluster with version ${line}`);
   }
   if (isPlatform(version) && !isPlatform(engineVersion)) {
-    throw new ArchiveRefusedError("EngineVersion", `${observed}, which 4.x cannot read`, "start it with a version 5.x");
+    throw new ArchiveRefusedError("EngineVersion", `${observed}, which 4.x cannot read`, "start the cluster with version 5.x");
   }
   return engineVersion;
 }
@@ -163,7 +163,7 @@ async function rejectNewStores(
   }
   if (stored.length === 0) return;
   const names = stored.map(({ name }) => name).join(", ");
-  const observed = `${names} has a store now, into which the restore would write the archived entries`;
+  const observed = `${names} now has a store, and the restore would write the archived entries to it`;
   const remedy =
     "remove the store from spec.config, or list the map in spec.losslessRestart.archive.maps.include to allow the writes";
   throw new ArchiveRefusedError("MapStoreAdded", observed, remedy);

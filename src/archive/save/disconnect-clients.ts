@@ -55,7 +55,7 @@ export async function requireNoClients(cluster: OpenCluster, times = defaultTimi
   if (others.length === 0) return;
   throw new ArchiveRefusedError(
     "ClientsConnected",
-    `a job cannot be suspended, and clients are still connected to ${others.join(", ")}: what they write would not be saved`,
+    `a job cannot be suspended, and clients are still connected to ${others.join(", ")}: their writes would not be saved`,
     "stop these clients, or delete the pod of the member in which the job hangs",
   );
 }

@@ -130,7 +130,7 @@ async function copyAll(
 async function requireActive(maps: ClusterMaps): Promise<ClusterView> {
   const view = await maps.look();
   if (view.state === "ACTIVE") return view;
-  const remedy = "the next backup is made when it is ACTIVE again";
+  const remedy = "the next backup runs when it is ACTIVE again";
   throw new ArchiveRefusedError("ClusterState", `the cluster is ${view.state}, not ACTIVE`, remedy);
 }
 
@@ -142,7 +142,7 @@ function checkNoMigration(before: ClusterView, now: ClusterView): void {
   checkClusterUnchanged(before, now);
   if (String(before.owners) === String(now.owners)) return;
   const observed = "entries moved between members while they were copied";
-  throw new ArchiveRefusedError("ClusterChanged", observed, "the next backup is made when they have their places");
+  throw new ArchiveRefusedError("ClusterChanged", observed, "the next backup runs when partition migration has finished");
 }
 
 /**
@@ -153,7 +153,7 @@ function checkNoMigration(before: ClusterView, now: ClusterView): void {
 function requireExpectedCluster({ clusterId: found }: ClusterView, { clusterId: wanted }: LiveBackupRequest): void {
   if (wanted === undefined || found === wanted) return;
   const observed = `the cluster is ${found}, not ${wanted}: all members were replaced`;
-  throw new ArchiveRefusedError("OtherCluster", observed, "the JetCluster's condition StateLost says what helps");
+  throw new ArchiveRefusedError("OtherCluster", observed, "see the JetCluster's StateLost condition for how to recover");
 }
 
 /** Counts the entries for the progress estimate only. The number changes during the copy. */

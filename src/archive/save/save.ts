@@ -163,7 +163,7 @@ async function requireQuiesced(maps: ClusterMaps, { busy }: SaveRequest): Promis
     throw new ArchiveRefusedError(
       "ClusterState",
       `the cluster is ${view.state}, not ${needed}`,
-      "do not change it during a stop",
+      "do not change the cluster state during a stop",
     );
   }
   return view;
@@ -175,7 +175,7 @@ export function checkClusterUnchanged(before: ClusterView, after: ClusterView): 
   if (isSame && before.state === after.state) return;
   const what = isSame
     ? "the cluster's state changed while it was copied"
-    : "members came or went while they were copied";
+    : "members joined or left while the data was being copied";
   throw new ArchiveRefusedError("ClusterChanged", what, "if it fails again, check that all pods stay ready");
 }
 

@@ -110,12 +110,12 @@ function toSavedJob({ id, name, status }: Job, { record, isProtected, statusBefo
   if (statusBefore === undefined) {
     throw new ArchiveRefusedError(
       "JobNotNoted",
-      `job ${name ?? id} came after the jobs were noted`,
+      `job ${name ?? id} appeared after the job list was recorded`,
       noJobChangesRemedy,
     );
   }
   if (!record) {
-    const observed = `job ${name ?? id} has no execution record: restored, it would start from nothing`;
+    const observed = `job ${name ?? id} has no execution record, so it would start without state after a restore`;
     throw new ArchiveRefusedError("JobRecordsIncomplete", observed, resubmitRemedy, id);
   }
   const { quorumSize: quorum } = record;
@@ -160,7 +160,7 @@ export function checkJobRecords(jobs: readonly SavedJob[], copied: CopiedMaps): 
   const unlisted = [...records].find((id) => !listed.has(id));
   if (unlisted !== undefined) {
     const observed = `the cluster has records of ${records.size} jobs and lists ${jobs.length}`;
-    const remedy = "if it fails again, look at the members' logs";
+    const remedy = "if it fails again, check the members' logs";
     throw new ArchiveRefusedError("JobRecordsIncomplete", observed, remedy, unlisted);
   }
 }

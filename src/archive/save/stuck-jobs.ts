@@ -47,7 +47,7 @@ export async function checkSnapshotsUnchanged(cluster: OpenCluster, jobs: readon
   for (const { archived, record, busy } of jobs) {
     const after = now.get(archived.id);
     if (after && snapshotIdentity(after) === snapshotIdentity(record)) continue;
-    const observed = `job ${archived.name ?? archived.id} went on while it was copied`;
+    const observed = `job ${archived.name ?? archived.id} made progress while it was being copied`;
     const remedy = busy ? "the next attempt saves its newer snapshot" : "do not resume jobs during a stop";
     throw new ArchiveRefusedError("ContentChanged", observed, remedy);
   }

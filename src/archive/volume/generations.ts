@@ -171,7 +171,7 @@ export async function prune(
   keep: number,
   protectedNonces: readonly string[] = [],
 ): Promise<Generation[]> {
-  if (keep < 1) throw new RangeError(`keep ${keep}: at least 1 is accepted`);
+  if (keep < 1) throw new RangeError(`keep ${keep}: must be at least 1`);
   const generations = await listGenerations(volume);
   const verified = generations.filter(({ content }) => content.kind === "complete" && content.verified);
   const newest = verified[0];
@@ -255,7 +255,7 @@ export async function readText(file: string): Promise<string> {
   try {
     const { size } = await stat(file);
     if (size > maxManifestBytes)
-      throw new ArchiveError(file, `has ${size} bytes, at most ${maxManifestBytes} are accepted`);
+      throw new ArchiveError(file, `has ${size} bytes, which exceeds the limit of ${maxManifestBytes}`);
     return await readFile(file, "utf8");
   } catch (error) {
     throw ioError(file, "cannot be read", error);

@@ -64,7 +64,7 @@ export async function verifyGeneration(
   const known = new Set([manifestName, verifiedMarkerName, ...results.map(({ path }) => path)]);
   for (const path of await listFileNames(directory)) {
     if (known.has(path)) continue;
-    const problem = `${join(directory, path)}: not named by the manifest`;
+    const problem = `${join(directory, path)}: not listed in the manifest`;
     results.push({ path, entries: 0, bytes: 0, storedBytes: 0, problem });
   }
   return results;

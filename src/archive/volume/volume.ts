@@ -53,7 +53,7 @@ export async function claimVolume(volume: string, owner: VolumeOwner): Promise<v
   const archives = (await listDirectories(volume)).filter((name) => name.startsWith("generation-"));
   const file = join(volume, ownerFileName);
   if (archives.length > 0) {
-    throw new ArchiveError(file, `missing, although there is ${archives[0]}: it is not known whose archives these are`);
+    throw new ArchiveError(file, `missing, although ${archives[0]} exists, so the owner of these archives is unknown`);
   }
   await writeDurably(file, encodeOwnerFile(owner));
 }

@@ -33,7 +33,7 @@ async function handleRequest(number: number, question: WorkerRequest): Promise<W
     return {};
   }
   const open = files.get(question.file);
-  if (!open) throw new Error(`no file ${question.file}: this is a defect`);
+  if (!open) throw new Error(`internal error: file ${question.file} is not open`);
   return await handleWriteRequest(open, question);
 }
 

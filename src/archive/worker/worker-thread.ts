@@ -177,7 +177,7 @@ class WorkerBlockFile implements BlockFile {
   async finish(content: Parameters<BlockFile["finish"]>[0]) {
     const { totals, known } = await this.#thread.ask({ does: "finish", file: this.#file, content });
     this.#release();
-    if (!totals) throw new Error("no totals: this is a defect");
+    if (!totals) throw new Error("internal error: the worker returned no totals");
     const { path, digests } = this.#shared;
     if (known) digests.add(path, known);
     return totals;

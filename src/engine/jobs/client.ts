@@ -236,7 +236,7 @@ export type Requester = <T>(
 export function requester(addresses: AddressPolicy, limits: SessionLimits, runInSession = withSession): Requester {
   return async (target, signal, action, limitOverrides = {}) => {
     const refusal = addresses.refusal(target.address);
-    if (refusal) return unknown("Refused", `${refusal} is never asked`);
+    if (refusal) return unknown("Refused", `the operator does not connect to this address: ${refusal}`);
     return toAnswer(() => runInSession({ ...target, limits: { ...limits, ...limitOverrides }, signal }, action));
   };
 }
@@ -322,5 +322,5 @@ async function checkSnapshot(
     await session.pause(pauseMillis);
   }
   if (found) return found;
-  throw new NoAnswerError("no snapshot between two counts in the time given");
+  throw new NoAnswerError("timed out: no snapshot between two counts of the job's items");
 }

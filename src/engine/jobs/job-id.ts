@@ -9,7 +9,7 @@ export function formatJobId(id: bigint): JobId {
 /** @throws RangeError if the ID is not in the engine's format */
 export function parseJobId(id: JobId): bigint {
   if (!/^[0-9a-f]{4}(-[0-9a-f]{4}){3}$/.test(id)) {
-    throw new RangeError(`job id "${id}": four groups of four hexadecimal digits are accepted`);
+    throw new RangeError(`job id "${id}": must be four groups of four hexadecimal digits`);
   }
   return BigInt.asIntN(64, BigInt(`0x${id.replaceAll("-", "")}`));
 }

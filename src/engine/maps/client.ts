@@ -239,10 +239,10 @@ async function flush(request: SessionRequest, name: string, totalMillis: number)
 }
 
 function validateAddresses({ members, addresses = podAddressPolicy() }: ClusterMapsOptions): void {
-  if (members.length === 0) throw new RangeError("no member is named; at least one is needed");
+  if (members.length === 0) throw new RangeError("no member address was given; at least one is required");
   for (const address of members) {
     const refusal = addresses.refusal(address);
-    if (refusal) throw new RangeError(`member ${address.host}:${address.port}: ${refusal} is never asked`);
+    if (refusal) throw new RangeError(`member ${address.host}:${address.port}: the operator does not connect to this address: ${refusal}`);
   }
 }
 

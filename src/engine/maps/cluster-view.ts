@@ -29,7 +29,7 @@ export class ClusterNotWholeError extends Error {}
 export async function readClusterView(requests: readonly SessionRequest[]): Promise<ClusterView> {
   const views = await Promise.all(requests.map(readViewFromMember));
   const [first, ...others] = views;
-  if (!first) throw new ClusterNotWholeError("no member was named");
+  if (!first) throw new ClusterNotWholeError("no member address was given");
   for (const [index, other] of others.entries()) {
     const difference = describeDifference(first, other);
     const [one, two] = [requests[0]?.address.host, requests[index + 1]?.address.host];
@@ -38,7 +38,7 @@ export async function readClusterView(requests: readonly SessionRequest[]): Prom
   const queried = new Set(views.map(({ uuid }) => uuid));
   const unexpected = first.members.filter((uuid) => !queried.has(uuid)).length;
   if (unexpected > 0) throw new ClusterNotWholeError(`the cluster has more members than expected (${unexpected} more)`);
-  if (queried.size < views.length) throw new ClusterNotWholeError("two of the addresses are one member's");
+  if (queried.size < views.length) throw new ClusterNotWholeError("two of the addresses belong to the same member");
   return views.every(({ state }) => state === first.state) ? first : { ...first, state: "IN_TRANSITION" };
 }
 
@@ -60,12 +60,12 @@ async function queryView(session: ProtocolSession, address: MemberAddress): Prom
   await session.ask(membersListener);
   const members = readMembers(await session.event(membersEvent)).map(({ uuid }) => uuid);
   const owners = readPartitions(await session.event(partitionsEvent));
-  if (owners.length !== partitionCount) throw new MalformedError(`${owners.length} of ${partitionCount} partitions`);
+  if (owners.length !== partitionCount) throw new MalformedError(`the partition table has ${owners.length} of ${partitionCount} partitions`);
   return { uuid, clusterId, engineVersion: jetVersion ?? memberVersion, state, members, owners };
 }
 
 function describeDifference(one: MemberClusterView, other: MemberClusterView): string | undefined {
-  if (one.clusterId !== other.clusterId) return "belong to two clusters";
+  if (one.clusterId !== other.clusterId) return "belong to different clusters";
   if (String(one.members) !== String(other.members)) return "see different members";
   if (one.engineVersion !== other.engineVersion) return `run ${one.engineVersion} and ${other.engineVersion}`;
   return one.owners.length === other.owners.length ? undefined : "have different numbers of partitions";

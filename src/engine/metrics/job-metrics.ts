@@ -25,10 +25,10 @@ export function readJobMetrics(data: Buffer): MemberMeasurements[] {
   const reader = objectReader(data);
   const type = reader.int();
   if (type === javaObject) return [];
-  if (type !== arrayList) throw new MalformedError("a list of metrics expected");
+  if (type !== arrayList) throw new MalformedError("expected a list of metrics");
   const budget = newDecodeBudget();
   return Array.from({ length: reader.count(1) }, () => {
-    if (!reader.identified(metricsFactory, blobClass)) throw new MalformedError("a member's metrics expected");
+    if (!reader.identified(metricsFactory, blobClass)) throw new MalformedError("expected a member's metrics");
     const length = reader.int();
     const measurements = length === -1 ? [] : readMetricsBlob(reader.take(length), metricNames, budget);
     return { collectedAt: Number(reader.long()), measurements };

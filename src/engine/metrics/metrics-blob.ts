@@ -39,7 +39,7 @@ const maxDictionaryWords = 30_000;
 export function readMetricsBlob(blob: Buffer, wanted: readonly string[], room = newDecodeBudget()): NamedMeasurement[] {
   const reader = new DataReader(blob);
   const version = reader.take(2).readUInt16BE(0);
-  if (version !== 1) throw new MalformedError(`metrics of version ${version}`);
+  if (version !== 1) throw new MalformedError(`unsupported metrics version ${version}`);
   const words = readDictionary(inflate(reader.take(reader.int()), room));
   const count = reader.int();
   return readRecords(inflate(reader.rest(), room), words, { count, wanted, room });
@@ -62,7 +62,7 @@ function readDictionary(reader: DataReader): ReadonlyMap<number, string> {
         .swap16()
         .toString("utf16le");
     words.set(id, word);
-    if (words.size > maxDictionaryWords) throw new MalformedError(`metrics of more than ${maxDictionaryWords} words`);
+    if (words.size > maxDictionaryWords) throw new MalformedError(`the metrics dictionary has more than ${maxDictionaryWords} words`);
   }
   return words;
 }
@@ -126,6 +126,6 @@ function inflate(bytes: Buffer, room: DecodeBudget): DataReader {
     room.inflatedBytes -= inflated.length;
     return new DataReader(inflated);
   } catch {
-    throw new MalformedError("metrics that do not unpack");
+    throw new MalformedError("the metrics cannot be decompressed");
   }
 }

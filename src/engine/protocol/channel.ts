@@ -47,13 +47,13 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
   const where = `member ${address.host}:${address.port}`;
   const withMemberName = <T>(response: Promise<T>) =>
     response.catch((error: unknown) => Promise.reject(withLocation(where, error)));
-  if (signal.aborted) throw withLocation(where, new NoAnswerError("given up by the asker"));
+  if (signal.aborted) throw withLocation(where, new NoAnswerError("cancelled by the caller"));
   const connection = new ProtocolSocket(
     address,
     new MessageReader(limits.answerBytes, "Message", limits.valueBytes),
     Buffer.allocUnsafeSlow(readBytes),
   );
-  const onAbort = () => connection.fail(new NoAnswerError("given up by the asker"));
+  const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   const connectTimer = setTimeout(
     () => connection.fail(new NoAnswerError(`no connection within ${limits.connectMillis} ms`)),
     limits.connectMillis,
@@ -66,12 +66,12 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
     clearTimeout(connectTimer);
     clearInterval(pings);
     signal.removeEventListener("abort", onAbort);
-    connection.fail(new NoAnswerError("the connection was closed by this side"));
+    connection.fail(new NoAnswerError("the connection was closed by the client"));
   };
   signal.addEventListener("abort", onAbort, { once: true });
   connection.socket.once("close", close);
   connection.socket.setTimeout(limits.idleMillis, () => {
-    if (connection.awaited > 0) connection.fail(new NoAnswerError(`not a byte for ${limits.idleMillis} ms`));
+    if (connection.awaited > 0) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
   });
   try {
     await withMemberName(connection.connected());

@@ -22,9 +22,9 @@ export function parseFields(frames: readonly Frame[]): readonly Field[] {
       current?.push(inner);
       open.push(inner);
     } else current?.push((flags & flag.null) === 0 ? content : null);
-    if (open.length === 0 || open.length > depthLimit) throw new MalformedError("structures that do not nest");
+    if (open.length === 0 || open.length > depthLimit) throw new MalformedError("invalid nesting of structures");
   }
-  if (open.length !== 1) throw new MalformedError("a structure without an end");
+  if (open.length !== 1) throw new MalformedError("unterminated structure");
   return root;
 }
 
@@ -32,7 +32,7 @@ export function parseFields(frames: readonly Frame[]): readonly Field[] {
 export function bytesAt(fields: readonly Field[], index: number, minBytes = 0): Buffer {
   const field = fields[index];
   if (!Buffer.isBuffer(field) || field.length < minBytes) {
-    throw new MalformedError(`field ${index}: ${minBytes} bytes or more expected`);
+    throw new MalformedError(`field ${index}: expected at least ${minBytes} bytes`);
   }
   return field;
 }
@@ -48,7 +48,7 @@ export function optionalTextAt(fields: readonly Field[], index: number): string 
 
 function listAt(fields: readonly Field[], index: number): readonly Field[] {
   const field = fields[index];
-  if (!isList(field)) throw new MalformedError(`field ${index}: a list expected`);
+  if (!isList(field)) throw new MalformedError(`field ${index}: expected a list`);
   return field;
 }
 
@@ -61,7 +61,7 @@ export function allBytesAt(fields: readonly Field[], index: number): readonly Bu
 /** Reads a list whose elements are structures. */
 export function structListAt(fields: readonly Field[], index: number): readonly (readonly Field[])[] {
   return listAt(fields, index).map((element) => {
-    if (!isList(element)) throw new MalformedError(`field ${index}: a list of structures expected`);
+    if (!isList(element)) throw new MalformedError(`field ${index}: expected a list of structures`);
     return element;
   });
 }
@@ -74,7 +74,7 @@ function isList(field: Field | undefined): field is readonly Field[] {
 export const uuidBytes = 17;
 
 export function uuidAt(bytes: Buffer, at: number): string | undefined {
-  if (bytes.length < at + uuidBytes) throw new MalformedError("a UUID cut short");
+  if (bytes.length < at + uuidBytes) throw new MalformedError("truncated UUID");
   if (bytes[at] !== 0) return undefined;
   const hex = Buffer.from(bytes.subarray(at + 1, at + uuidBytes))
     .swap64()

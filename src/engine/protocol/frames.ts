@@ -160,7 +160,7 @@ export class MessageReader {
 
   #begin(bytes: Buffer, at: number): void {
     const length = bytes.readInt32LE(at);
-    if (length < headerBytes || length > this.#frameBytes) throw new MalformedError(`a frame of ${length} bytes`);
+    if (length < headerBytes || length > this.#frameBytes) throw new MalformedError(`invalid frame length of ${length} bytes`);
     this.#countFrame();
     this.#left = length - headerBytes;
     this.#isLast = (bytes.readUInt16LE(at + 4) & flag.final) !== 0;
@@ -182,7 +182,7 @@ export class MessageReader {
     if (idEnd < headerBytes + 8) throw new MalformedError("a fragment without an id");
     const id = message.readBigInt64LE(headerBytes);
     const fragments = (flags & flag.begin) === 0 ? this.#fragments.get(id) : [];
-    if (!fragments) throw new MalformedError("a fragment without its beginning");
+    if (!fragments) throw new MalformedError("a fragment arrived without the first fragment of its message");
     fragments.push(message.subarray(idEnd));
     if ((flags & flag.end) === 0) {
       this.#fragments.set(id, fragments);

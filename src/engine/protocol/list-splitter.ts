@@ -83,7 +83,7 @@ export class ListSplitter {
     if (this.#header.length < headerBytes) return end;
     const length = this.#header.readInt32LE(0);
     if (length < headerBytes || length > this.#limits.valueBytes) {
-      throw new MalformedError(`a frame of ${length} bytes`);
+      throw new MalformedError(`invalid frame length of ${length} bytes`);
     }
     this.#flags = this.#header.readUInt16LE(4);
     this.#left = length - headerBytes;
@@ -100,7 +100,7 @@ export class ListSplitter {
   #frameEnded(): Buffer | undefined {
     const list = this.#partEnded();
     if (this.#has(flag.final)) {
-      if (this.#part !== "end") throw new MalformedError("a list without an end");
+      if (this.#part !== "end") throw new MalformedError("unterminated list");
       this.#part = "over";
     }
     return list;
@@ -115,7 +115,7 @@ export class ListSplitter {
         if (this.#has(flag.final)) readResponse(this.#question, readIncoming(this.#take()));
         return undefined;
       case "begin":
-        if (!this.#has(flag.structBegin)) throw new MalformedError("a list expected");
+        if (!this.#has(flag.structBegin)) throw new MalformedError("expected a list");
         this.#part = "elements";
         return undefined;
       case "elements":
@@ -132,15 +132,15 @@ export class ListSplitter {
   }
 
   #headEnded(): void {
-    if ((this.#flags & flag.unfragmented) !== flag.unfragmented) throw new MalformedError("a list in fragments");
-    if (this.#listed < headerBytes + offset.responseFixed) throw new MalformedError("an answer cut short");
+    if ((this.#flags & flag.unfragmented) !== flag.unfragmented) throw new MalformedError("unexpected fragmented list");
+    if (this.#listed < headerBytes + offset.responseFixed) throw new MalformedError("truncated response");
     const head = this.#take();
     const type = head.readInt32LE(headerBytes + offset.type);
     if (type === 0) {
       this.#append(head);
       this.#part = "exception";
     } else if (type === this.#question.type + 1) this.#part = "begin";
-    else throw new MalformedError(`an answer of type ${type}`);
+    else throw new MalformedError(`unexpected response type ${type}`);
   }
 
   #elementEnded(): Buffer | undefined {

@@ -32,13 +32,13 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
     new MessageReader(authenticationBytes),
     Buffer.allocUnsafeSlow(readBytes),
   );
-  const onAbort = () => connection.fail(new NoAnswerError("given up by the asker"));
+  const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   signal.addEventListener("abort", onAbort, { once: true });
   const lists = new ListQueue(
     new ListSplitter(question, { ...limits, batchBytes: request.batchBytes }, request.together),
   );
   connection.socket.setTimeout(limits.idleMillis, () => {
-    if (lists.hasRoom) connection.fail(new NoAnswerError(`not a byte for ${limits.idleMillis} ms`));
+    if (lists.hasRoom) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
   });
   let pings: NodeJS.Timeout | undefined;
   try {
@@ -60,7 +60,7 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
   } finally {
     clearInterval(pings);
     signal.removeEventListener("abort", onAbort);
-    connection.fail(new NoAnswerError("the connection was closed by this side"));
+    connection.fail(new NoAnswerError("the connection was closed by the client"));
   }
 }
 
@@ -84,7 +84,7 @@ class ListQueue implements Receiver {
       this.#waiting.push(...this.#answer.push(chunk));
     } catch (error) {
       const isKnown = error instanceof EngineError || error instanceof MalformedError;
-      this.fail(isKnown ? error : new MalformedError("an answer that cannot be read"));
+      this.fail(isKnown ? error : new MalformedError("the response cannot be read"));
     }
     this.#wake?.();
     return this.hasRoom;

@@ -136,7 +136,7 @@ class ReceivedMessage implements Incoming {
     this.#message = message;
     this.#firstEnd = message.readInt32LE(0);
     const length = Math.min(this.#firstEnd, message.length) - headerBytes;
-    if (length < offset.responseFixed) throw new MalformedError(`a first frame of ${length} bytes`);
+    if (length < offset.responseFixed) throw new MalformedError(`the first frame has only ${length} bytes`);
     this.type = message.readInt32LE(headerBytes + offset.type);
     this.correlation = message.readBigInt64LE(headerBytes + offset.correlation);
     this.event = (message.readUInt16LE(4) & flag.event) !== 0;
@@ -162,7 +162,7 @@ class ReceivedMessage implements Incoming {
  */
 export function readResponse<T>(message: Message<T>, incoming: Incoming): T {
   if (incoming.type === 0) throw parseEngineError(incoming.fields);
-  if (incoming.type !== message.type + 1) throw new MalformedError(`an answer of type ${incoming.type}`);
+  if (incoming.type !== message.type + 1) throw new MalformedError(`unexpected response type ${incoming.type}`);
   return "read" in message ? message.read(incoming.fixed, incoming.fields) : message.readFrames(incoming.frames);
 }
 

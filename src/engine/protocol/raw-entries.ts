@@ -94,7 +94,7 @@ class FrameCursor implements EntryCursor {
 
   constructor(frames: Buffer, count: number, haveKeys: boolean) {
     if (frames.length === 0 && count > 0) {
-      throw new Error("entries were used after they had been disposed of: this is a defect");
+      throw new Error("internal error: entries were used after they had been disposed of");
     }
     this.#lengths = new DataView(frames.buffer, frames.byteOffset, frames.length);
     this.#haveKeys = haveKeys;
@@ -124,4 +124,4 @@ function isEnd(headers: DataView, at: number, end: number): boolean {
 }
 
 const notContent = flag.structBegin | flag.null;
-const invalidListError = () => new MalformedError("a list of keys and values expected");
+const invalidListError = () => new MalformedError("expected a list of keys and values");

@@ -16,7 +16,7 @@ function unzip(bytes: Buffer): { readonly buffer: Buffer; readonly engine: { rea
   try {
     return gunzipSync(bytes, { info: true, maxOutputLength }) as unknown as ReturnType<typeof unzip>;
   } catch (error) {
-    throw new MalformedError(`a compressed Java object expected: ${error instanceof Error ? error.message : error}`);
+    throw new MalformedError(`expected a compressed Java object: ${error instanceof Error ? error.message : error}`);
   }
 }
 
@@ -58,7 +58,7 @@ export class DataReader {
    */
   count(minBytes: number): number {
     const count = this.int();
-    if (count < 0 || count * minBytes > this.#bytes.length - this.#at) throw new MalformedError(`a list of ${count}`);
+    if (count < 0 || count * minBytes > this.#bytes.length - this.#at) throw new MalformedError(`invalid list length ${count}`);
     return count;
   }
 
@@ -67,7 +67,7 @@ export class DataReader {
   }
 
   take(length: number): Buffer {
-    if (length < 0 || this.#at + length > this.#bytes.length) throw new MalformedError("serialised data cut short");
+    if (length < 0 || this.#at + length > this.#bytes.length) throw new MalformedError("truncated serialized data");
     this.#at += length;
     return this.#bytes.subarray(this.#at - length, this.#at);
   }
@@ -82,7 +82,7 @@ export class DataReader {
   textObject(): string | undefined {
     const type = this.int();
     if (type === typeIds.null) return undefined;
-    if (type !== typeIds.string) throw new MalformedError(`a string expected, type ${type} found`);
+    if (type !== typeIds.string) throw new MalformedError(`expected a string, found type ${type}`);
     return this.text();
   }
 
@@ -94,7 +94,7 @@ export class DataReader {
     if (type === typeIds.null) return false;
     const found = type === typeIds.identified ? [this.take(1)[0], this.int(), this.int()] : [];
     if (found[0] !== 1 || found[1] !== factory || found[2] !== classId) {
-      throw new MalformedError(`class ${classId} of factory ${factory} expected`);
+      throw new MalformedError(`expected class ${classId} of factory ${factory}`);
     }
     return true;
   }
@@ -105,7 +105,7 @@ export class DataReader {
    */
   javaEnum(): string {
     const type = this.int();
-    if (type !== typeIds.java) throw new MalformedError(`a Java object expected, type ${type} found`);
+    if (type !== typeIds.java) throw new MalformedError(`expected a Java object, found type ${type}`);
     const start = this.#bytes.subarray(this.#at, this.#at + gzip.length);
     return start.equals(gzip) ? new DataReader(this.#unzipped()).#enumStream() : this.#enumStream();
   }
@@ -119,9 +119,9 @@ export class DataReader {
 
   #enumStream(): string {
     const stream = { magic: this.take(4).toString("hex"), kind: this.take(1)[0] };
-    if (stream.magic !== "aced0005" || stream.kind !== 0x7e) throw new MalformedError("a Java enum expected");
+    if (stream.magic !== "aced0005" || stream.kind !== 0x7e) throw new MalformedError("expected a Java enum");
     this.#javaClass();
-    if (this.take(1)[0] !== 0x74) throw new MalformedError("the name of a Java enum constant expected");
+    if (this.take(1)[0] !== 0x74) throw new MalformedError("expected the name of a Java enum constant");
     return this.#javaText();
   }
 
@@ -174,7 +174,7 @@ export function serializeString(value: string): Buffer {
 export function readLong(data: Buffer): bigint {
   const reader = objectReader(data);
   const type = reader.int();
-  if (type !== typeIds.long) throw new MalformedError(`a long expected, type ${type} found`);
+  if (type !== typeIds.long) throw new MalformedError(`expected a long, found type ${type}`);
   return reader.long();
 }
 

@@ -54,12 +54,12 @@ export function createSessionPool(maxConnections = connectionPoolSizes().jobs): 
   return {
     async converse(request, action) {
       const { address, clusterName, limits, signal } = request;
-      if (signal.aborted) throw new NoAnswerError("given up by the asker");
+      if (signal.aborted) throw new NoAnswerError("cancelled by the caller");
       const found = sessions.get(addressKey(address));
       const isReusable = found?.clusterName === clusterName && !found.line.socket.destroyed;
       const { line, conversation, idle } = isReusable ? found : open(request);
-      const timer = setTimeout(close, limits.totalMillis, line, `no complete answer within ${limits.totalMillis} ms`);
-      const onAbort = () => close(line, "given up by the asker");
+      const timer = setTimeout(close, limits.totalMillis, line, `no complete response within ${limits.totalMillis} ms`);
+      const onAbort = () => close(line, "cancelled by the caller");
       signal.addEventListener("abort", onAbort);
       idle.refresh();
       line.wake();
@@ -82,6 +82,6 @@ export function createSessionPool(maxConnections = connectionPoolSizes().jobs): 
 
 const addressKey = ({ host, port }: MemberAddress) => `${host} ${port}`;
 
-function close(line: ProtocolSocket | undefined, reason = "the conversation is over"): void {
+function close(line: ProtocolSocket | undefined, reason = "the session is closed"): void {
   line?.fail(new NoAnswerError(reason));
 }

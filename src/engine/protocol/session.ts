@@ -16,7 +16,7 @@ export interface SessionLimits {
 
 /** The read buffer that all sessions share, because there are many sessions and most responses are small. */
 const readBuffer = Buffer.allocUnsafeSlow(16 * 1024);
-const sessionClosedError = new NoAnswerError("the conversation is over");
+const sessionClosedError = new NoAnswerError("the session is closed");
 
 /** An open, authenticated connection to one member. */
 export interface ProtocolSession {
@@ -51,13 +51,13 @@ export async function withSession<T>(
   action: (session: ProtocolSession) => Promise<T>,
 ): Promise<T> {
   const { limits, signal } = request;
-  if (signal.aborted) throw new NoAnswerError("given up by the asker");
+  if (signal.aborted) throw new NoAnswerError("cancelled by the caller");
   const connection = openSocket(request);
-  const onAbort = () => connection.fail(new NoAnswerError("given up by the asker"));
+  const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   const failAfter = (what: string, millis: number) =>
     setTimeout(() => connection.fail(new NoAnswerError(`${what} within ${millis} ms`)), millis);
   const connectTimer = failAfter("no connection", limits.connectMillis);
-  const totalTimer = failAfter("no complete answer", limits.totalMillis);
+  const totalTimer = failAfter("no complete response", limits.totalMillis);
   signal.addEventListener("abort", onAbort, { once: true });
   try {
     await connection.connected();

@@ -190,7 +190,7 @@ export class ProtocolSocket {
     } catch (error) {
       // Report every failure to process a member's data as MalformedError. Any other error would be treated as a bug in
       // this program and would end the process.
-      this.fail(error instanceof MalformedError ? error : new MalformedError("an answer that cannot be read"));
+      this.fail(error instanceof MalformedError ? error : new MalformedError("the response cannot be read"));
     }
     return true;
   }
@@ -201,7 +201,7 @@ export class ProtocolSocket {
       return;
     }
     const waiting = this.#answers.get(incoming.correlation);
-    if (!waiting) throw new MalformedError("an answer without a question");
+    if (!waiting) throw new MalformedError("received a response without a matching request");
     this.#answers.delete(incoming.correlation);
     waiting.resolve(incoming);
   }

@@ -84,7 +84,7 @@ export function createEngineRest(options: EngineRestOptions = {}): EngineRest {
   const limits = { ...defaultLimits, ...options.limits };
   const ask = (address: MemberAddress, request: HttpRequest, signal: AbortSignal, requestLimits = limits) => {
     const refusal = addresses.refusal(address);
-    if (refusal) return Promise.resolve(unknown("Refused", `${refusal} is never asked`));
+    if (refusal) return Promise.resolve(unknown("Refused", `the operator does not connect to this address: ${refusal}`));
     return exchange(address, request, requestLimits, signal);
   };
   return {
@@ -95,7 +95,7 @@ export function createEngineRest(options: EngineRestOptions = {}): EngineRest {
     async clusterState(address, clusterName, signal) {
       const answer = parseJsonReply(await ask(address, post("state", [clusterName, ""]), signal), stateSchema);
       if (!answer.known) return answer;
-      return answer.value.status === "success" ? known(answer.value.state) : unknown("Refused", "the engine said fail");
+      return answer.value.status === "success" ? known(answer.value.state) : unknown("Refused", "the engine reported a failure");
     },
     async changeState(address, { clusterName, to, deadlineMillis }, signal) {
       const request = post("changeState", [clusterName, "", to.toLowerCase()]);
@@ -235,7 +235,7 @@ function parseErrorReply({ status, body }: HttpReply): Answer<never> {
 function parseReadyReply(reply: Answer<HttpReply>): Answer<boolean> {
   if (!reply.known) return reply;
   const { status, body } = reply.value;
-  if (body.length > 0) return unknown("Malformed", "a body where the engine sends none");
+  if (body.length > 0) return unknown("Malformed", "unexpected response body");
   if (status === 200 || status === 503) return known(status === 200);
   return unknown("Malformed", `status ${status}`);
 }

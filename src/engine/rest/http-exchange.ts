@@ -63,7 +63,7 @@ export function exchange(
       limits.connectMillis,
     );
     const totalTimer = setTimeout(
-      () => settle(unknown("NoAnswer", `no complete answer within ${limits.totalMillis} ms`)),
+      () => settle(unknown("NoAnswer", `no complete response within ${limits.totalMillis} ms`)),
       limits.totalMillis,
     );
     signal.addEventListener("abort", onAbort, { once: true });
@@ -73,7 +73,7 @@ export function exchange(
   });
 }
 
-const abortedResult = unknown("NoAnswer", "given up by the asker");
+const abortedResult = unknown("NoAnswer", "cancelled by the caller");
 
 function send(socket: Socket, address: MemberAddress, httpRequest: HttpRequest, limits: HttpLimits): ClientRequest {
   const host = address.host.includes(":") ? `[${address.host}]` : address.host;
@@ -107,11 +107,11 @@ function handleResponse(
   let informational = 0;
   clientRequest.on("information", () => {
     informational += 1;
-    if (informational > informationalLimit) settle(unknown("Malformed", "informational answers without end"));
+    if (informational > informationalLimit) settle(unknown("Malformed", "too many informational responses"));
   });
   clientRequest.on("upgrade", (_, socket) => {
     socket.destroy();
-    settle(unknown("Malformed", "a switch of protocols that was not asked for"));
+    settle(unknown("Malformed", "unexpected protocol upgrade"));
   });
   clientRequest.on("response", (response) => {
     const fault = checkHeaders(response, limits);
@@ -122,9 +122,9 @@ function handleResponse(
 
 function checkHeaders(response: IncomingMessage, limits: HttpLimits): string | undefined {
   const encoding = response.headers["content-encoding"] ?? "identity";
-  if (encoding !== "identity") return "an encoded body";
+  if (encoding !== "identity") return "unexpected content encoding";
   const announced = Number(response.headers["content-length"] ?? 0);
-  return announced > limits.bodyBytes ? `a body above ${limits.bodyBytes} bytes` : undefined;
+  return announced > limits.bodyBytes ? `the response body exceeds ${limits.bodyBytes} bytes` : undefined;
 }
 
 function readBody(response: IncomingMessage, limits: HttpLimits, settle: (answer: Answer<HttpReply>) => void): void {
@@ -132,10 +132,10 @@ function readBody(response: IncomingMessage, limits: HttpLimits, settle: (answer
   let length = 0;
   response.on("data", (chunk: Buffer) => {
     length += chunk.length;
-    if (length > limits.bodyBytes) return settle(unknown("Malformed", `a body above ${limits.bodyBytes} bytes`));
+    if (length > limits.bodyBytes) return settle(unknown("Malformed", `the response body exceeds ${limits.bodyBytes} bytes`));
     chunks.push(chunk);
   });
-  response.on("error", () => settle(unknown("Malformed", "a body that breaks off")));
+  response.on("error", () => settle(unknown("Malformed", "truncated response body")));
   response.on("end", () =>
     settle(
       response.complete
@@ -144,7 +144,7 @@ function readBody(response: IncomingMessage, limits: HttpLimits, settle: (answer
             contentType: response.headers["content-type"] ?? "",
             body: Buffer.concat(chunks),
           })
-        : unknown("Malformed", "a body that breaks off"),
+        : unknown("Malformed", "truncated response body"),
     ),
   );
 }
@@ -159,7 +159,7 @@ function networkErrorResult(error: NodeJS.ErrnoException): Answer<never> {
   if (code.startsWith("HPE_")) return unknown("Malformed", "not HTTP");
   if (code === "ECONNREFUSED") return unknown("NoAnswer", "connection refused");
   if (code === "ECONNRESET" && error.syscall === undefined) {
-    return unknown("NotEnabled", "closed without an answer: REST or this part of it is off, or the member is leaving");
+    return unknown("NotEnabled", "closed without an answer: the REST API or this endpoint group is disabled, or the member is leaving");
   }
   if (code === "ECONNRESET") return unknown("NoAnswer", "connection reset");
   return unknown("NoAnswer", /^[A-Z0-9_]{1,40}$/.test(code) ? code : "the connection failed");

@@ -30,7 +30,7 @@ function rejectDuplicateKeys(text: string): void {
     else if (string !== undefined) {
       const key: string = JSON.parse(string);
       const keys = open.at(-1);
-      if (keys?.has(key)) throw new SyntaxError("a key given twice");
+      if (keys?.has(key)) throw new SyntaxError("duplicate key");
       keys?.add(key);
     }
   }

@@ -25,8 +25,8 @@ export interface Authenticated {
 
 const authenticationErrors = [
   "",
-  "the cluster name is another",
-  "another serialization version",
+  "the cluster name is different",
+  "the serialization version is different",
   "clients are not allowed",
 ];
 
@@ -133,7 +133,7 @@ export const jobIds: Message<bigint[]> = {
   type: 0xfe0400,
   read(_, fields) {
     const bytes = bytesAt(fields, 0);
-    if (bytes.length % 8 !== 0) throw new MalformedError("a list of ids cut short");
+    if (bytes.length % 8 !== 0) throw new MalformedError("truncated list of ids");
     return Array.from({ length: bytes.length / 8 }, (_, index) => bytes.readBigInt64LE(8 * index));
   },
 };
@@ -238,7 +238,7 @@ function longAt(fixed: Buffer, at: number): bigint {
 }
 
 function checkPartitionCount(count: number): number {
-  if (count < 1) throw new MalformedError(`${count} partitions`);
+  if (count < 1) throw new MalformedError(`invalid partition count ${count}`);
   return count;
 }
 

@@ -98,7 +98,7 @@ function endOfContent(frames: Buffer, from: number, minBytes: number): number {
   return from + length;
 }
 
-const invalidViewError = () => new MalformedError("an entry with its times, key and value expected");
+const invalidViewError = () => new MalformedError("expected an entry with timestamps, key and value");
 const numberAt = (bytes: Buffer, from: number) => bytes.readInt32LE(from + 4) * 2 ** 32 + bytes.readUInt32LE(from);
 
 /**

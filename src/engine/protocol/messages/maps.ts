@@ -91,7 +91,7 @@ function parseBatch(frames: Buffer): Batch {
   const pointersEnd = frames.length === 0 ? 0 : frames.readInt32LE(0);
   // Copy the pointers, because a view would keep the whole response in memory.
   const pointers = Buffer.from(frames.subarray(headerBytes, pointersEnd));
-  if (pointers.length === 0 || pointers.length % 8 !== 0) throw new MalformedError("iteration pointers cut short");
+  if (pointers.length === 0 || pointers.length % 8 !== 0) throw new MalformedError("truncated iteration pointers");
   const entries = new FramedEntries(frames.subarray(pointersEnd));
   const isLast = entries.length === 0 || pointers.readInt32LE(pointers.length - 8) < 0;
   return { entries, next: isLast ? undefined : pointers };

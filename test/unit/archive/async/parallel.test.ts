@@ -65,11 +65,11 @@ describe("ContentChecksum", () => {
 
   test.each([
     ["one is missing", sum(a, b)],
-    ["one is there twice", sum(a, b, c, c)],
-    ["one came in place of another", sum(a, b, b)],
-    ["a value is another", sum(a, b, entry("c", "4"))],
-    ["two values are exchanged", sum(entry("a", "2"), entry("b", "1"), c)],
-    ["a byte went from the key to the value", sum(a, b, entry("", "c3"))],
+    ["one is duplicated", sum(a, b, c, c)],
+    ["one is replaced by another", sum(a, b, b)],
+    ["a value differs", sum(a, b, entry("c", "4"))],
+    ["two values are swapped", sum(entry("a", "2"), entry("b", "1"), c)],
+    ["a byte moves from the key to the value", sum(a, b, entry("", "c3"))],
   ])("changes when %s", (_, other) => {
     expect(other).not.toBe(sum(a, b, c));
   });

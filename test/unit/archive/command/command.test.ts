@@ -144,7 +144,7 @@ describe("archive show", () => {
     cpSync(directory, join(volume, `generation-1-${other}`), { recursive: true });
     const { code, complained } = await runArchive("show", volume, "--generation", "1");
     expect(code).toBe(2);
-    expect(complained).toEqual(naming(/^--generation 1: /, `1-${other}, 1-${nonce}`));
+    expect(complained).toEqual(naming(/^--generation 1 matches several /, `1-${other}, 1-${nonce}`));
     expect((await runArchive("show", volume, "--generation", `1-${nonce}`)).code).toBe(0);
   });
 });
@@ -205,10 +205,10 @@ describe("archive verify", () => {
 describe("archive arguments", () => {
   test.each([
     [[], "list, show, verify"],
-    [["remove", "/archive"], /"remove": list, show, verify/],
+    [["remove", "/archive"], /"remove"; valid commands: list, show, verify/],
     [["list"], /^list: /],
-    [["list", "/a", "/b"], '"/b": '],
-    [["list", "/a", "--generation", "1"], /^--generation: .*\blist\b/],
+    [["list", "/a", "/b"], 'unexpected argument "/b"; '],
+    [["list", "/a", "--generation", "1"], /^--generation cannot be used with list\b/],
     [["show", "/a", "--generation", "newest"], /^--generation "newest": .*`archive list`/],
     [["show", "/a", "--yaml"], "Unknown option '--yaml'"],
     [["show", "/a", "--generation"], "Option '--generation <value>' argument missing"],

@@ -52,16 +52,16 @@ describe("a file with valid checksums", () => {
   });
 
   test.each([
-    ["a size that would take all memory", [block(validEntry, { rawBytes: 0xffff_ffff })], /\b268435456\b/],
+    ["a size that would exhaust memory", [block(validEntry, { rawBytes: 0xffff_ffff })], /\b268435456\b/],
     ["more bytes than the file has", [block(validEntry, { storedBytes: 0xffff_ffff })], /\b4294967295\b/],
-    ["more, when unpacked, than it says", [block(validEntry, { rawBytes: 5 })], /\b5 .*zstd/],
-    ["less, when unpacked, than it says", [block(validEntry, { rawBytes: 50 })], /\b50 .*zstd/],
-    ["another number of entries", [block(validEntry, { entries: 2 })], /\b1 .*\b16 .*\b2$/],
-    ["the same in a large block", [block(largeEntry, { entries: 2 })], /\b1 .*\b100011 .*\b2$/],
-    ["a key that leads out of its block", [block(packEntry("key", "value", { key: 900, value: 5 }))], /\b16 .*\b1$/],
+    ["more decompressed bytes than declared", [block(validEntry, { rawBytes: 5 })], /\b5 .*zstd/],
+    ["fewer decompressed bytes than declared", [block(validEntry, { rawBytes: 50 })], /\b50 .*zstd/],
+    ["a wrong entry count", [block(validEntry, { entries: 2 })], /\b1 .*\b16 .*\b2$/],
+    ["a wrong entry count in a large block", [block(largeEntry, { entries: 2 })], /\b1 .*\b100011 .*\b2$/],
+    ["a key that extends beyond its block", [block(packEntry("key", "value", { key: 900, value: 5 }))], /\b16 .*\b1$/],
     ["a value of 4 GB in its block", [block(packEntry("key", "value", { key: 3, value: 0xffff_ffff }))], /\b16 .*\b1$/],
-    ["half an entry at its end", [block(Buffer.concat([validEntry, Buffer.alloc(3)]))], /\b19 .*\b1$/],
-    ["no zstd", [Buffer.concat([encodeRecordHead(uncompressedBlockHead(validEntry)), validEntry])], /zstd/],
+    ["a truncated last entry", [block(Buffer.concat([validEntry, Buffer.alloc(3)]))], /\b19 .*\b1$/],
+    ["data that is not zstd", [Buffer.concat([encodeRecordHead(uncompressedBlockHead(validEntry)), validEntry])], /zstd/],
   ])("is rejected for %s", async (_, records, message) => {
     const refusal = writeAndRead(records);
     await expect(refusal).rejects.toThrow(message);

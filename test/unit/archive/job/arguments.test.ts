@@ -100,14 +100,14 @@ describe("the arguments of the archive Job", () => {
     validArguments.map((flag) => (flag.startsWith(`--${name}=`) ? `--${name}=${value}` : flag));
 
   test.each([
-    ["a nonce that is none", withFlag("nonce", "x"), /--nonce: "x"/],
-    ["a digest that is none", withFlag("digest", "abc"), /--digest: "abc"/],
-    ["a generation that is none", withFlag("generation", "0"), /--generation: "0"/],
-    ["a quorum that is none", [...validArguments, "--most-quorum=0"], /--most-quorum: "0"/],
+    ["an invalid nonce", withFlag("nonce", "x"), /--nonce: "x"/],
+    ["an invalid digest", withFlag("digest", "abc"), /--digest: "abc"/],
+    ["an invalid generation", withFlag("generation", "0"), /--generation: "0"/],
+    ["an invalid quorum", [...validArguments, "--most-quorum=0"], /--most-quorum: "0"/],
     ["a member without a port", withFlag("member", "10.0.0.1"), /--member: \["10.0.0.1"\]/],
     ["no member", validArguments.filter((flag) => !flag.startsWith("--member=")), /--member: missing/],
-    ["a flag of the other work", [...validArguments, "--keep=2"], /keep/],
-    ["a flag that there is not", [...validArguments, "--colour=red"], /--colour/],
+    ["a flag of another task", [...validArguments, "--keep=2"], /keep/],
+    ["an unknown flag", [...validArguments, "--colour=red"], /--colour/],
   ])("are rejected for %s, naming the flag and the value", (_, argv, message) => {
     expect(() => parseTask("restore", argv)).toThrow(message);
   });

@@ -45,7 +45,7 @@ async function waitForPoll(cluster: FakeCluster): Promise<void> {
 describe.concurrent("the recorded status of a job", () => {
   test.each<[string, JobStatus, JobStatus, string]>([
     ["becomes RUNNING once it runs", "STARTING", "RUNNING", "RUNNING"],
-    ["stays SUSPENDED, whatever becomes of it", "SUSPENDED", "RUNNING", "SUSPENDED"],
+    ["stays SUSPENDED regardless of its later status", "SUSPENDED", "RUNNING", "SUSPENDED"],
     ["stays RUNNING while it is being suspended", "RUNNING", "COMPLETING", "RUNNING"],
   ])("%s", async (_, first, then, recorded) => {
     const cluster = runningCluster();
@@ -61,9 +61,9 @@ describe.concurrent("the recorded status of a job", () => {
 
 describe("a job that is submitted after the others were recorded, but before clients are blocked,", () => {
   test.concurrent.each<[string, JobStatus, "seen" | "unseen"]>([
-    ["is archived as one that ran", "RUNNING", "seen"],
-    ["is archived as suspended where its user has suspended it", "SUSPENDED", "seen"],
-    ["is archived as suspended where nobody saw it run", "RUNNING", "unseen"],
+    ["is archived as running", "RUNNING", "seen"],
+    ["is archived as suspended if the user suspended it", "SUSPENDED", "seen"],
+    ["is archived as suspended if it was never observed running", "RUNNING", "unseen"],
   ])("%s", async (_, status, seen) => {
     const cluster = runningCluster();
     const open = cluster.open();

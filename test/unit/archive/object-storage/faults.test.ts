@@ -47,8 +47,8 @@ async function downloadNewest(from = storage): Promise<number> {
 }
 
 const rejections = [
-  { status: 507, code: "XMinioStorageFull", remedy: "room" },
-  { status: 403, code: "QuotaExceeded", remedy: "room" },
+  { status: 507, code: "XMinioStorageFull", remedy: "add capacity" },
+  { status: 403, code: "QuotaExceeded", remedy: "add capacity" },
   { status: 403, code: "AccessDenied", remedy: "s3:PutObject" },
   { status: 400, code: "ExpiredToken", remedy: "renew" },
 ].flatMap((rejection) => ["-1.entries", "manifest.json"].map((file) => ({ ...rejection, file })));
@@ -108,7 +108,7 @@ test("retries an unresponsive store, then fails with an error that names it", as
   const [newest] = await listGenerations(volume);
   fake.fault = ({ operation }) => (operation === "put" ? "silent" : undefined);
   const sent = upload({ ...storage, bucket: new Bucket("backups", client) }, owner, newest!, signal);
-  await expect(sent).rejects.toThrow(/^s3:.*TimeoutError, asked 3 times/);
+  await expect(sent).rejects.toThrow(/^s3:.*TimeoutError, 3 attempts/);
   expect(await downloadNewest()).toBe(1);
 });
 

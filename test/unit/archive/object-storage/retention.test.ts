@@ -32,14 +32,14 @@ function superseded(generations: readonly (readonly [Kind, number])[], retention
 const good = (...days: readonly number[]) => days.map((each) => ["good", each] as const);
 
 test.each<[string, readonly (readonly [Kind, number])[], Retention, number[]]>([
-  ["all stay where nothing is said", good(1, 2, 300), {}, []],
+  ["keeps all if no retention is set", good(1, 2, 300), {}, []],
   ["by count", good(1, 2, 3, 4), { keep: 2 }, [2, 3]],
   ["by age", good(1, 2, 3, 4), { days: 2 }, [2, 3]],
   ["by whichever comes first", good(1, 2, 3, 4), { keep: 3, days: 1 }, [1, 2, 3]],
-  ["the newest good one stays, however old", good(40, 50), { keep: 1, days: 7 }, [1]],
-  ["what is damaged does not count", [["damaged", 1], ...good(2, 3, 4)], { keep: 2 }, [3]],
+  ["keeps the newest valid one regardless of age", good(40, 50), { keep: 1, days: 7 }, [1]],
+  ["does not count damaged generations", [["damaged", 1], ...good(2, 3, 4)], { keep: 2 }, [3]],
   [
-    "without a good one nothing goes",
+    "removes nothing if there is no valid generation",
     [
       ["damaged", 40],
       ["interrupted", 50],
@@ -47,9 +47,9 @@ test.each<[string, readonly (readonly [Kind, number])[], Retention, number[]]>([
     { keep: 1, days: 7 },
     [],
   ],
-  ["older than all that stay", [...good(1, 2), ["damaged", 3], ["interrupted", 4]], { keep: 2 }, [2, 3]],
-  ["where nothing is said, only what was interrupted", [...good(1), ["damaged", 2], ["interrupted", 3]], {}, [2]],
-  ["what may be under way stays", [...good(0), ["interrupted", 0.5], ...good(1)], { keep: 1 }, [2]],
+  ["older than all retained generations", [...good(1, 2), ["damaged", 3], ["interrupted", 4]], { keep: 2 }, [2, 3]],
+  ["removes only interrupted uploads if no retention is set", [...good(1), ["damaged", 2], ["interrupted", 3]], {}, [2]],
+  ["keeps an upload that may be in progress", [...good(0), ["interrupted", 0.5], ...good(1)], { keep: 1 }, [2]],
 ])("%s", (_, generations, retention, expected) => {
   expect(superseded(generations, retention)).toEqual(expected);
 });

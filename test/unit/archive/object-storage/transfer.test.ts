@@ -109,7 +109,7 @@ describe("retries transient errors", () => {
 
 describe("reports permanent errors", () => {
   test.each([
-    ["SlowDown", 503, /3 times.*later/],
+    ["SlowDown", 503, /3 attempts.*later/],
     ["ExpiredToken", 400, /renew/],
     ["AccessDenied", 403, /s3:PutObject/],
     ["PermanentRedirect", 301, /--region/],

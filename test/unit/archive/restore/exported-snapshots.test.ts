@@ -137,7 +137,7 @@ describe("a restore into another minor version of the engine", () => {
   const refusals: [string, (cluster: FakeCluster) => void, RefusalReason, ...(readonly string[])][] = [
     ["runs 4.x", (c) => (c.sight = { ...c.sight, engineVersion: "4.5.4" }), "EngineVersion", "4.5.4", "5.5.0", "5.x"],
     [
-      "has a job, whichever it is",
+      "has any job",
       (c) => c.jobs.set(runningJobId, "SUSPENDED"),
       "OtherJobs",
       runningJobId,

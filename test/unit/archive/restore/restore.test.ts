@@ -75,7 +75,7 @@ describe("a restore", () => {
     ["is the one that was archived", (c) => (c.sight = { ...c.sight, clusterId: "old" }), "SameCluster"],
     ["is not ACTIVE", (c) => (c.sight = { ...c.sight, state: "PASSIVE" }), "ClusterState", "PASSIVE"],
     [
-      "runs another line",
+      "runs another minor version",
       (c) => (c.sight = { ...c.sight, engineVersion: "5.6.0" }),
       ...(["EngineVersion", "5.6.0", "5.7.0"] as const),
     ],

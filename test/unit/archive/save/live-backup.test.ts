@@ -196,7 +196,7 @@ describe("a backup of a running cluster", () => {
   const owners = ["b", "a", "b", "a", "b"];
   test.each([
     ["a stop has begun", { state: "PASSIVE" }, "ClusterState"],
-    ["a member was exchanged", { members: ["a", "c"] }, "ClusterChanged"],
+    ["a member was replaced", { members: ["a", "c"] }, "ClusterChanged"],
     ["entries move between members", { owners }, "ClusterChanged"],
   ] as const)("aborts promptly when %s, even if it is throttled", async (_, change, reason) => {
     const cluster = runningCluster(50);

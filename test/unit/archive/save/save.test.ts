@@ -87,8 +87,8 @@ describe("a save", () => {
 
   const refusals: [string, (cluster: FakeCluster) => void, RefusalReason][] = [
     ["is ACTIVE", (c) => (c.sight = { ...c.sight, state: "ACTIVE" }), "ClusterState"],
-    ["has a job that runs", (c) => c.jobs.set(runningJobId, "NOT_RUNNING"), "JobNotSuspended"],
-    ["has a job that was not noted", (c) => c.jobs.set(otherJobId, "SUSPENDED"), "JobNotNoted"],
+    ["has a running job", (c) => c.jobs.set(runningJobId, "NOT_RUNNING"), "JobNotSuspended"],
+    ["has a job that was not recorded", (c) => c.jobs.set(otherJobId, "SUSPENDED"), "JobNotNoted"],
     ["has a job without an execution record", (c) => c.map("__jet.executionRecords").clear(), "JobRecordsIncomplete"],
     [
       "lost a chunk",
@@ -119,8 +119,8 @@ describe("a save", () => {
   });
 
   test.each<[string, (cluster: FakeCluster) => void, RefusalReason]>([
-    ["a member was exchanged", (c) => (c.sight = { ...c.sight, members: ["a", "c"] }), "ClusterChanged"],
-    ["entries came", (c) => c.put("orders", sampleEntries(1, 1_000_000)), "ContentChanged"],
+    ["a member was replaced", (c) => (c.sight = { ...c.sight, members: ["a", "c"] }), "ClusterChanged"],
+    ["entries were added", (c) => c.put("orders", sampleEntries(1, 1_000_000)), "ContentChanged"],
     ["it became ACTIVE", (c) => (c.sight = { ...c.sight, state: "ACTIVE" }), "ClusterState"],
   ])("is refused when %s during the copy", async (_, change, reason) => {
     using volume = temporaryVolume();

@@ -36,8 +36,8 @@ test("saves all jobs although a stuck job writes to maps and other structures du
 });
 
 test.each([
-  ["the busy one", runningJobId],
-  ["one that had come to rest, and that somebody has let go on", suspendedJobId],
+  ["the busy job", runningJobId],
+  ["a suspended job that the user has resumed", suspendedJobId],
 ])("refuses the save when a job completes a snapshot during the copy: %s", async (_, id) => {
   const copy = saveWithStuckJob((cluster) => cluster.put("__jet.executionRecords", [executionRecord(id, 6, 20)]));
   await expect(copy).rejects.toMatchObject({ reason: "ContentChanged" });

@@ -84,7 +84,7 @@ describe("writeVerifiedGeneration", () => {
     readonly error: object;
   }[] = [
     {
-      name: "the copy breaks off",
+      name: "the copy is interrupted",
       copy: async (generation) => {
         await writeMaps(generation);
         throw new Error("the cluster went away");
@@ -92,7 +92,7 @@ describe("writeVerifiedGeneration", () => {
       error: { message: "the cluster went away" },
     },
     {
-      name: "a file is not what the manifest says",
+      name: "a file does not match the manifest",
       copy: async (generation) => {
         const manifest = await writeMaps(generation);
         truncateSync(join(generation.directory, manifest.maps[0]?.files[0]?.path ?? ""), 60);
@@ -101,7 +101,7 @@ describe("writeVerifiedGeneration", () => {
       error: { message: naming("0.entries: ", " 60") },
     },
     {
-      name: "the manifest is none",
+      name: "the manifest is invalid",
       copy: async (generation) => ({ ...(await writeMaps(generation)), createdAt: "yesterday" }),
       error: { message: naming("createdAt") },
     },

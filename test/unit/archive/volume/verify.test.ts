@@ -62,12 +62,12 @@ const cases: {
     says: (path) => [path, " 9 ", " 1:"],
   },
   {
-    name: "a file that is none of ours",
+    name: "a file that is not an archive file",
     damage: (saved) => writeFileSync(filePaths(saved)[0]!, "PK zip file of somebody, and long enough".repeat(10)),
     says: (path) => [path, " 0:"],
   },
   {
-    name: "a file too many",
+    name: "an extra file",
     damage: (saved) => writeFileSync(join(saved.directory, "9999-0.entries"), ""),
     says: (_, saved) => [`${join(saved.directory, "9999-0.entries")}: `],
   },
@@ -120,10 +120,10 @@ describe("counts in a manifest", () => {
   const map = { name: "m", kind: "user" as const, entries: 2, bytes: 10, files: [file] };
 
   test.each([
-    ["entries are not those of its files", [{ ...map, entries: 3 }]],
-    ["bytes are not those of its files", [{ ...map, bytes: 11 }]],
-    ["a map is named twice", [map, { ...map, files: [{ ...file, path: "0001-0.entries" }] }]],
-    ["a file is named twice", [map, { ...map, name: "n" }]],
+    ["the entry count does not match the files", [{ ...map, entries: 3 }]],
+    ["the byte count does not match the files", [{ ...map, bytes: 11 }]],
+    ["a map is listed twice", [map, { ...map, files: [{ ...file, path: "0001-0.entries" }] }]],
+    ["a file is listed twice", [map, { ...map, name: "n" }]],
   ])("are rejected when %s", async (_, maps) => {
     const saved = await saveGeneration(await freshVolume(parent));
     expect(() => encodeManifest({ ...saved.manifest, maps })).toThrow();

@@ -18,20 +18,20 @@ const silent = () => {};
 
 describe("a job list request to a server that", () => {
   const servers: [says: string, serve: (socket: Socket) => void, reason: RegExp][] = [
-    ["says nothing", silent, /^NoAnswer: .*\b500 ms\b/],
+    ["sends nothing", silent, /^NoAnswer: .*\b500 ms\b/],
     ["closes", (s) => s.end(), /^NoAnswer: \D+$/],
     ["resets", (s) => s.resetAndDestroy(), /^NoAnswer: \D+$/],
     ["speaks HTTP", (s) => s.end("HTTP/1.1 400 Bad Request\r\n\r\n"), /^Malformed: \D+\d+\b/],
     ["begins a frame of two gigabytes", (s) => s.write(Buffer.from("ffffff7f00c0", "hex")), /^Malformed: \D+\d+\b/],
-    ["sends frames without end", (s) => endlessFrames(s), /^Malformed: .*\b200000\b/],
-    ["answers what nobody asked", (s) => s.write(Buffer.from("1a00000000e0".padEnd(52, "0"), "hex")), /^Malformed: /],
+    ["sends an endless stream of frames", (s) => endlessFrames(s), /^Malformed: .*\b200000\b/],
+    ["sends an unsolicited response", (s) => s.write(Buffer.from("1a00000000e0".padEnd(52, "0"), "hex")), /^Malformed: /],
     ["sends an empty message", (s) => s.write(Buffer.from("0600000000e0", "hex")), /^Malformed: /],
     [
       "sends a message of empty fragments",
       (s) => s.write(Buffer.from(`0e00000000a0${"00".repeat(8)}0e0000000060${"00".repeat(8)}`, "hex")),
       /^Malformed: /,
     ],
-    ["sends structures that do not nest", (s) => s.write(Buffer.from("060000000028", "hex")), /^Malformed: /],
+    ["sends incorrectly nested structures", (s) => s.write(Buffer.from("060000000028", "hex")), /^Malformed: /],
   ];
 
   test.each(servers)("%s returns unknown and closes the connection", async (_, serve, reason) => {
@@ -56,22 +56,22 @@ describe("after authentication, a member that", () => {
   const silentReply: Reply = { raw: silent };
   const broken: [says: string, reply: Reply, reason: RegExp][] = [
     [
-      "answers with another type",
+      "responds with the wrong type",
       { raw: (s, q) => s.write(encodeFrames(replyFrames({ ...q, type: 1 }, [], []))) },
       /^Malformed: .*\b2\b/,
     ],
-    ["leaves the list out", {}, /^Malformed: field 0: /],
-    ["sends a text for the list", { fields: [Buffer.from("jobs")] }, /^Malformed: field 0: /],
-    ["sends a list of texts", { fields: [[Buffer.from("job")]] }, /^Malformed: field 0: /],
-    ["cuts a job short", { fields: [[[Buffer.alloc(10), Buffer.from("x")]]] }, /^Malformed: field 0: .*\b37\b/],
-    ["throws without words", { error: { className: "x.y.Bad\nName", message: null } }, /^Refused: Exception: $/],
+    ["omits the list", {}, /^Malformed: field 0: /],
+    ["sends a string instead of the list", { fields: [Buffer.from("jobs")] }, /^Malformed: field 0: /],
+    ["sends a list of strings", { fields: [[Buffer.from("job")]] }, /^Malformed: field 0: /],
+    ["truncates a job", { fields: [[[Buffer.alloc(10), Buffer.from("x")]]] }, /^Malformed: field 0: .*\b37\b/],
+    ["throws without a message", { error: { className: "x.y.Bad\nName", message: null } }, /^Refused: Exception: $/],
     [
       "throws with a secret",
       { error: { className: "java.lang.IllegalStateException", message: "token: hunter2 \u202e" } },
       /^Refused: IllegalStateException: token: \[redacted\]$/,
     ],
-    ["goes away", { raw: (s) => s.destroy() }, /^NoAnswer: /],
-    ["falls silent", silentReply, /^NoAnswer: .*\b500 ms\b/],
+    ["disconnects", { raw: (s) => s.destroy() }, /^NoAnswer: /],
+    ["stops responding", silentReply, /^NoAnswer: .*\b500 ms\b/],
   ];
 
   test.each(broken)("%s yields unknown, and the connection is closed", async (_, reply, reason) => {

@@ -86,7 +86,7 @@ describe("there is no result", () => {
     ["without any count", threeSnapshots(100), []],
     ["without any snapshot", [], [[measurement("a", 15_000, 100)], [measurement("a", 25_000, 200)]]],
     [
-      "while the later snapshot may still be going on",
+      "while the later snapshot may still be in progress",
       [snapshot(1, 100), snapshot(2, 100)],
       [[measurement("a", 15_000, 1)], [measurement("a", 25_000, 2)]],
     ],

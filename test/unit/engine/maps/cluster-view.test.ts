@@ -62,9 +62,9 @@ describe("opening a cluster's maps", () => {
   });
 
   test.each<[string, MemberOptions, RegExp]>([
-    ["sees other members", { sees: [two, one] }, /127\.0\.0\.1.*127\.0\.0\.1/],
-    ["has another version", { sees: [one, two], version: "5.6.0" }, /5\.7\.0.*5\.6\.0/],
-    ["has other partitions", { sees: [one, two], owners: [one, two] }, /partitions/],
+    ["sees different members", { sees: [two, one] }, /127\.0\.0\.1.*127\.0\.0\.1/],
+    ["has a different version", { sees: [one, two], version: "5.6.0" }, /5\.7\.0.*5\.6\.0/],
+    ["has different partitions", { sees: [one, two], owners: [one, two] }, /partitions/],
   ])("fails when one member %s", async (_, options, message) => {
     await using a = await member(one, { sees: [one, two] });
     await using b = await member(two, options);

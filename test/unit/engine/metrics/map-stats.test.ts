@@ -68,17 +68,17 @@ describe("map statistics", () => {
   test.each<[string, Reply, RegExp]>([
     ["that has collected nothing", metricsReply(), /^NotEnabled: /],
     [
-      "that refuses",
+      "that rejects the request",
       { error: { className: "java.lang.IllegalStateException", message: "metrics are off" } },
       /^Refused: IllegalStateException: metrics are off$/,
     ],
-    ["whose metrics do not unpack", metricsReply(Buffer.from([0, 1, 0, 0, 0, 1, 65, 0, 0, 0, 1])), /^Malformed: /],
+    ["whose metrics cannot be decompressed", metricsReply(Buffer.from([0, 1, 0, 0, 0, 1, 65, 0, 0, 0, 1])), /^Malformed: /],
     [
-      "that measures without end",
+      "that reports too many measurements",
       metricsReply(metricsBlob(Array.from({ length: 50_001 }, () => mapMetrics("orders", 1, 1)[0]!))),
       /^Malformed: /,
     ],
-    ["whose metrics are of another version", metricsReply(Buffer.from([0, 2, 0, 0, 0, 0])), /^Malformed: .*\b2\b/],
+    ["whose metrics have an unsupported version", metricsReply(Buffer.from([0, 2, 0, 0, 0, 0])), /^Malformed: .*\b2\b/],
   ])("are unknown if there is a member %s", async (_, reply, reason) => {
     await using good = await fakeMember({ [readMetrics]: metricsReply(metricsBlob(mapMetrics("orders", 1, 1))) });
     await using bad = await fakeMember({ [readMetrics]: reply });

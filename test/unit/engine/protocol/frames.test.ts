@@ -57,7 +57,7 @@ describe("messages in a byte stream", () => {
     ["a frame shorter than its header", Buffer.from([5, 0, 0, 0, 0, 0])],
     ["a frame of negative length", Buffer.from([0, 0, 0, 0x80, 0, 0])],
     ["a frame of a gigabyte", Buffer.from([0, 0, 0, 0x40, 0, 0])],
-    ["an HTTP answer", content("HTTP/1.1 400 Bad Request\r\n\r\n")],
+    ["an HTTP response", content("HTTP/1.1 400 Bad Request\r\n\r\n")],
   ])("%s is malformed", (_, bytes) => {
     expect(() => new MessageReader(1 << 20).push(bytes)).toThrow(MalformedError);
   });
@@ -95,9 +95,9 @@ describe("fields of a message", () => {
   });
 
   test.each([
-    ["an end without a begin", [end]],
-    ["a begin without an end", [begin]],
-    ["a hundred thousand begins", Array.from({ length: 100_000 }, () => begin)],
+    ["an end marker without a begin marker", [end]],
+    ["a begin marker without an end marker", [begin]],
+    ["a sequence of 100,000 begin markers", Array.from({ length: 100_000 }, () => begin)],
   ])("%s is malformed", (_, frames) => {
     expect(() => parseFields(frames)).toThrow(MalformedError);
   });

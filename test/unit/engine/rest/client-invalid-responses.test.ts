@@ -39,17 +39,17 @@ const megabyte = Buffer.alloc(1024 * 1024, 0x20);
 
 const servers: { says: string; serve: (socket: Socket) => void; reason: RegExp }[] = [
   {
-    says: "a gigabyte it announces",
+    says: "a gigabyte with a Content-Length",
     serve: (s) => flood(s, "HTTP/1.1 200 OK\r\nContent-Length: 1073741824\r\n\r\n", megabyte),
     reason: /^Malformed: .*\b65536\b/,
   },
   {
-    says: "a gigabyte it does not announce",
+    says: "a gigabyte without a Content-Length",
     serve: (s) => flood(s, "HTTP/1.1 200 OK\r\n\r\n", megabyte),
     reason: /^Malformed: .*\b65536\b/,
   },
   {
-    says: "chunks without end",
+    says: "endless chunks",
     serve: (s) =>
       flood(s, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", Buffer.from(`1000\r\n${" ".repeat(4096)}\r\n`)),
     reason: /^Malformed: .*\b65536\b/,
@@ -80,22 +80,22 @@ const servers: { says: string; serve: (socket: Socket) => void; reason: RegExp }
     reason: /^Malformed: /,
   },
   {
-    says: "headers without end",
+    says: "endless headers",
     serve: (s) => flood(s, "HTTP/1.1 200 OK\r\n", Buffer.from("X-A: aaaaaaaaaaaaaaaa\r\n".repeat(200))),
     reason: /^Malformed: /,
   },
   {
-    says: "informational answers without end",
+    says: "endless informational responses",
     serve: (s) => flood(s, "", Buffer.from("HTTP/1.1 102 Processing\r\n\r\n".repeat(50))),
     reason: /^Malformed: /,
   },
   {
-    says: "a switch of protocols",
+    says: "a protocol upgrade",
     serve: (s) => s.write("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n"),
     reason: /^Malformed: /,
   },
   {
-    says: "the greeting of a TLS server that hears plain text",
+    says: "the response of a TLS server to plain text",
     serve: (s) => s.end(Buffer.from([0x15, 0x03, 0x01, 0x00, 0x02, 0x02, 0x46])),
     reason: /^Malformed: .*HTTP/,
   },
@@ -107,7 +107,7 @@ const servers: { says: string; serve: (socket: Socket) => void; reason: RegExp }
   { says: "a bare close", serve: (s) => s.end(), reason: /^NotEnabled: / },
   { says: "a reset", serve: (s) => s.resetAndDestroy(), reason: /^NoAnswer: \D+$/ },
   {
-    says: "less than it announced",
+    says: "a body shorter than its Content-Length",
     serve: (s) =>
       s.end(`HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 300\r\n\r\n${validHealthJson}`),
     reason: /^Malformed: /,
@@ -201,7 +201,7 @@ describe("a health response that deviates from the engine's format yields unknow
     ["size as text", healthWith({ clusterSize: "3" })],
     ["size 0", healthWith({ clusterSize: 0 })],
     ["size a fraction", healthWith({ clusterSize: 2.5 })],
-    ["size without end", validHealthJson.replace(":3", ":1e999")],
+    ["infinite size", validHealthJson.replace(":3", ":1e999")],
     ["negative queue", healthWith({ migrationQueueSize: -1 })],
     ["queue above any integer", validHealthJson.replace('"migrationQueueSize":0', '"migrationQueueSize":1e300')],
     ["NaN", validHealthJson.replace(":3", ":NaN")],
@@ -214,8 +214,8 @@ describe("a health response that deviates from the engine's format yields unknow
     ["truncated JSON", validHealthJson.slice(0, -1)],
     ["two documents", `${validHealthJson}${validHealthJson}`],
     ["depth 30,000", `${"[".repeat(30_000)}${"]".repeat(30_000)}`],
-    ["a key given twice", validHealthJson.replace('"clusterSafe":true', '"clusterSafe":false,"clusterSafe":true')],
-    ["a key given twice in disguise", validHealthJson.replace("{", '{"cluster\\u0053afe":false,')],
+    ["a duplicate key", validHealthJson.replace('"clusterSafe":true', '"clusterSafe":false,"clusterSafe":true')],
+    ["a duplicate key hidden by escaping", validHealthJson.replace("{", '{"cluster\\u0053afe":false,')],
     ["a byte order mark", `\ufeff${validHealthJson}`],
   ])("%s", async (_, body) => {
     await using server = await serveRaw((s) => s.end(httpReply("200 OK", body)));
@@ -251,12 +251,12 @@ const member = (index: number, change: Record<string, unknown> = {}) => ({
 
 describe("a member view that deviates from the engine's format yields unknown:", () => {
   test.each([
-    ["nobody in it", []],
-    ["the member asked not in it", [member(1)]],
-    ["two members asked", [member(0), member(1, { localMember: true })]],
-    ["one uuid twice", [member(0), member(1, { uuid: uuids[0] })]],
-    ["one address twice", [member(0), member(1, { address: "[10.0.0.1]:5701" })]],
-    ["a uuid that is none", [member(0, { uuid: "../../x" })]],
+    ["no members", []],
+    ["no local member", [member(1)]],
+    ["two local members", [member(0), member(1, { localMember: true })]],
+    ["a duplicate uuid", [member(0), member(1, { uuid: uuids[0] })]],
+    ["a duplicate address", [member(0), member(1, { address: "[10.0.0.1]:5701" })]],
+    ["an invalid uuid", [member(0, { uuid: "../../x" })]],
     ["an address with a line break", [member(0, { address: "[10.0.0.1]:5701\n" })]],
     ["local as text", [member(0, { localMember: "true" })]],
   ])("%s", async (_, members) => {

@@ -14,13 +14,13 @@ test("parses a reply only once its last byte has arrived", () => {
 test.each([
   ["no length", reply("Content-Type: application/json")],
   ["two lengths", reply("Content-Length: 2\r\ncontent-length: 2")],
-  ["a length that is no number", reply("Content-Length: 0x2")],
-  ["more than announced", reply("Content-Length: 1")],
+  ["a non-numeric length", reply("Content-Length: 0x2")],
+  ["a body longer than its Content-Length", reply("Content-Length: 1")],
   ["a body above the limit", reply("Content-Length: 65537")],
   ["chunks", reply("Content-Length: 2\r\nTransfer-Encoding: chunked")],
   ["a folded header", reply("Content-Length: 2\r\n 0")],
   ["a redirect", reply("Content-Length: 2", 302)],
-  ["headers without end", "x".repeat(8_193)],
+  ["endless headers", "x".repeat(8_193)],
 ])("%s is left to the full parser", (_, received) => {
   expect(read(received)).toBe("NotPlain");
 });
