@@ -112,11 +112,11 @@ function parseFlags(argv: readonly string[]): Partial<Record<string, string>> {
   const flags: Partial<Record<string, string>> = {};
   for (const token of tokens) {
     if (token.kind === "option-terminator") continue;
-    if (token.kind === "positional") problems.push(`argument "${token.value}": only --option=value is accepted`);
+    if (token.kind === "positional") problems.push(`unexpected argument "${token.value}"; use the form --option=value`);
     else if (!(token.name in known)) problems.push(unknownFlagMessage(token.rawName));
     else if (token.value === undefined)
-      problems.push(`--${token.name}: a value is missing; --${token.name}=… is accepted`);
-    else if (flags[token.name] !== undefined) problems.push(`--${token.name}: given twice; once is accepted`);
+      problems.push(`flag --${token.name} needs a value; use --${token.name}=…`);
+    else if (flags[token.name] !== undefined) problems.push(`flag --${token.name} may only be given once`);
     else flags[token.name] = token.value;
   }
   if (problems.length > 0) throw new ConfigError(problems);
@@ -124,7 +124,7 @@ function parseFlags(argv: readonly string[]): Partial<Record<string, string>> {
 }
 
 function unknownFlagMessage(rawName: string): string {
-  return `${rawName}: unknown; accepted are ${optionNames()
+  return `unknown flag ${rawName}; valid flags: ${optionNames()
     .map((name) => `--${name}`)
     .join(", ")}`;
 }
@@ -137,12 +137,12 @@ function readOption(
   const { accepts, fallback, schema } = options[name];
   const text = flag ?? variable ?? fallback;
   if (text === undefined) {
-    return { problem: `--${name} or ${environmentName(name)}: missing; ${accepts} is accepted` };
+    return { problem: `--${name} or ${environmentName(name)} is required; expected ${accepts}` };
   }
   const parsed = schema.safeParse(text);
   if (parsed.success) return { value: parsed.data };
   const source = flag === undefined ? environmentName(name) : `--${name}`;
-  return { problem: `${source} "${text.slice(0, 200)}": ${accepts} is accepted` };
+  return { problem: `invalid ${source} "${text.slice(0, 200)}": expected ${accepts}` };
 }
 
 function buildConfig(values: OptionValues): Config {
@@ -182,21 +182,21 @@ function checkOptionConstraints({ leaderElection, metrics, health }: Config): st
   const problems: string[] = [];
   // A Lease stores its duration in whole seconds, with a minimum of one.
   if (leaseDurationMillis < 1_000 || leaseDurationMillis % 1_000 !== 0) {
-    problems.push(`--leader-election-lease-duration ${leaseDurationMillis} ms: whole seconds are accepted`);
+    problems.push(`--leader-election-lease-duration ${leaseDurationMillis} ms: must be a whole number of seconds`);
   }
   if (renewDeadlineMillis >= leaseDurationMillis) {
     problems.push(
-      `--leader-election-renew-deadline ${renewDeadlineMillis} ms: less than the lease duration (${leaseDurationMillis} ms) is accepted`,
+      `--leader-election-renew-deadline ${renewDeadlineMillis} ms: must be less than the lease duration (${leaseDurationMillis} ms)`,
     );
   }
   if (retryPeriodMillis * 2 > renewDeadlineMillis) {
     problems.push(
-      `--leader-election-retry-period ${retryPeriodMillis} ms: at most half of the renew deadline (${renewDeadlineMillis} ms) is accepted`,
+      `--leader-election-retry-period ${retryPeriodMillis} ms: must be at most half of the renew deadline (${renewDeadlineMillis} ms)`,
     );
   }
   if (metrics.port !== 0 && metrics.port === health.port) {
     problems.push(
-      `--health-bind-address port ${health.port}: a port other than that of --metrics-bind-address is accepted`,
+      `--health-bind-address port ${health.port}: must differ from the port of --metrics-bind-address`,
     );
   }
   return problems;

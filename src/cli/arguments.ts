@@ -4,13 +4,13 @@ import type { Command, Option, Options } from "./command.ts";
 import { UsageError } from "./errors.ts";
 
 const targetOptions = {
-  namespace: { type: "string", short: "n", value: "NAMESPACE", about: "namespace; default: that of the context" },
-  context: { type: "string", value: "CONTEXT", about: "context of the kubeconfig" },
-  kubeconfig: { type: "string", value: "FILE", about: "kubeconfig; default: as kubectl" },
+  namespace: { type: "string", short: "n", value: "NAMESPACE", about: "namespace; default: from the context" },
+  context: { type: "string", value: "CONTEXT", about: "kubeconfig context to use" },
+  kubeconfig: { type: "string", value: "FILE", about: "kubeconfig file; default: same as kubectl" },
 } as const satisfies Options;
 const allNamespaces = { type: "boolean", short: "A", about: "all namespaces" } as const satisfies Option;
-const output = { type: "string", short: "o", value: "json", about: "JSON, for programs" } as const satisfies Option;
-const help = { type: "boolean", short: "h", about: "this text" } as const satisfies Option;
+const output = { type: "string", short: "o", value: "json", about: "print JSON output" } as const satisfies Option;
+const help = { type: "boolean", short: "h", about: "show this help" } as const satisfies Option;
 
 /** Options that may also precede the command name, provided that the command accepts them. */
 const globalOptions = { ...targetOptions, "all-namespaces": allNamespaces, output, help };
@@ -46,17 +46,19 @@ export function parseArguments(argv: readonly string[], commands: readonly Comma
   if (!last) {
     const { given } = parseTokens(argv, globalOptions);
     if (given["help"]) return { command: undefined, words: [], given };
-    throw new UsageError(`${first.value}: a subcommand is missing; accepted are ${commandNames(subcommands)}`);
+    throw new UsageError(`${first.value}: missing subcommand; valid commands: ${commandNames(subcommands)}`);
   }
   const name = last === first ? first.value : `${first.value} ${last.value}`;
   const command = commands.find((each) => each.name === name);
   if (!command) {
-    throw new UsageError(`command "${name}": accepted are ${commandNames(last === first ? commands : subcommands)}`);
+    throw new UsageError(
+      `unknown command "${name}"; valid commands: ${commandNames(last === first ? commands : subcommands)}`,
+    );
   }
   const before = parseTokens(argv.slice(0, last.index), commandOptions(command)).given;
   const { given, words } = parseTokens(argv.slice(last.index + 1), commandOptions(command));
   const duplicate = Object.keys(before).find((each) => given[each] !== undefined);
-  if (duplicate !== undefined) throw new UsageError(`--${duplicate}: given twice; once is accepted`);
+  if (duplicate !== undefined) throw new UsageError(`flag --${duplicate} may only be given once`);
   const all = { ...before, ...given };
   // Show the help even if the positional arguments are invalid.
   if (all["help"] !== true) checkPositionals(command, words);
@@ -85,8 +87,8 @@ function parseTokens(argv: readonly string[], options: Options): Pick<ParsedArgu
     if (token.kind !== "option") continue;
     const { name, rawName } = token;
     const option = Object.hasOwn(options, name) ? options[name] : undefined;
-    if (!option) throw new UsageError(`${rawName}: unknown; accepted are ${formatOptionNames(options)}`);
-    if (given[name] !== undefined) throw new UsageError(`${rawName}: given twice; once is accepted`);
+    if (!option) throw new UsageError(`unknown flag ${rawName}; valid flags: ${formatOptionNames(options)}`);
+    if (given[name] !== undefined) throw new UsageError(`flag ${rawName} may only be given once`);
     given[name] = parseOptionValue(option, token);
   }
   return { words, given };
@@ -103,13 +105,13 @@ function parseOptionValue(
   { rawName, value, inlineValue }: OptionToken,
 ): string | true {
   if (type === "boolean") {
-    if (value !== undefined) throw new UsageError(`${rawName}=${value}: ${rawName} without a value is accepted`);
+    if (value !== undefined) throw new UsageError(`${rawName}=${value}: flag ${rawName} does not take a value`);
     return true;
   }
   // kubectl also accepts the form `-n=shop`.
   const text = inlineValue && !rawName.startsWith("--") ? value?.replace(/^=/, "") : value;
   if (text === undefined || text === "")
-    throw new UsageError(`${rawName}: a value is missing; ${rawName} ${wanted} is accepted`);
+    throw new UsageError(`flag ${rawName} needs a value; use ${rawName} ${wanted}`);
   return text;
 }
 
@@ -124,8 +126,8 @@ function checkPositionals({ name, words: wanted }: Command, words: readonly stri
   if (missing) throw new UsageError(`${name}: ${missing.name} is missing`);
   const extra = wanted.at(-1)?.many ? undefined : words[wanted.length];
   if (extra === undefined) return;
-  const accepted = wanted.length === 0 ? "no argument" : wanted.map((word) => word.name).join(" ");
-  throw new UsageError(`${name}: argument "${extra}" is one too many; accepted is ${accepted}`);
+  const accepted = wanted.length === 0 ? "no arguments" : wanted.map((word) => word.name).join(" ");
+  throw new UsageError(`${name}: unexpected argument "${extra}"; expected ${accepted}`);
 }
 
 /**
@@ -137,24 +139,24 @@ export function parseClusterName(word: string): string {
   const name = word.replace(/^(jet|jetclusters?(\.jet-operator\.io)?)\//, "");
   if (name.length <= maxNameLength && new RegExp(namePattern).test(name)) return name;
   throw new UsageError(
-    `name "${word}": the name of a JetCluster is accepted: at most ${maxNameLength} of a-z, 0-9 and "-", beginning with a letter`,
+    `invalid JetCluster name "${word}": use at most ${maxNameLength} characters (a-z, 0-9 and "-"), starting with a letter`,
   );
 }
 
 /** @throws UsageError */
 export function checkNamespace(flag: string, given: string | undefined): void {
   if (given === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(given)) return;
-  throw new UsageError(`--${flag} "${given}": a namespace is accepted: at most 63 of a-z, 0-9 and "-"`);
+  throw new UsageError(`invalid --${flag} "${given}": a namespace has at most 63 characters (a-z, 0-9 and "-")`);
 }
 
 /** @throws UsageError */
 export function checkOutput(given: string | undefined): void {
-  if (given !== undefined && given !== "json") throw new UsageError(`--output "${given}": json is accepted`);
+  if (given !== undefined && given !== "json") throw new UsageError(`invalid --output "${given}": expected json`);
 }
 
 /** @throws UsageError */
 export function parseIntegerFlag(flag: string, text: string, min: number, max: number): number {
   const number = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
   if (number >= min && number <= max) return number;
-  throw new UsageError(`--${flag} "${text}": a whole number from ${min} to ${max} is accepted`);
+  throw new UsageError(`invalid --${flag} "${text}": expected a whole number from ${min} to ${max}`);
 }

@@ -32,7 +32,7 @@ export async function readCluster({ client, namespace }: Session, word: string):
 async function describeExistingClusters(client: Session["client"], namespace: string): Promise<string> {
   const { items } = await client.list<JetCluster>(resource, { namespace });
   const names = items.slice(0, 20).map(({ metadata }) => metadata.name);
-  return `: there ${names.length === 0 ? "is none" : `${items.length === 1 ? "is" : "are"} ${names.join(", ")}`}${items.length > names.length ? ", …" : ""}`;
+  return `; available JetClusters: ${names.join(", ") || "none"}${items.length > names.length ? ", …" : ""}`;
 }
 
 /**
@@ -56,7 +56,7 @@ export function apiErrorMessage(error: unknown): string | undefined {
   if (!(error instanceof ApiError)) return undefined;
   // A 404 response without a Status object means that the API server does not serve this path.
   if (error.status === 404 && error.reason === "") return missingResourceMessage(error.request);
-  return `the API server refused it: ${error.said === "" ? error.message : error.said}`;
+  return `the API server rejected the request: ${error.said === "" ? error.message : error.said}`;
 }
 
 /** @param request the method and path of a request for a resource that the API server does not serve */

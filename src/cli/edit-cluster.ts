@@ -40,7 +40,7 @@ export async function editCluster(
       return { cluster: changed, changed: true };
     } catch (error) {
       if (!isStaleWrite(error)) throw error;
-      if (attempt === maxAttempts) throw new Refused(`${namespace}/${name} changes all the time: try again`);
+      if (attempt === maxAttempts) throw new Refused(`${namespace}/${name} keeps being modified; try again`);
     }
   }
 }
@@ -67,5 +67,5 @@ export function pausedNotice(session: Session, { metadata }: JetCluster): string
   const { [annotation.paused]: paused } = metadata.annotations ?? {};
   if (paused === undefined || paused === "false") return [];
   const command = `kubectl annotate -n ${metadata.namespace} jetcluster ${metadata.name} ${annotation.paused}-`;
-  return [`The operator does nothing to it while it is paused. To let it go on: ${session.kubectl(command)}`];
+  return [`The operator does not act on the cluster while it is paused. To resume: ${session.kubectl(command)}`];
 }

@@ -3,20 +3,20 @@ import type { Command, Option, Positional } from "./command.ts";
 
 /** Shown at the end of the plugin's help and of docs/kubectl-jet.md. */
 export const exitCodes = [
-  [0, "done; `why`, `plan`: nothing stands in the way"],
-  [1, "not done: not found, refused, or the API server does not answer"],
-  [2, "arguments that are not accepted; nothing was done"],
-  [3, "`why`, `plan`: something stands in the way"],
+  [0, "success; for `why` and `plan`, nothing is blocked"],
+  [1, "failure: not found, rejected, or the API server did not respond"],
+  [2, "invalid arguments; nothing was changed"],
+  [3, "`why` or `plan` found a blocker"],
 ] as const;
 
 export function formatOverviewHelp(commands: readonly Command[]): string {
   const width = Math.max(...commands.map(({ name }) => name.length));
   return `Usage: kubectl jet COMMAND [NAME] [options]
 
-Looks at Hazelcast Jet clusters that jet-operator runs, and operates them.
+Inspects and operates the Hazelcast Jet clusters that jet-operator manages.
 
 ${commands.map(({ name, about }) => `  ${name.padEnd(width)}  ${about}\n`).join("")}
-kubectl jet COMMAND --help says more of each. --version names the version.
+Run kubectl jet COMMAND --help for details on a command, or kubectl jet --version for the version.
 
 Exit codes:
 ${exitCodes.map(([code, meaning]) => `  ${code}  ${meaning}\n`).join("")}`;

@@ -20,14 +20,14 @@ export function readKubeConfig(
 ): KubeConfig {
   const config = kubeconfig === undefined ? loadDefaultConfig(environment) : loadConfigFile(kubeconfig, "--kubeconfig");
   const names = config.getContexts().map(({ name }) => `"${name}"`);
-  const accepted = names.length === 0 ? "the kubeconfig has none" : `accepted are ${names.join(", ")}`;
+  const accepted = names.length === 0 ? "the kubeconfig has no contexts" : `valid contexts: ${names.join(", ")}`;
   if (context !== undefined) {
-    if (!config.getContextObject(context)) throw new UsageError(`--context "${context}": ${accepted}`);
+    if (!config.getContextObject(context)) throw new UsageError(`unknown --context "${context}"; ${accepted}`);
     config.setCurrentContext(context);
   }
   if (!config.getCurrentCluster()) {
     throw new UsageError(
-      `the kubeconfig's current context "${config.getCurrentContext() ?? ""}" names no cluster: name one with --context; ${accepted}`,
+      `the kubeconfig's current context "${config.getCurrentContext() ?? ""}" has no cluster: select another with --context; ${accepted}`,
     );
   }
   return config;
@@ -44,7 +44,7 @@ function loadDefaultConfig({ KUBECONFIG: given = "" }: Environment): KubeConfig 
     config.loadFromCluster();
     return config;
   }
-  throw new UsageError(`no kubeconfig: ${files.join(", ")} not found; name one with --kubeconfig or KUBECONFIG`);
+  throw new UsageError(`no kubeconfig: ${files.join(", ")} not found; set --kubeconfig or KUBECONFIG`);
 }
 
 function mergeKubeConfigs(first: KubeConfig, next: KubeConfig): KubeConfig {

@@ -37,7 +37,7 @@ export async function runPlugin(argv: readonly string[], cliContext: CliContext)
     return await runCommand(argv, cliContext, connections.connect);
   } catch (error) {
     if (error instanceof UsageError) {
-      terminal.complain(`${printableText(error.message)}\nkubectl jet --help shows what is accepted.\n`);
+      terminal.complain(`${printableText(error.message)}\nRun kubectl jet --help for usage.\n`);
       return 2;
     }
     const text = expectedErrorMessage(error);
@@ -65,7 +65,7 @@ async function runCommand(
     return 0;
   }
   if (!command)
-    throw new UsageError(`a command is missing; accepted are ${commands.map(({ name }) => name).join(", ")}`);
+    throw new UsageError(`missing command; valid commands: ${commands.map(({ name }) => name).join(", ")}`);
   const target = parseTarget(parsed);
   const [allNamespaces, json] = [given["all-namespaces"] === true, given["output"] === "json"];
   rejectNameWithAllNamespaces(command, words, allNamespaces);
@@ -82,7 +82,7 @@ function parseTarget({ given }: ParsedArguments): Target {
 
 function rejectNameWithAllNamespaces({ name }: Command, [word]: readonly string[], allNamespaces: boolean): void {
   if (allNamespaces && word !== undefined) {
-    throw new UsageError(`${name}: a name and --all-namespaces: one of them is accepted`);
+    throw new UsageError(`${name}: a name cannot be used together with --all-namespaces`);
   }
 }
 
@@ -107,6 +107,6 @@ function createConnections({ environment, pause }: CliContext) {
 /** Returns the message for an expected error, or undefined if the error indicates a bug in this program. */
 function expectedErrorMessage(error: unknown): string | undefined {
   if (error instanceof Refused) return error.message;
-  if (error instanceof TransportError) return `the API server does not answer: ${error.message}`;
+  if (error instanceof TransportError) return `the API server did not respond: ${error.message}`;
   return error instanceof ApiError ? apiErrorMessage(error) : undefined;
 }

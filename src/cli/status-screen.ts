@@ -55,7 +55,7 @@ export function formatStatusScreen(
     more > 0 && `… and ${more} more: ${plugin(`jobs ${name} -n ${namespace}`)}\n`,
     risks.length > 0 && formatTable(terminal, [["RISK", "REASON"], ...risks]),
     obstacles.length > 0 && formatObstacleTable(terminal, obstacles, now),
-    obstacles.length + risks.length > 0 && `What helps: ${plugin(`why ${name} -n ${namespace}`)}\n`,
+    obstacles.length + risks.length > 0 && `For remedies, run: ${plugin(`why ${name} -n ${namespace}`)}\n`,
   ];
   return `${parts.filter((part) => part !== false && part !== "").join("\n")}`;
 }
@@ -63,7 +63,7 @@ export function formatStatusScreen(
 function summaryRows(cluster: JetCluster, now: number): [string, string][] {
   const { spec, status = {} } = cluster;
   const { version, clusterState, quorum, jobsSummary, archive, operation, lastOperation, pendingTemplate } = status;
-  const desired = spec.suspend || spec.replicas === 0 ? "to be stopped" : `${spec.replicas} asked for`;
+  const desired = spec.suspend || spec.replicas === 0 ? "stop requested" : `${spec.replicas} desired`;
   const ready = `${status.readyMembers ?? 0} of ${status.replicas ?? 0} ready`;
   const neededBy = quorum?.neededBy === undefined ? "" : ` by ${quorum.neededBy}`;
   const rows: [string, string | undefined | false][] = [
@@ -134,5 +134,5 @@ function formatObstacleTable(terminal: Terminal, obstacles: ReturnType<typeof fi
     since === undefined ? "" : formatAge(since, now),
     printableText(observed),
   ]);
-  return formatTable(terminal, [["WAITS FOR", "AGE", "SEEN"], ...rows]);
+  return formatTable(terminal, [["BLOCKED BY", "AGE", "SEEN"], ...rows]);
 }

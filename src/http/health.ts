@@ -41,11 +41,11 @@ export function healthChecks(facts: HealthFacts, now: () => number, syncLimitMil
       "caches-filled": () =>
         synced() || now() - startedAt < syncLimitMillis
           ? undefined
-          : `the caches were not filled within ${syncLimitMillis / 1_000} s; see the log for the API server's answers`,
+          : `the caches did not sync within ${syncLimitMillis / 1_000} s; see the log for the API server's responses`,
     },
     ready: {
-      "caches-filled": () => (synced() ? undefined : "the caches are not filled yet"),
-      "not-stopping": () => (facts.stopping() ? "the process ends" : undefined),
+      "caches-filled": () => (synced() ? undefined : "the caches have not synced yet"),
+      "not-stopping": () => (facts.stopping() ? "the process is shutting down" : undefined),
     },
   };
 }

@@ -107,7 +107,7 @@ export class TransportError extends Error {
 /** The response did not arrive before the deadline. It is unknown whether a write was executed. */
 export class DeadlineError extends TransportError {
   constructor(request: string, millis: number) {
-    super(request, Object.assign(new Error(`no answer within ${millis / 1000} s`), { code: "DEADLINE" }));
+    super(request, Object.assign(new Error(`no response within ${millis / 1000} s`), { code: "DEADLINE" }));
     this.name = "DeadlineError";
   }
 }
@@ -115,7 +115,7 @@ export class DeadlineError extends TransportError {
 /** The write was not sent, because another replica may hold the lease. */
 export class NotLeaderError extends Error {
   constructor(request: string) {
-    super(`${request}: not sent, this process does not lead`);
+    super(`${request}: not sent, because this process is not the leader`);
     this.name = "NotLeaderError";
   }
 }

@@ -122,7 +122,7 @@ export function resourcePath(resource: Resource, namespace?: string, name?: stri
  */
 function encodePathSegment(field: string, value: string): string {
   if (value === "" || value === "." || value === ".." || /[/%?#]/.test(value)) {
-    throw new RangeError(`${field} "${value}": accepted is a non-empty name without / % ? #`);
+    throw new RangeError(`${field} "${value}": must be a non-empty name without / % ? #`);
   }
   return encodeURIComponent(value);
 }

@@ -14,10 +14,10 @@ export function logReflectors(logger: Logger): Required<Pick<ReflectorObserver, 
       const kind = error instanceof ApiError ? String(error.status) : errorName(error);
       if (failing.get(key) === kind) return;
       failing.set(key, kind);
-      logger.warn("cannot read; it is tried again", { resource, namespace, error, ...suggestRemedy(resource, error) });
+      logger.warn("list or watch failed, retrying", { resource, namespace, error, ...suggestRemedy(resource, error) });
     },
     watchStarted(resource, namespace = "") {
-      if (failing.delete(`${namespace}/${resource}`)) logger.info("can be read again", { resource, namespace });
+      if (failing.delete(`${namespace}/${resource}`)) logger.info("list and watch recovered", { resource, namespace });
     },
   };
 }
@@ -28,10 +28,12 @@ function errorName(error: unknown): string {
 
 function suggestRemedy(resource: string, error: unknown): { readonly remedy?: string } {
   if (error instanceof NotFoundError) {
-    return { remedy: `install the CustomResourceDefinition of ${resource}: Helm does, or kubectl apply -f crds/` };
+    return { remedy: `install the CustomResourceDefinition of ${resource} with Helm, or run kubectl apply -f crds/` };
   }
   if (error instanceof ForbiddenError) {
-    return { remedy: "give the operator's ServiceAccount the rights of the chart's Roles, in every watched namespace" };
+    return {
+      remedy: "grant the operator's ServiceAccount the permissions of the chart's Roles in every watched namespace",
+    };
   }
   return {};
 }

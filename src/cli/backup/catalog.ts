@@ -28,7 +28,7 @@ export const fromOption = {
 export function parsePlace(given: string | undefined): RestoreSourceKind | undefined {
   const place = restoreSourceKinds.find((each) => each === given);
   if (given === undefined || place) return place;
-  throw new UsageError(`--from "${given}": accepted are ${restoreSourceKinds.join(", ")}`);
+  throw new UsageError(`invalid --from "${given}"; valid values: ${restoreSourceKinds.join(", ")}`);
 }
 
 /** Sorted from newest to oldest. Entries without a readable manifest come last. */
@@ -50,7 +50,7 @@ export function buildCatalog(found: readonly FoundCopy[]): CatalogEntry[] {
 /** @throws UsageError */
 export function checkBackupId(id: string): void {
   if (/^(backup|archive)-[1-9]\d{0,8}(-[0-9a-f]{16})?$/.test(id)) return;
-  throw new UsageError(`ID "${id}": an ID from kubectl jet backup list is accepted, such as backup-7 or archive-2`);
+  throw new UsageError(`invalid ID "${id}": use an ID from kubectl jet backup list, such as backup-7 or archive-2`);
 }
 
 export function hasId(name: BackupName, id: string): boolean {
@@ -64,9 +64,9 @@ export function resolveId(catalog: readonly CatalogEntry[], id: string): Restore
   const formatIds = (entries: readonly CatalogEntry[]) => entries.map(({ shortId }) => shortId).join(", ");
   if (!entry)
     throw new Refused(
-      `"${id}" was not found; ${catalog.length > 0 ? `accepted are ${formatIds(catalog)}` : "there are no backups or archives"}`,
+      `"${id}" was not found; ${catalog.length > 0 ? `available IDs: ${formatIds(catalog)}` : "there are no backups or archives"}`,
     );
-  if (matches.length > 1) throw new Refused(`"${id}" is ambiguous; accepted are ${formatIds(matches)}`);
+  if (matches.length > 1) throw new Refused(`"${id}" is ambiguous; use one of ${formatIds(matches)}`);
   const verified = entry.copies.filter(({ state }) => state === "verified");
   const copy = verified.find(({ place }) => place === "volume") ?? verified[0];
   if (!copy?.content) {

@@ -12,9 +12,9 @@ const actions = Object.entries(actionDescriptions);
 
 export const accept = defineCommand({
   name: "accept",
-  about: "confirms once what the operator does only with your consent",
-  details: `Sets the annotation ${annotation.accept}. Without an action: shows what can be accepted now, and changes nothing.
-Only what the operator asks for can be accepted, and only for the present version of the spec.
+  about: "gives one-time consent to an action that requires it",
+  details: `Sets the annotation ${annotation.accept}. Without an action, lists the pending actions and changes nothing.
+You can only accept an action that the operator has requested, and only for the current version of the spec.
 
 ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("\n")}`,
   words: [
@@ -27,7 +27,7 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
   async run(call) {
     const [name = "", action] = call.words;
     if (action !== undefined && !isAction(action)) {
-      throw new UsageError(`accept: action "${action}": accepted are ${Object.keys(actionDescriptions).join(", ")}`);
+      throw new UsageError(`unknown action "${action}"; valid actions: ${Object.keys(actionDescriptions).join(", ")}`);
     }
     const session = call.connect();
     if (action === undefined) {
@@ -43,7 +43,7 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
         ? []
         : annotationPatch(current, annotation.accept, value);
     });
-    const says = `${changed ? "accepted" : "was accepted already"}: ${actionDescriptions[accepted]}`;
+    const says = `${changed ? "accepted" : "already accepted"}: ${actionDescriptions[accepted]}`;
     return printEditResult(call, { cluster, changed, says, notes: pausedNotice(session, cluster) });
   },
 });
@@ -56,17 +56,17 @@ function requireAcceptance(cluster: JetCluster, action: OfferedAcceptance["actio
   if (offer) return offer;
   if ((cluster.status?.observedGeneration ?? -1) < (cluster.metadata.generation ?? 0)) {
     throw new Refused(
-      `${namespacedName(cluster)}: the operator has not taken up the last edit of the spec yet: try again in some seconds`,
+      `${namespacedName(cluster)}: the operator has not processed the latest spec yet; try again in a few seconds`,
     );
   }
-  const requestedActions = offers.length === 0 ? "nothing" : offers.map((each) => each.action).join(", ");
+  const requestedActions = offers.length === 0 ? "none" : offers.map((each) => each.action).join(", ");
   throw new Refused(
-    `${namespacedName(cluster)} does not ask for ${action} to be accepted; it asks for ${requestedActions}`,
+    `${namespacedName(cluster)} is not waiting for you to accept ${action}; pending actions: ${requestedActions}`,
   );
 }
 
 function formatAcceptances(terminal: Parameters<typeof formatTable>[0], offers: readonly OfferedAcceptance[]): string {
-  if (offers.length === 0) return "Nothing is to be accepted now.\n";
+  if (offers.length === 0) return "There is nothing to accept.\n";
   return formatTable(terminal, [
     ["ACTION", "MEANS"],
     ...offers.map(({ action }) => [action, actionDescriptions[action]]),

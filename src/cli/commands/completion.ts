@@ -2,9 +2,9 @@ import { defineCommand } from "../command.ts";
 
 export const completion = defineCommand({
   name: "completion",
-  about: "prints a script by which bash completes kubectl-jet",
-  details: `kubectl jet needs none: kubectl asks the program kubectl_complete-jet, which comes with this one.
-zsh takes the script after: autoload -U +X bashcompinit && bashcompinit`,
+  about: "prints the bash completion script for kubectl-jet",
+  details: `kubectl jet does not need the script, because kubectl calls kubectl_complete-jet, which is installed with this plugin.
+To use the script in zsh, first run: autoload -U +X bashcompinit && bashcompinit`,
   words: [],
   options: {},
   examples: ["source <(kubectl jet completion)"],

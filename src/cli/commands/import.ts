@@ -55,7 +55,7 @@ FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
 
 function checkedVersion(version: string | undefined): string | undefined {
   if (version === undefined || new RegExp(versionPattern).test(version)) return version;
-  throw new UsageError(`--engine-version "${version}": 4.5.x, or 5.2.0 and newer, with all three numbers, is accepted`);
+  throw new UsageError(`invalid --engine-version "${version}": expected 4.5.x, or 5.2.0 and newer, as X.Y.Z`);
 }
 
 const formatNote = ({ kind, key, text }: Note) => `${kind.padEnd(7)} ${printableText(`${key}: ${text}`)}\n`;

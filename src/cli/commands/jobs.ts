@@ -6,8 +6,8 @@ import { formatJson, formatTable } from "../terminal.ts";
 
 export const jobs = defineCommand({
   name: "jobs",
-  about: "the active streaming jobs, and why one does not run",
-  details: "At most 100 of each JetCluster, as status has them. Without a name: those of all JetClusters.",
+  about: "lists the active streaming jobs, and why a job is not running",
+  details: "Shows up to 100 jobs per JetCluster, read from its status. Without a name, covers all JetClusters.",
   words: [{ name: "NAME", needed: false }],
   options: {},
   examples: ["kubectl jet jobs orders", "kubectl jet jobs -A -o json"],
@@ -27,7 +27,7 @@ export const jobs = defineCommand({
       const ids = cluster.status?.jobs?.map(({ id }) => printableName(id)) ?? [];
       return jobRows([cluster]).map((row, index) => [namespace, name, ids[index] ?? "", ...row]);
     });
-    if (rows.length === 0) terminal.complain("No active streaming job.\n");
+    if (rows.length === 0) terminal.complain("No active streaming jobs.\n");
     else
       await terminal.print(
         formatTable(terminal, [["NAMESPACE", "CLUSTER", "ID", "JOB", "STATUS", "PROTECTED", "REASON"], ...rows]),
@@ -40,7 +40,7 @@ export const jobs = defineCommand({
 export function jobRows(clusters: readonly JetCluster[]): string[][] {
   return clusters.flatMap(({ status }) =>
     (status?.jobs ?? []).map(({ id, name, status: jobStatus, protected: isProtected, quorum, reason, snapshot }) => {
-      const damage = snapshot?.state === "Incomplete" ? "its snapshots lack entries" : undefined;
+      const damage = snapshot?.state === "Incomplete" ? "its snapshots are incomplete" : undefined;
       const why = [reason, damage].filter((each) => each !== undefined).join("; ");
       return [
         printableName(name ?? id),

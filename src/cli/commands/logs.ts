@@ -14,24 +14,24 @@ const defaultTail = 100;
 
 export const logs = defineCommand({
   name: "logs",
-  about: "the logs of all members together, in the order of time",
-  details: "With names of pods: only theirs. Pods that save or restore an archive are among them.",
+  about: "prints the logs of all members, merged in time order",
+  details: "Includes the pods that save or restore an archive. Name pods to see only their logs.",
   words: [
     { name: "NAME", needed: true },
     { name: "POD", needed: false, many: true },
   ],
   options: {
-    follow: { type: "boolean", short: "f", about: "go on with what they write from now on" },
-    tail: { type: "string", value: "N", about: `lines of each pod, the newest; default: ${defaultTail}` },
-    since: { type: "string", value: "TIME", about: "only what is newer than this, such as 30s, 10m or 2h" },
-    previous: { type: "boolean", short: "p", about: "of containers that were started again: what they wrote before" },
+    follow: { type: "boolean", short: "f", about: "stream new log lines" },
+    tail: { type: "string", value: "N", about: `number of recent lines per pod; default: ${defaultTail}` },
+    since: { type: "string", value: "TIME", about: "only lines newer than a duration, such as 30s, 10m or 2h" },
+    previous: { type: "boolean", short: "p", about: "show the previous logs of restarted containers" },
   },
   examples: ["kubectl jet logs orders", "kubectl jet logs orders orders-1 --since=10m", "kubectl jet logs orders -f"],
   takes: {},
   async run(call) {
     const [name = "", ...wanted] = call.words;
     const { follow, previous, tail, since } = call.given;
-    if (follow && previous) throw new UsageError("--follow and --previous: one of them is accepted");
+    if (follow && previous) throw new UsageError("--follow and --previous cannot be used together");
     const query: LogQuery = {
       timestamps: true,
       tailLines: tail === undefined ? defaultTail : parseIntegerFlag("tail", tail, 0, 1_000_000),
@@ -53,8 +53,8 @@ function selectPods(pods: readonly Pod[], wanted: readonly string[], title: stri
   const names = pods.map(({ metadata }) => metadata.name);
   const unknown = wanted.find((each) => !names.includes(each));
   if (unknown !== undefined)
-    throw new Refused(`${title} has no pod "${unknown}"; it has ${names.join(", ") || "none"}`);
-  if (pods.length === 0) throw new Refused(`${title} has no pod now`);
+    throw new Refused(`${title} has no pod "${unknown}"; available pods: ${names.join(", ") || "none"}`);
+  if (pods.length === 0) throw new Refused(`${title} has no pods`);
   return wanted.length === 0 ? pods : pods.filter(({ metadata }) => wanted.includes(metadata.name));
 }
 
@@ -62,7 +62,7 @@ function selectPods(pods: readonly Pod[], wanted: readonly string[], title: stri
 function parseSinceSeconds(text: string): number {
   const [, number = "", unit = ""] = /^([1-9]\d{0,6})([smh])$/.exec(text) ?? [];
   const factor = { s: 1, m: 60, h: 3_600 }[unit];
-  if (factor === undefined) throw new UsageError(`--since "${text}": a time such as 30s, 10m or 2h is accepted`);
+  if (factor === undefined) throw new UsageError(`invalid --since "${text}": expected a time like 30s, 10m or 2h`);
   return Number(number) * factor;
 }
 

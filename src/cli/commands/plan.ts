@@ -17,10 +17,10 @@ import { findObstacles, type Obstacle } from "../views/obstacles.ts";
 
 export const plan = defineCommand({
   name: "plan",
-  about: "what an edited manifest would do, before you apply it",
-  details: `The steps of the operator in their order if nothing fails: members that leave or are replaced, jobs that are suspended or restart,
-when clients are kept out; or what stands in the way. The API server checks the manifest as kubectl apply would, and writes nothing.
-Objects of other kinds in the file are passed over. Ends with 3 when something stands in the way.`,
+  about: "previews what an edited manifest would do, before you apply it",
+  details: `Lists the steps that the operator would take if nothing fails: which members are removed or replaced, which jobs are
+suspended or restarted, and when clients are blocked. If the change is blocked, shows why and exits with code 3.
+The API server validates the manifest in a dry run of kubectl apply. Objects of other kinds in the file are ignored.`,
   words: [],
   options: {
     filename: {
@@ -39,7 +39,7 @@ Objects of other kinds in the file are passed over. Ends with 3 when something s
     const { terminal, json, now } = call;
     const file = call.given.filename;
     if (file === undefined)
-      throw new UsageError("plan: -f is missing; -f FILE is accepted, and -f - for standard input");
+      throw new UsageError("plan: -f is required; use -f FILE, or -f - for standard input");
     const manifest = await readManifest(file, terminal);
     const session = call.connect();
     const { live, cluster } = await dryRunApply(
@@ -48,7 +48,7 @@ Objects of other kinds in the file are passed over. Ends with 3 when something s
       manifest,
     );
     if (live?.metadata.deletionTimestamp !== undefined)
-      throw new Refused(`${namespacedName(live)} is being deleted: no edit changes that`);
+      throw new Refused(`${namespacedName(live)} is being deleted, so an edit has no effect`);
     const objects = await readClusterObjects(session.client, cluster);
     const found = forecast(buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now));
     const planResult = { live, cluster, found, ...obstacles(session, { live, cluster, found }) };
@@ -66,7 +66,7 @@ function resolveNamespace({ metadata }: Manifest, file: string, session: Session
   const { namespace: flagNamespace }: { readonly namespace?: string } = given;
   if (flagNamespace === undefined || flagNamespace === namespace) return namespace;
   throw new UsageError(
-    `${file}: metadata.namespace is "${namespace}"; "${flagNamespace}" is accepted, as --namespace says`,
+    `${file}: metadata.namespace is "${namespace}", which does not match --namespace "${flagNamespace}"`,
   );
 }
 
@@ -132,7 +132,7 @@ function formatPlan(
   const title = namespacedName(cluster);
   const waiting = present.map(
     ({ check, observed }) =>
-      `${title}: waits at present: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`,
+      `${title}: currently waiting: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`,
   );
   return [
     ...waiting,
@@ -143,8 +143,8 @@ function formatPlan(
 }
 
 function formatHeadline(live: JetCluster | undefined, { steps, ends }: Forecast): string {
-  if (ends === "NeverBegins") return "the change never begins: none of its maintenance windows ever opens";
+  if (ends === "NeverBegins") return "the change would never start: none of its maintenance windows ever opens";
   if (!live) return "does not exist yet, and would be created";
   if (steps.length > 0) return "the operator would do this if nothing fails";
-  return ends === "Done" ? "nothing to do: members and jobs stay as they are" : "the change does not begin";
+  return ends === "Done" ? "nothing to do: members and jobs stay as they are" : "the change would not start";
 }

@@ -16,18 +16,18 @@ const defaultTail = 5_000;
 
 export const report = defineCommand({
   name: "report",
-  about: "writes a file with all that support needs, without secrets",
-  details: `A .tar.gz with the JetCluster, what the operator made for it, events, pods, and the logs of members and operator. No Secret or
-ConfigMap is read. Values of environment variables, and what is a secret by its name or shape, are masked, in logs too. Logs are what
-your jobs and the engine print: look through them before you send the file.`,
+  about: "writes a support bundle, without secrets",
+  details: `Writes a .tar.gz file with the JetCluster, its child objects, events, pods, and the member and operator logs.
+Secrets and ConfigMaps are not read. Values of environment variables, and anything whose name or format suggests a
+secret, are masked, including in logs. Jobs and the engine can log anything, so review the logs before you share them.`,
   words: [{ name: "NAME", needed: true }],
   options: {
     file: { type: "string", value: "FILE", about: "file to write; it must not exist" },
-    tail: { type: "string", value: "N", about: `lines of each log, the newest; default: ${defaultTail}` },
+    tail: { type: "string", value: "N", about: `number of recent lines per log; default: ${defaultTail}` },
     "operator-namespace": {
       type: "string",
       value: "NAMESPACE",
-      about: "where the operator runs, if you may not list all pods",
+      about: "the operator's namespace, if you cannot list pods in all namespaces",
     },
   },
   examples: ["kubectl jet report orders", "kubectl jet report orders --file=orders.tar.gz"],
@@ -37,7 +37,7 @@ your jobs and the engine print: look through them before you send the file.`,
     const { file: asked, tail, "operator-namespace": operatorNamespace } = given;
     checkNamespace("operator-namespace", operatorNamespace);
     if (asked !== undefined && existsSync(asked))
-      throw new UsageError(`--file "${asked}": exists already; a new file is accepted`);
+      throw new UsageError(`--file "${asked}" already exists; choose a new file name`);
     const tailLines = tail === undefined ? defaultTail : parseIntegerFlag("tail", tail, 1, 1_000_000);
     const session = call.connect();
     const cluster = await readCluster(session, call.words[0] ?? "");
@@ -61,7 +61,7 @@ your jobs and the engine print: look through them before you send the file.`,
     writeNewFile(file, gzipSync(createTar(tarEntries, now)));
     if (json) await terminal.print(formatJson({ file, files: [...files.keys()], missing }));
     else await terminal.print(`${printableName(file)}\n`);
-    for (const each of json ? [] : missing) terminal.complain(`Not in it: ${printableText(each)}\n`);
+    for (const each of json ? [] : missing) terminal.complain(`Not included: ${printableText(each)}\n`);
     return 0;
   },
 });

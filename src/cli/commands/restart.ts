@@ -7,9 +7,9 @@ import { Refused } from "../errors.ts";
 
 export const restart = defineCommand({
   name: "restart",
-  about: "restarts the members one by one, while the jobs go on",
-  details: `Sets the annotation ${annotation.restartAt}. The members also get changes of the pod template that wait for a restart.
-A JetCluster of one member is saved, stopped and started again.`,
+  about: "restarts the members one at a time, while the jobs continue",
+  details: `Sets the annotation ${annotation.restartAt}. The restart also applies pending changes to the pod template.
+A JetCluster with one member is saved, stopped and started again.`,
   words: [{ name: "NAME", needed: true }],
   options: {},
   examples: ["kubectl jet restart orders"],
@@ -27,8 +27,8 @@ A JetCluster of one member is saved, stopped and started again.`,
     });
     const notes = [
       ...pausedNotice(session, cluster),
-      `To follow it: ${session.plugin(`status ${cluster.metadata.name} -n ${cluster.metadata.namespace}`)}`,
+      `To follow the progress: ${session.plugin(`status ${cluster.metadata.name} -n ${cluster.metadata.namespace}`)}`,
     ];
-    return printEditResult(call, { cluster, changed, says: "its members are asked to restart", notes });
+    return printEditResult(call, { cluster, changed, says: "restart requested", notes });
   },
 });

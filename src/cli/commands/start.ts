@@ -12,11 +12,11 @@ import { waitNote } from "./stop.ts";
 
 export const start = defineCommand({
   name: "start",
-  about: "starts a stopped JetCluster with the state that was saved",
-  details: "Sets spec.suspend to false; with --replicas also another size.",
+  about: "starts a stopped JetCluster from its saved state",
+  details: "Sets spec.suspend to false. Use --replicas to start with a different size.",
   words: [{ name: "NAME", needed: true }],
   options: {
-    replicas: { type: "string", value: "N", about: `number of members, odd; default: as it was` },
+    replicas: { type: "string", value: "N", about: `number of members, which must be odd; default: the previous size` },
   },
   examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5"],
   takes: { json: true },
@@ -31,7 +31,7 @@ export const start = defineCommand({
     return printEditResult(call, {
       cluster,
       changed,
-      says: changed ? "is asked to start" : "is not asked to be stopped",
+      says: changed ? "start requested" : "unchanged, because no stop is requested",
       notes,
     });
   },
@@ -49,7 +49,7 @@ function startPatch(session: Session, cluster: JetCluster, replicas: number | un
   if (size === 0) {
     const before = cluster.status?.quorum?.base;
     throw new Refused(
-      `${namespacedName(cluster)} was stopped by spec.replicas: 0; give its size, such as --replicas=${before ?? 3}`,
+      `${namespacedName(cluster)} was stopped by spec.replicas: 0; specify its size, such as --replicas=${before ?? 3}`,
     );
   }
   return [

@@ -8,8 +8,8 @@ import { findObstacles } from "../views/obstacles.ts";
 
 export const status = defineCommand({
   name: "status",
-  about: "members, quorum, jobs, what the operator does and waits for",
-  details: "Without a name: a line for each JetCluster.",
+  about: "shows members, quorum, jobs, the current operation and any blockers",
+  details: "Without a name, prints one line for each JetCluster.",
   words: [{ name: "NAME", needed: false }],
   options: {},
   examples: ["kubectl jet status orders", "kubectl jet status -A", "kubectl jet status orders -o json"],
@@ -23,7 +23,7 @@ export const status = defineCommand({
     } else if (words.length === 0) {
       await terminal.print(clusters.length === 0 ? "" : formatOverview(terminal, clusters, call.allNamespaces));
       if (clusters.length === 0)
-        terminal.complain(`No JetCluster${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);
+        terminal.complain(`No JetClusters found${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);
     } else {
       for (const cluster of clusters) await terminal.print(formatStatusScreen(terminal, cluster, now, session.plugin));
     }
@@ -39,7 +39,7 @@ function toJson(cluster: JetCluster) {
 }
 
 function formatOverview(terminal: Terminal, clusters: readonly JetCluster[], allNamespaces: boolean): string {
-  const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITS FOR"];
+  const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "BLOCKED BY"];
   const rows = clusters.map((cluster) => {
     const {
       readyMembers = 0,

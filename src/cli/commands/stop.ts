@@ -7,9 +7,9 @@ import type { Session } from "../session.ts";
 
 export const stop = defineCommand({
   name: "stop",
-  about: "stops all members, after the state of jobs and maps was saved",
-  details: `Sets spec.suspend to true. The operator saves first, and stops nothing where it cannot: kubectl jet why says so then.
-kubectl jet start takes it back, also half-way.`,
+  about: "saves the state of jobs and maps, then stops all members",
+  details: `Sets spec.suspend to true. If the state cannot be saved, no member is stopped, and kubectl jet why shows the reason.
+kubectl jet start reverses the stop, even while it is in progress.`,
   words: [{ name: "NAME", needed: true }],
   options: {},
   examples: ["kubectl jet stop orders"],
@@ -23,7 +23,7 @@ kubectl jet start takes it back, also half-way.`,
     return printEditResult(call, {
       cluster,
       changed,
-      says: changed ? "is asked to stop" : "was asked to stop already",
+      says: changed ? "stop requested" : "stop already requested",
       notes,
     });
   },
@@ -31,7 +31,7 @@ kubectl jet start takes it back, also half-way.`,
 
 function lossNotice(cluster: JetCluster): string[] {
   const ready = findCondition(cluster, "LosslessReady");
-  return ready?.status === "False" ? [`Not all state may be kept: ${ready.message}`] : [];
+  return ready?.status === "False" ? [`Some state may be lost: ${ready.message}`] : [];
 }
 
 export function waitNote(session: Session, { metadata: { namespace, name } }: JetCluster, condition: string): string {

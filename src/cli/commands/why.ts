@@ -13,9 +13,9 @@ import { findObstacles, findRisks, type Obstacle } from "../views/obstacles.ts";
 
 export const why = defineCommand({
   name: "why",
-  about: "what stands in the way, and the command that helps",
-  details: `Read what it says before you run a command: it says when it helps, and what it costs.
-Ends with 3 when something stands in the way. Without a name: all JetClusters.`,
+  about: "explains what blocks a cluster, and which command resolves it",
+  details: `Before you run a suggested command, read the explanation of when it helps and what its consequences are.
+Exits with code 3 if there is a blocker. Without a name, checks all JetClusters.`,
   words: [{ name: "NAME", needed: false }],
   options: {},
   examples: ["kubectl jet why orders", "kubectl jet why -A"],
@@ -60,7 +60,7 @@ function formatClusterObstacles(
   now: number,
 ): string {
   if (obstacles.length === 0)
-    return `${namespacedName(cluster)}: ${colorize(terminal, "green", "nothing stands in the way")}\n`;
+    return `${namespacedName(cluster)}: ${colorize(terminal, "green", "nothing is blocked")}\n`;
   return obstacles.map((obstacle) => formatObstacle(terminal, cluster, obstacle, now)).join("");
 }
 

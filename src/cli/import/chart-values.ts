@@ -121,7 +121,7 @@ function importImage(values: Tree, draft: Draft): void {
   if (tag === undefined) draft.move("image.digest", "image.digest", digest);
   else draft.note("dropped", "image.digest", "the chart ignores it when image.tag is set");
   if (draft.get("version") === undefined)
-    draft.note("error", "image.digest", "does not tell the Hazelcast version; pass --engine-version");
+    draft.note("error", "image.digest", "does not identify the Hazelcast version; pass --engine-version");
 }
 
 function importTag(tag: string, image: "public" | "own", draft: Draft): void {

@@ -60,11 +60,11 @@ function rejectUnsupportedFile(tree: Tree, source: string): void {
     const advice =
       "for a ConfigMap, extract the file with kubectl get configmap NAME -o jsonpath='{.data.hazelcast\\.yaml}'";
     throw new UsageError(
-      `${source} is a Kubernetes ${tree["kind"]}; a hazelcast.yaml or Helm values are accepted (${advice})`,
+      `${source} is a Kubernetes ${tree["kind"]}; expected a hazelcast.yaml or Helm values (${advice})`,
     );
   }
   if (tree["hazelcast-client"] !== undefined && tree["hazelcast"] === undefined) {
-    throw new UsageError(`${source} configures a client; the hazelcast.yaml of a member is accepted`);
+    throw new UsageError(`${source} configures a client; expected the hazelcast.yaml of a member`);
   }
 }
 

@@ -24,11 +24,11 @@ export function parseTree({ source, text }: Input): Tree {
   const hint = text.includes("{{") ? "; if this is a template, render it first" : "";
   if (error) fail(error.pos[0], `invalid YAML: ${error.message}${hint}`);
   const [document, second] = documents.filter(({ contents }) => !isScalar(contents) || contents.value !== null);
-  if (!document) return fail(undefined, "it is empty; a hazelcast.yaml or Helm values are accepted");
+  if (!document) return fail(undefined, "it is empty; expected a hazelcast.yaml or Helm values");
   if (second) fail(second.range[0], "a second YAML document starts here; only one is accepted");
   checkNodes(document, fail);
   const tree = copyWithinLimits(expand(document, fail), fail);
-  return isTree(tree) ? tree : fail(undefined, "it has a list or plain text at the top; a mapping of keys is accepted");
+  return isTree(tree) ? tree : fail(undefined, "it has a list or plain text at the top; expected a mapping of keys");
 }
 
 /** Mistakes that the YAML parser would misread, report obscurely or take long to report. */

@@ -83,7 +83,7 @@ function lastAppliedConfiguration({ metadata }: KubeObject): unknown {
   try {
     return JSON.parse(metadata.annotations?.[lastApplied] ?? "{}");
   } catch {
-    throw new Refused(`${metadata.name}: its annotation ${lastApplied} is no JSON; kubectl apply needs it, too`);
+    throw new Refused(`${metadata.name}: its annotation ${lastApplied} is not valid JSON; kubectl apply needs it, too`);
   }
 }
 

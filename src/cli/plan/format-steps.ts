@@ -9,7 +9,7 @@ type Reason = ForecastStep["reason"];
 const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => string } = {
   CreateStatefulSet: (run) => `starts ${membersText(run)}`,
   ScalingUp: (run) => `adds ${membersText(run)}`,
-  ScalingDown: (run) => `takes ${membersInOrder(run)} away${oneAtATime(run)}`,
+  ScalingDown: (run) => `removes ${membersInOrder(run)}${oneAtATime(run)}`,
   MemberReplaced: (run) => `replaces ${membersInOrder(run)}${oneAtATime(run)}`,
   SuspendJob: (run) => `suspends ${jobsText(run)}`,
   SetJobProtection: (run) => `sets how many members ${jobsText(run)} needs`,
@@ -17,7 +17,7 @@ const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => s
   BackupCompleted: (run) => `saves jobs, maps and other data to the archive, then stops ${membersText(run)} together`,
   Stopping: (run) =>
     run.some(({ losesState }) => losesState)
-      ? `stops ${membersText(run)} together: the state of jobs, maps and other data are lost`
+      ? `stops ${membersText(run)} together: the state of jobs, maps and other data is lost`
       : `stops ${membersText(run)} together`,
   Starting: (run) => `starts ${membersText(run)}`,
   RestoreCompleted: () => "restores jobs, maps and other data from the archive",
@@ -37,8 +37,8 @@ export function formatSteps(terminal: Terminal, { steps, clientsOut, notKnown }:
   const restart = restarts.length === 1 ? "restarts" : "restart";
   if (restarts.length > 0)
     facts.set("Jobs", `${restarts.join(", ")} ${restart} meanwhile, from the last snapshot if there is one`);
-  const until = clientsOut ? "the cluster is started again" : "all is done";
-  if (closedFrom > 0) facts.set("Clients", `kept out from step ${closedFrom} on, until ${until}`);
+  const until = clientsOut ? "the cluster is started again" : "the change is complete";
+  if (closedFrom > 0) facts.set("Clients", `blocked from step ${closedFrom} until ${until}`);
   if (notKnown.length > 0) facts.set("Unknown", notKnown.join("; "));
   return [
     ...lines.map(({ says }, index) => paragraph(terminal, `${index + 1}.`, says)),
@@ -58,7 +58,7 @@ function toStepLines(steps: readonly ForecastStep[]): StepLine[] {
     window = undefined;
   }
   if (lines.length > 0 || steps.length === 0) return lines;
-  return [{ says: "writes another pod template, which no member needs", clientsOut: false }];
+  return [{ says: "updates the pod template without restarting any member", clientsOut: false }];
 }
 
 function groupConsecutiveSteps(steps: readonly ForecastStep[]): ForecastStep[][] {

@@ -39,7 +39,7 @@ export async function readManifest(file: string, terminal: Terminal): Promise<Ma
   const [wanted, another] = objects.filter((_, index) => kinds[index] === kind);
   if (wanted !== undefined && another === undefined) return validateManifest(place, wanted);
   const given = kinds.map((each) => (typeof each === "string" ? each : "an object without a kind"));
-  throw new UsageError(`${place} has ${given.join(", ") || "nothing in it"}; one ${kind} is accepted`);
+  throw new UsageError(`${place} contains ${given.join(", ") || "no objects"}; expected exactly one ${kind}`);
 }
 
 function documentToObject(file: string, document: Document.Parsed): unknown {
@@ -52,22 +52,20 @@ function documentToObject(file: string, document: Document.Parsed): unknown {
     return content;
   } catch (error) {
     const errorMessage = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`${file}: no YAML: ${errorMessage.split("\n")[0]}`);
+    throw new UsageError(`${file}: invalid YAML: ${errorMessage.split("\n")[0]}`);
   }
 }
 
 function validateManifest(file: string, object: unknown): Manifest {
   const { metadata, ...given }: Readonly<Record<string, unknown>> = isObject(object) ? object : {};
   if (given["apiVersion"] !== apiVersion)
-    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; ${apiVersion} is accepted`);
+    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${apiVersion}`);
   const { name, namespace } = isObject(metadata) ? metadata : {};
   if (typeof name !== "string")
-    throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; a name is accepted`);
+    throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
   parseClusterName(name);
   if (namespace !== undefined && typeof namespace !== "string")
-    throw new UsageError(
-      `${file}: metadata.namespace is ${formatValue(namespace)}; the name of a namespace is accepted`,
-    );
+    throw new UsageError(`${file}: metadata.namespace is ${formatValue(namespace)}; expected a namespace name`);
   return object as Manifest;
 }
 

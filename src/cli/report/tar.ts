@@ -13,7 +13,7 @@ export function createTar(files: ReadonlyMap<string, string>, now: number): Buff
 }
 
 function tarHeader(path: string, size: number, now: number): Buffer {
-  if (Buffer.byteLength(path) > 100) throw new RangeError(`path "${path}": at most 100 bytes are accepted`);
+  if (Buffer.byteLength(path) > 100) throw new RangeError(`path "${path}" is longer than 100 bytes`);
   const header = Buffer.alloc(blockBytes);
   const octal = (value: number, digits: number) => `${value.toString(8).padStart(digits, "0")}\0`;
   header.write(path, 0);

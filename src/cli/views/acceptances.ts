@@ -4,11 +4,11 @@ import type { AcceptedAction } from "../../jetcluster/core/model/spec/acceptance
 
 /** The description of each action, shown to the user who is about to accept it. */
 export const actionDescriptions: Record<AcceptedAction, string> = {
-  "lose-data": "go on with what was asked for, although jobs or maps lose state by it",
-  "submit-again": "change the engine's minor version, and submit the jobs again yourself, each from its state",
-  "acknowledge-loss": "confirm that you have seen a loss that has happened; nothing more is lost by it",
-  "restore-archive": "give up what the members hold, and go back to the newest archive",
-  "lower-job-quorum": "let protected jobs of the archive run with fewer members than they ask for",
+  "lose-data": "continue with the requested change, although jobs or maps will lose state",
+  "submit-again": "change the engine's minor version, and resubmit each job yourself from its saved state",
+  "acknowledge-loss": "acknowledge a loss that has already happened; this causes no further loss",
+  "restore-archive": "discard the members' current state and restore the newest archive",
+  "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
 };
 
 export interface OfferedAcceptance {

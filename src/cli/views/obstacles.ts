@@ -66,10 +66,10 @@ function unobservedSpecObstacles({ metadata, status }: JetCluster): Obstacle[] {
       observed:
         observed < 0
           ? "no operator has written a status yet"
-          : "the operator has not taken up the last edit of the spec yet",
-      needed: "an operator that runs and manages this namespace",
+          : "the operator has not processed the latest spec yet",
+      needed: "a running operator that manages this namespace",
       remedy:
-        "wait some seconds; if it lasts, look whether the operator runs, and whether its watched namespaces include this one",
+        "wait a few seconds; if this persists, check that the operator is running and that it watches this namespace",
       command: operatorCommand,
       ...(since !== undefined && { since }),
     },

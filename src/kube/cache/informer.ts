@@ -51,7 +51,7 @@ const allNamespacesScope = "";
 /** @throws RangeError if the list of namespaces is empty. */
 export function createInformer<T = KubeObject>(options: InformerOptions<T>): Informer<T> {
   if (options.namespaces?.length === 0) {
-    throw new RangeError("namespaces: [] watches nothing; accepted are one or more names, or none given for all");
+    throw new RangeError("namespaces: [] watches nothing; list at least one, or omit the option to watch all");
   }
   const scopes = options.namespaces ?? [allNamespacesScope];
   const store = createStore<T>();

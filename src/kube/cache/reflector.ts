@@ -120,7 +120,7 @@ async function listAll(options: ReflectorOptions, signal: AbortSignal): Promise<
     next = page.metadata.continue;
     if (next) continue;
     const version = page.metadata.resourceVersion;
-    if (!version) throw new TransportError(`list ${resource.plural}`, new Error("the answer has no resourceVersion"));
+    if (!version) throw new TransportError(`list ${resource.plural}`, new Error("the response has no resourceVersion"));
     sink.replace(objects, version);
     options.observer?.listed?.(resource.plural, objects.length);
     return version;
@@ -168,7 +168,7 @@ async function watchFrom(
   const deadline = createDeadline(clock, timeoutSeconds * 1_000 + graceMillis, what, signal);
   const began = clock.monotonic();
   let events = 0;
-  let why = "the server ended it";
+  let why = "the server closed the watch";
   const onOpened = () => observer?.watchStarted?.(resource.plural, namespace);
   try {
     const query = { namespace, labelSelector, resourceVersion: from, timeoutSeconds };
@@ -178,7 +178,7 @@ async function watchFrom(
       handleWatchEvent(options, position, event);
     }
     if (events === 0 && clock.monotonic() - began < minWatchMillis) {
-      throw new TransportError(what, new Error("ended at once without an event"));
+      throw new TransportError(what, new Error("closed immediately without an event"));
     }
   } catch (error) {
     why = error instanceof Error ? error.message : String(error);
@@ -196,7 +196,7 @@ function handleWatchEvent(options: ReflectorOptions, position: WatchPosition, ev
     throw apiError(`watch ${resource.plural}`, status.code ?? 500, status);
   }
   const version = event.object?.metadata?.resourceVersion;
-  if (!version) throw new TransportError(`watch ${resource.plural}`, new SyntaxError("an event without a version"));
+  if (!version) throw new TransportError(`watch ${resource.plural}`, new SyntaxError("event has no resourceVersion"));
   // Skip duplicate and outdated events, because the cache already has later changes.
   if (isVersionAtLeast(position.version, version)) return;
   prepareForCache(event.object, options);

@@ -39,11 +39,11 @@ const credentialsTtlMillis = 1_000;
  */
 export function createConnection(config: KubeConfig): Connection {
   const cluster = config.getCurrentCluster();
-  if (!cluster) throw new Error("the kubeconfig has no current cluster: current-context names none");
+  if (!cluster) throw new Error("the kubeconfig has no current cluster: check current-context");
   const server = new URL(cluster.server);
   const proxy = cluster.proxyUrl;
   if (proxy !== undefined && !/^https?:\/\//.test(proxy)) {
-    throw new Error(`proxy-url "${proxy}" of the kubeconfig: accepted is an http:// or https:// URL`);
+    throw new Error(`proxy-url "${proxy}" in the kubeconfig must be an http:// or https:// URL`);
   }
   let pool: { readonly print: string; readonly agent: Agent } | undefined;
   const agentFor = (tls: TlsOptions): Agent => {

@@ -45,12 +45,12 @@ function connectTimeoutError(): Error {
 /** @throws Error if the response is cut off or larger than `limitBytes`. */
 export function readText(response: IncomingMessage, limitBytes: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    if (response.destroyed) return reject(response.errored ?? new Error("the answer broke off"));
+    if (response.destroyed) return reject(response.errored ?? new Error("the response was interrupted"));
     const chunks: Buffer[] = [];
     let size = 0;
     response.on("data", (chunk: Buffer) => {
       size += chunk.length;
-      if (size > limitBytes) response.destroy(new Error(`the answer is larger than ${limitBytes} bytes`));
+      if (size > limitBytes) response.destroy(new Error(`the response is larger than ${limitBytes} bytes`));
       else chunks.push(chunk);
     });
     response.on("error", reject);

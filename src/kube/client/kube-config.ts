@@ -11,7 +11,7 @@ export function loadKubeConfig(file?: string): KubeConfig {
   else config.loadFromDefault();
   if (!config.getCurrentCluster()) {
     throw new Error(
-      `kubeconfig ${file ?? "by default"}: current-context "${config.getCurrentContext()}" names no cluster`,
+      `kubeconfig ${file ?? "(default)"}: current-context "${config.getCurrentContext()}" has no cluster`,
     );
   }
   return config;

@@ -19,6 +19,6 @@ export async function* splitStreamLines(bytes: AsyncIterable<Uint8Array>, limitB
     const rest = chunk.subarray(from);
     if (rest.length > 0) parts.push(rest);
     size += rest.length;
-    if (size > limitBytes) throw new RangeError(`a line of more than ${limitBytes} bytes`);
+    if (size > limitBytes) throw new RangeError(`a line is longer than ${limitBytes} bytes`);
   }
 }

@@ -113,7 +113,7 @@ export async function openStream(
   return observeRequest(deps, request, options.signal, async () => {
     const response = await open(deps, request, options);
     const { silenceMillis } = options;
-    response.setTimeout(silenceMillis, () => response.destroy(new Error(`not a byte for ${silenceMillis / 1_000} s`)));
+    response.setTimeout(silenceMillis, () => response.destroy(new Error(`no data for ${silenceMillis / 1_000} s`)));
     return { code: response.statusCode, value: response };
   });
 }

@@ -62,7 +62,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     for (let event = queue.shift(); event; event = queue.shift()) {
       const decision = decide(event);
       if (decision.kind === "drop") {
-        dropped(event, "too many events of this object");
+        dropped(event, "too many events for this object");
         continue;
       }
       await writeWithRetries(parts, event, decision).catch((error: unknown) => dropped(event, String(error)));

@@ -54,7 +54,7 @@ export interface LeaderElection {
 export class LeaseLostError extends Error {
   /** @param cause the error of the last renewal, if it failed. */
   constructor(why: string, cause?: unknown) {
-    super(`the lease is lost: ${why}`, { cause });
+    super(`lost the leader lease: ${why}`, { cause });
     this.name = "LeaseLostError";
   }
 }
@@ -169,6 +169,6 @@ function resolveTimings(options: LeaderElectionOptions): ElectionTimings {
   const { leaseMillis, renewDeadlineMillis, retryMillis } = times;
   if (leaseMillis > renewDeadlineMillis && renewDeadlineMillis > retryMillis * (1 + jitter)) return times;
   throw new RangeError(
-    `lease ${leaseMillis} ms, renew deadline ${renewDeadlineMillis} ms, retry ${retryMillis} ms: accepted is lease > renew deadline > ${1 + jitter} × retry`,
+    `lease ${leaseMillis} ms, renew deadline ${renewDeadlineMillis} ms, retry ${retryMillis} ms: expected lease > renew deadline > ${1 + jitter} × retry`,
   );
 }

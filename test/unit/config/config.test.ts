@@ -107,16 +107,16 @@ describe("configuration", () => {
 
 describe("an invalid setting is rejected with its name, its value and the accepted values", () => {
   test.each([
-    ["--workers=0", /^--workers "0": .*\b1\b.*\b64\b/],
-    ["--workers=4x", /^--workers "4x": .*\b64\b/],
-    ["--workers=", /^--workers "": .*\b64\b/],
-    ["--log-level=loud", /^--log-level "loud": .*\berror, warn, info\b.*\bdebug\b/],
-    ["--watch-namespaces=Shop", /^--watch-namespaces "Shop": /],
-    ["--metrics-bind-address=8080", /^--metrics-bind-address "8080": .*host:port/],
-    ["--metrics-bind-address=:70000", /^--metrics-bind-address ":70000": .*host:port/],
-    ["--pod-labels=", /^--pod-labels "": .*key=value/],
-    ["--hazelcast-image=hazelcast/hazelcast:5.7.0", /^--hazelcast-image "hazelcast\/hazelcast:5\.7\.0": /],
-    ["--leader-election-lease-duration=15", /^--leader-election-lease-duration "15": .*\b15s\b/],
+    ["--workers=0", /^invalid --workers "0": .*\b1\b.*\b64\b/],
+    ["--workers=4x", /^invalid --workers "4x": .*\b64\b/],
+    ["--workers=", /^invalid --workers "": .*\b64\b/],
+    ["--log-level=loud", /^invalid --log-level "loud": .*\berror, warn, info\b.*\bdebug\b/],
+    ["--watch-namespaces=Shop", /^invalid --watch-namespaces "Shop": /],
+    ["--metrics-bind-address=8080", /^invalid --metrics-bind-address "8080": .*host:port/],
+    ["--metrics-bind-address=:70000", /^invalid --metrics-bind-address ":70000": .*host:port/],
+    ["--pod-labels=", /^invalid --pod-labels "": .*key=value/],
+    ["--hazelcast-image=hazelcast/hazelcast:5.7.0", /^invalid --hazelcast-image "hazelcast\/hazelcast:5\.7\.0": /],
+    ["--leader-election-lease-duration=15", /^invalid --leader-election-lease-duration "15": .*\b15s\b/],
   ])("%s", (flag, problem) => {
     expect(configProblems([flag])).toEqual([expect.stringMatching(problem)]);
   });
@@ -132,22 +132,22 @@ describe("an invalid setting is rejected with its name, its value and the accept
 
   test("an environment variable is reported under its own name", () => {
     expect(configProblems([], { JET_OPERATOR_LOG_FORMAT: "xml" })).toEqual([
-      naming(/^JET_OPERATOR_LOG_FORMAT "xml": .*\bjson\b.*\btext\b/),
+      naming(/^invalid JET_OPERATOR_LOG_FORMAT "xml": .*\bjson\b.*\btext\b/),
     ]);
   });
 
   test.each([
-    [["--worker=2"], /^--worker: .* --watch-namespaces, /],
-    [["--workers"], /^--workers: /],
-    [["--workers=1", "--workers=2"], /^--workers: /],
-    [["serve"], /"serve": .*--option=value/],
+    [["--worker=2"], /^unknown flag --worker; .* --watch-namespaces, /],
+    [["--workers"], /^flag --workers needs a value/],
+    [["--workers=1", "--workers=2"], /^flag --workers may only be given once/],
+    [["serve"], /"serve"; .*--option=value/],
   ])("%j", (argv, problem) => {
     expect(configProblems(argv).join()).toMatch(problem);
   });
 
   test("all problems are reported at once", () => {
     const problems = configProblems(["--workers=x", "--log-level=x"], { JET_OPERATOR_POD_NAME: "x y" });
-    expect(problems.map((problem) => problem.split(" ")[0])).toEqual([
+    expect(problems.map((problem) => problem.split(" ")[1])).toEqual([
       "JET_OPERATOR_POD_NAME",
       "--log-level",
       "--workers",
@@ -156,7 +156,7 @@ describe("an invalid setting is rejected with its name, its value and the accept
 
   test("the operator's own namespace has no default", () => {
     expect(() => loadConfig([], { JET_OPERATOR_POD_NAME: "x" })).toThrow(
-      /--pod-namespace\b.*\bJET_OPERATOR_POD_NAMESPACE: /,
+      /--pod-namespace\b.*\bJET_OPERATOR_POD_NAMESPACE is required/,
     );
   });
 });

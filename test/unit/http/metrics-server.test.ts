@@ -78,10 +78,10 @@ describe("/metrics", () => {
 describe("other requests", () => {
   test.each([
     ["an unknown path", get("/"), "404 Not Found"],
-    ["a path in capitals", get("/METRICS"), "404 Not Found"],
-    ["a path with a slash too many", get("/metrics/"), "404 Not Found"],
-    ["a way up", get("/../../etc/passwd"), "404 Not Found"],
-    ["a hidden way up", get("/metrics/%2e%2e/%2e%2e/etc/passwd"), "404 Not Found"],
+    ["an uppercase path", get("/METRICS"), "404 Not Found"],
+    ["a trailing slash", get("/metrics/"), "404 Not Found"],
+    ["a path traversal", get("/../../etc/passwd"), "404 Not Found"],
+    ["an encoded path traversal", get("/metrics/%2e%2e/%2e%2e/etc/passwd"), "404 Not Found"],
     ["a NUL in the path", get("/metrics%00"), "404 Not Found"],
     ["a path that cannot be decoded", get("/%c0%ae%"), "404 Not Found"],
     ["a query", get("/metrics?name[]=x&__proto__[a]=b"), "200 OK"],
@@ -89,21 +89,21 @@ describe("other requests", () => {
     ["OPTIONS", get("/metrics").replace("GET", "OPTIONS"), "405 Method Not Allowed"],
     ["an unknown method", get("/metrics").replace("GET", "BREW"), "400 Bad Request"],
     ["a body", get("/metrics", "Content-Length: 3\r\n").concat("abc"), "413 Payload Too Large"],
-    ["a huge announced body", get("/metrics", "Content-Length: 999999999999\r\n"), "413 Payload Too Large"],
+    ["a huge Content-Length", get("/metrics", "Content-Length: 999999999999\r\n"), "413 Payload Too Large"],
     [
       "a chunked body",
       get("/metrics", "Transfer-Encoding: chunked\r\n").concat("3\r\nabc\r\n0\r\n\r\n"),
       "413 Payload Too Large",
     ],
-    ["two lengths", get("/metrics", "Content-Length: 1\r\nContent-Length: 2\r\n"), "400 Bad Request"],
-    ["length and chunks", get("/metrics", "Content-Length: 3\r\nTransfer-Encoding: chunked\r\n"), "400 Bad Request"],
-    ["no HTTP at all", "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", "400 Bad Request"],
+    ["two Content-Length headers", get("/metrics", "Content-Length: 1\r\nContent-Length: 2\r\n"), "400 Bad Request"],
+    ["a length and chunks", get("/metrics", "Content-Length: 3\r\nTransfer-Encoding: chunked\r\n"), "400 Bad Request"],
+    ["input that is not HTTP", "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", "400 Bad Request"],
     [
-      "a header without end",
+      "an oversized header",
       `GET /metrics HTTP/1.1\r\nHost: x\r\nX: ${"a".repeat(20_000)}`,
       "431 Request Header Fields Too Large",
     ],
-    ["no host", "GET /metrics HTTP/1.1\r\nConnection: close\r\n\r\n", "400 Bad Request"],
+    ["a missing Host header", "GET /metrics HTTP/1.1\r\nConnection: close\r\n\r\n", "400 Bad Request"],
   ])("%s gets the expected status, and the connection is closed", async (_, bytes, status) => {
     const { port, faults } = await serve(registryWithCounter());
     const response = await exchange(port, bytes);

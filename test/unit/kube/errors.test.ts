@@ -4,10 +4,10 @@ import { apiError, isWriteRejection, type Status, TransportError } from "../../.
 // These are shortened responses from a real API server (1.34).
 test.each<[string, boolean, number, Status]>([
   ["a quota", true, 403, { reason: "Forbidden", message: 'services "x" is forbidden: exceeded quota: few' }],
-  ["a missing right", true, 403, { reason: "Forbidden", message: 'User "u" cannot patch resource "services"' }],
-  ["a webhook that says no", true, 400, { message: 'admission webhook "w" denied the request: no' }],
+  ["a missing permission", true, 403, { reason: "Forbidden", message: 'User "u" cannot patch resource "services"' }],
+  ["a webhook denial", true, 400, { message: 'admission webhook "w" denied the request: no' }],
   [
-    "a webhook that does not answer",
+    "an unreachable webhook",
     true,
     500,
     { reason: "InternalError", message: 'Internal error occurred: failed calling webhook "w": connection refused' },
@@ -21,9 +21,9 @@ test.each<[string, boolean, number, Status]>([
         "failed to create typed patch object (shop/orders; jet-operator.io/v1beta1, Kind=JetCluster): .status.news: field not declared in schema",
     },
   ],
-  ["a policy that says no", true, 422, { reason: "Invalid", details: { name: "x", kind: "services" } }],
+  ["an admission policy denial", true, 422, { reason: "Invalid", details: { name: "x", kind: "services" } }],
   ["an object that is too large", true, 413, { reason: "RequestEntityTooLarge" }],
-  ["a failed test of a patch", false, 422, { reason: "Invalid", details: {} }],
+  ["a failed JSON patch test", false, 422, { reason: "Invalid", details: {} }],
   [
     "an apply that names another uid",
     false,
@@ -31,10 +31,10 @@ test.each<[string, boolean, number, Status]>([
     { reason: "Invalid", details: { kind: "Service", causes: [{ field: "metadata.uid" }] } },
   ],
   ["a conflict", false, 409, { reason: "Conflict" }],
-  ["nothing of that name", false, 404, { reason: "NotFound" }],
-  ["a token that has run out", false, 401, { reason: "Unauthorized" }],
+  ["a missing object", false, 404, { reason: "NotFound" }],
+  ["an expired token", false, 401, { reason: "Unauthorized" }],
   ["a busy server", false, 429, { reason: "TooManyRequests" }],
-  ["a server that fails", false, 500, { reason: "InternalError", message: "etcdserver: request timed out" }],
+  ["a server error", false, 500, { reason: "InternalError", message: "etcdserver: request timed out" }],
 ])("%s: is a write rejection = %s", (_, expected, status, body) => {
   expect(isWriteRejection(apiError("PATCH x", status, body))).toBe(expected);
 });

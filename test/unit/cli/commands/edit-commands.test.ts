@@ -171,8 +171,8 @@ describe("accept", () => {
   bumpVersion(edited, true);
   test.each([
     ["nothing is lost", cluster("stock"), "restore-archive", "stock"],
-    ["something else is asked for", clusterWithLostState("stock"), "lower-job-quorum", "restore-archive, lose-data"],
-    ["status speaks of an earlier spec", edited, "lose-data", "stock"],
+    ["a different action is pending", clusterWithLostState("stock"), "lower-job-quorum", "restore-archive, lose-data"],
+    ["the status describes an earlier spec", edited, "lose-data", "stock"],
   ])("does not accept in advance when %s", async (_, jetCluster, action, named) => {
     storeCluster(jetCluster);
     expect(await api.plugin("accept", "stock", action)).toMatchObject({ code: 1, complained: naming(named) });

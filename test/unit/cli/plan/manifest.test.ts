@@ -16,22 +16,18 @@ describe("a manifest is parsed", () => {
   test.each([
     ["as JSON", JSON.stringify({ ...orders, spec: { replicas: 3 } }), { replicas: 3 }],
     [
-      "with a byte order mark and Windows' line ends",
+      "with a byte order mark and Windows line endings",
       `\uFEFF${head}spec:\n  replicas: 3\n`.replaceAll("\n", "\r\n"),
       { replicas: 3 },
     ],
-    ["beside other objects", `---\n# first\n---\nkind: Service\n---\n${head}\n---\nkind: Secret\n`, undefined],
+    ["among other objects", `---\n# first\n---\nkind: Service\n---\n${head}\n---\nkind: Secret\n`, undefined],
     [
-      "with what other places have",
+      "with anchors and aliases",
       `${head}spec: {env: &a [{name: A}], other: *a}`,
       { env: [{ name: "A" }], other: [{ name: "A" }] },
     ],
-    [
-      "with words that YAML 1.1 takes for true",
-      `${head}spec: {suspend: yes, name: "yes"}`,
-      { suspend: true, name: "yes" },
-    ],
-    ["with times, which stay text", `${head}spec: {a: 10:30, b: 2026-01-01}`, { a: "10:30", b: "2026-01-01" }],
+    ["with YAML 1.1 booleans", `${head}spec: {suspend: yes, name: "yes"}`, { suspend: true, name: "yes" }],
+    ["with times, which remain strings", `${head}spec: {a: 10:30, b: 2026-01-01}`, { a: "10:30", b: "2026-01-01" }],
   ])("%s", async (_, text, spec) => {
     expect(await read(text)).toEqual({ ...orders, ...(spec && { spec }) });
   });
@@ -51,18 +47,18 @@ describe("a manifest is parsed", () => {
 
 describe("invalid input is rejected with a description of valid input", () => {
   test.each([
-    ["no YAML", "spec: {replicas: 3", /YAML/],
-    ["a key twice", "kind: A\nkind: B", /YAML/],
-    ["a name that stands for nothing", `${head}spec: *x`, /YAML.*Unresolved alias/],
-    ["what contains itself", `${head}spec: &a {x: *a}`, /YAML.*circular/],
-    ["nothing", "---\n", /\bJetCluster\b/],
-    ["two of them", `${head}---\n${head}`, /\bJetCluster, JetCluster\b/],
+    ["invalid YAML", "spec: {replicas: 3", /YAML/],
+    ["a duplicate key", "kind: A\nkind: B", /YAML/],
+    ["an unresolved alias", `${head}spec: *x`, /YAML.*Unresolved alias/],
+    ["a circular alias", `${head}spec: &a {x: *a}`, /YAML.*circular/],
+    ["an empty document", "---\n", /\bJetCluster\b/],
+    ["two JetClusters", `${head}---\n${head}`, /\bJetCluster, JetCluster\b/],
     ["other kinds", "kind: Service\n---\nkind: Secret", /\bService, Secret\b.*\bJetCluster\b/],
     ["text", "replicas", /\bkind\b.*\bJetCluster\b/],
     ["another version", "kind: JetCluster\napiVersion: v1", /apiVersion\b.*"v1".*\bjet-operator\.io\/v1beta1\b/],
     ["no name", JSON.stringify({ ...orders, metadata: {} }), /metadata\.name\b/],
-    ["a wrong name", JSON.stringify({ ...orders, metadata: { name: "Orders!" } }), /"Orders!"/],
-    ["a wrong namespace", JSON.stringify({ ...orders, metadata: { name: "a", namespace: 7 } }), /namespace\b.*\b7\b/],
+    ["an invalid name", JSON.stringify({ ...orders, metadata: { name: "Orders!" } }), /"Orders!"/],
+    ["a numeric namespace", JSON.stringify({ ...orders, metadata: { name: "a", namespace: 7 } }), /namespace\b.*\b7\b/],
   ])("%s", async (_, text, message) => {
     const rejection = await read(text).catch((error: unknown) => error);
     expect(rejection).toBeInstanceOf(UsageError);

@@ -122,8 +122,8 @@ describe("a reflector", () => {
   });
 
   test.each([
-    ["an event 410", (watch: Watch) => watch.send("ERROR", { kind: "Status", code: 410, reason: "Expired" })],
-    ["an answer 410", (watch: Watch) => watch.end(apiError("watch", 410, { reason: "Gone" }))],
+    ["a 410 event", (watch: Watch) => watch.send("ERROR", { kind: "Status", code: 410, reason: "Expired" })],
+    ["a 410 response", (watch: Watch) => watch.end(apiError("watch", 410, { reason: "Gone" }))],
     ["a malformed line", (watch: Watch) => watch.end(new TransportError("watch", new SyntaxError("no JSON")))],
     ["an event without a version", (watch: Watch) => watch.send("ADDED", { metadata: {} })],
     ["an event that is null", (watch: Watch) => watch.send("ADDED", null)],

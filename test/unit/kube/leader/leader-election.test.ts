@@ -43,10 +43,10 @@ describe("leader election", () => {
   });
 
   test.each([
-    ["had been given back when it looked", ["release", "look"], false],
-    ["was given back after that", ["look", "release"], true],
-    ["was taken and given back by a third one in between", ["release", "look", "third"], true],
-    ["was not looked at", ["release"], true],
+    ["was already released when it was first read", ["release", "look"], false],
+    ["was released after it was first read", ["look", "release"], true],
+    ["was acquired and released by a third replica in between", ["release", "look", "third"], true],
+    ["was not read before", ["release"], true],
   ] as const)(
     "a new leader knows whether it follows another leader when the lease %s",
     async (_, steps, followsAnother) => {
