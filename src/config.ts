@@ -114,8 +114,7 @@ function parseFlags(argv: readonly string[]): Partial<Record<string, string>> {
     if (token.kind === "option-terminator") continue;
     if (token.kind === "positional") problems.push(`unexpected argument "${token.value}"; use the form --option=value`);
     else if (!(token.name in known)) problems.push(unknownFlagMessage(token.rawName));
-    else if (token.value === undefined)
-      problems.push(`flag --${token.name} needs a value; use --${token.name}=…`);
+    else if (token.value === undefined) problems.push(`flag --${token.name} needs a value; use --${token.name}=…`);
     else if (flags[token.name] !== undefined) problems.push(`flag --${token.name} may only be given once`);
     else flags[token.name] = token.value;
   }
@@ -195,9 +194,7 @@ function checkOptionConstraints({ leaderElection, metrics, health }: Config): st
     );
   }
   if (metrics.port !== 0 && metrics.port === health.port) {
-    problems.push(
-      `--health-bind-address port ${health.port}: must differ from the port of --metrics-bind-address`,
-    );
+    problems.push(`--health-bind-address port ${health.port}: must differ from the port of --metrics-bind-address`);
   }
   return problems;
 }

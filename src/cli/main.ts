@@ -64,8 +64,7 @@ async function runCommand(
     await terminal.print(command ? formatCommandHelp(command) : formatOverviewHelp(commands));
     return 0;
   }
-  if (!command)
-    throw new UsageError(`missing command; valid commands: ${commands.map(({ name }) => name).join(", ")}`);
+  if (!command) throw new UsageError(`missing command; valid commands: ${commands.map(({ name }) => name).join(", ")}`);
   const target = parseTarget(parsed);
   const [allNamespaces, json] = [given["all-namespaces"] === true, given["output"] === "json"];
   rejectNameWithAllNamespaces(command, words, allNamespaces);

@@ -55,7 +55,7 @@ function mapObstacleTexts(
 export function formatObstacle(terminal: Terminal, cluster: JetCluster, obstacle: Obstacle, now: number): string {
   const { check, observed, needed, remedy, command, otherCommands = [], since } = obstacle;
   const head = `${namespacedName(cluster)}: ${colorize(terminal, "yellow", check)}${since === undefined ? "" : `, for ${formatAge(since, now)}`}\n`;
-  const texts = [["Seen", observed] as const, ["Needed", needed] as const, ["Remedy", remedy] as const];
+  const texts = [["Seen", observed] as const, ["Needed", needed] as const, ["Helps", remedy] as const];
   const paragraphs = texts.flatMap(([label, text]) => (text === undefined ? [] : paragraph(terminal, label, text)));
   // Never wrap a command, because the user will copy it.
   const line = (label: string, text: string) =>

@@ -134,5 +134,5 @@ function formatObstacleTable(terminal: Terminal, obstacles: ReturnType<typeof fi
     since === undefined ? "" : formatAge(since, now),
     printableText(observed),
   ]);
-  return formatTable(terminal, [["BLOCKED BY", "AGE", "SEEN"], ...rows]);
+  return formatTable(terminal, [["WAITS FOR", "AGE", "SEEN"], ...rows]);
 }

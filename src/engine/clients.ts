@@ -33,7 +33,9 @@ export function createEngineClients(addresses: AddressPolicy = podAddressPolicy(
       const reply = await exchange(address, { method: "GET", path: "/hazelcast/rest/cluster" }, defaultLimits, signal);
       if (!reply.known) return reply;
       const parsed = clusterSchema.safeParse(tryParseJson(reply.value.body));
-      return parsed.success ? known(parsed.data.connectionCount - 1) : unknown("Malformed", "the response has no connection count");
+      return parsed.success
+        ? known(parsed.data.connectionCount - 1)
+        : unknown("Malformed", "the response has no connection count");
     },
     async disconnect(target, signal) {
       const disconnected = await ask(target, signal, async (session) => {

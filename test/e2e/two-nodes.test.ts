@@ -235,7 +235,8 @@ test("saves a cluster that is deleted while a node is unreachable, and resumes i
   await kept.ready(3);
   reader = await nextReader(reader, { namespace, engine });
   await waitForProgressSince(reader, before);
-});
+  // The test forms a cluster twice and waits for Kubernetes to notice a lost node, which exceeds the default timeout.
+}, 1_200_000);
 
 const reportsUnreachableNode =
   (pod: string) =>

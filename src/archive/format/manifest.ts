@@ -46,7 +46,10 @@ const collectionSchema = <K extends readonly [string, ...string[]]>(kinds: K) =>
       /** One file for each stream. An empty map has no files. */
       files: z.array(mapFile),
     })
-    .refine(({ entries, files }) => entries === sum(files, "entries"), "the entry count does not match the sum of its files")
+    .refine(
+      ({ entries, files }) => entries === sum(files, "entries"),
+      "the entry count does not match the sum of its files",
+    )
     .refine(({ bytes, files }) => bytes === sum(files, "bytes"), "the byte count does not match the sum of its files");
 
 type Files = readonly z.output<typeof mapFile>[];

@@ -148,7 +148,10 @@ const mapStores = z
   .transform((given, context) => {
     const stores = readMapStores(given);
     if (stores) return stores;
-    context.addIssue({ code: "custom", message: "must be JSON that maps each map configuration name to true or false" });
+    context.addIssue({
+      code: "custom",
+      message: "must be JSON that maps each map configuration name to true or false",
+    });
     return z.NEVER;
   });
 

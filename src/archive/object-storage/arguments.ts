@@ -93,7 +93,9 @@ const flagsByCommand = {
 /** @throws UsageError that names the given value and the accepted values */
 export function parseStorageTask([command = "", ...argv]: readonly string[]): StorageTask {
   if (command !== "list" && command !== "inventory" && command !== "upload" && command !== "download") {
-    throw new UsageError(`unknown command "${command}"; valid commands for object storage: inventory, list, upload, download`);
+    throw new UsageError(
+      `unknown command "${command}"; valid commands for object storage: inventory, list, upload, download`,
+    );
   }
   const { values, positionals } = parseFlags(argv, flagsByCommand[command]);
   const given = (name: string) => (typeof values[name] === "string" ? values[name] : undefined);
@@ -164,14 +166,14 @@ function parseNameFlag(given: string | undefined): string | undefined {
   if (given === undefined) return undefined;
   const [, name] = /^(?:generation-)?([1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given) ?? [];
   if (name !== undefined) return name;
-  throw new UsageError(`--name "${given}": must be a generation number from \`archive list\` or a generation's directory name`);
+  throw new UsageError(
+    `--name "${given}": must be a generation number from \`archive list\` or a generation's directory name`,
+  );
 }
 
 function parseNonceFlag(flag: string, given: string | undefined): string | undefined {
   if (given === undefined || /^[0-9a-f]{16}$/.test(given)) return given;
-  throw new UsageError(
-    `--${flag} "${given}": must be the 16 hexadecimal digits at the end of a generation's name`,
-  );
+  throw new UsageError(`--${flag} "${given}": must be the 16 hexadecimal digits at the end of a generation's name`);
 }
 
 /** Enforces a minimum rate, because one 8 MiB part would take minutes at a lower one. */

@@ -151,7 +151,8 @@ async function downloadTo(storage: Storage, task: StorageTask & { does: "downloa
   if (task.allowEmpty && name === undefined && found.length === 0) return confirmEmpty(storage, signal);
   const chosen = name === undefined ? newestComplete(place, found) : selectGeneration(place, found, name, "--name");
   const owner = task.owner ?? (await storageOwner(storage, signal));
-  if (!owner) throw new ArchiveError(place, `has no ${ownerFileName}: specify the JetCluster that owns the volume (--owner)`);
+  if (!owner)
+    throw new ArchiveError(place, `has no ${ownerFileName}: specify the JetCluster that owns the volume (--owner)`);
   await claimDirectory(directory, owner);
   return transferResult(storage, await download(storage, chosen, directory, signal), startedAt);
 }

@@ -47,7 +47,10 @@ async function* readVerifiedParts(file: FileHandle, path: string, expected: File
     digest.update(part.subarray(0, Math.max(0, contentBytes - at)));
     const isLast = at + part.length === expected.storedBytes;
     if (isLast && !(await endsAsExpected(part))) {
-      throw new ArchiveError(path, "damaged: it has changed since it was verified; run `archive verify` to locate the damage");
+      throw new ArchiveError(
+        path,
+        "damaged: it has changed since it was verified; run `archive verify` to locate the damage",
+      );
     }
     yield part;
   }

@@ -46,7 +46,8 @@ export async function upload(
   const { content, directory } = generation;
   if (content.kind === "unreadable") throw content.error;
   if (content.kind === "interrupted") throw new ArchiveError(directory, "has no manifest: the save did not finish");
-  if (!content.verified) throw new ArchiveError(directory, "was not verified after it was written, so it is not a valid backup");
+  if (!content.verified)
+    throw new ArchiveError(directory, "was not verified after it was written, so it is not a valid backup");
   const { manifest, digest } = content;
   const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
   if (!hasOwnerFile) await writeOwner(storage, owner, signal);
@@ -152,5 +153,8 @@ async function requireAllUploaded(
   for await (const object of storage.bucket.objects(objectKey(storage, generation, ""), signal)) objects.push(object);
   const missing = findMissingObject(storage, manifest, objects);
   if (missing === undefined) return;
-  throw new ArchiveError(storage.bucket.placeOf(missing), "is missing or incomplete, although the store accepted the upload");
+  throw new ArchiveError(
+    storage.bucket.placeOf(missing),
+    "is missing or incomplete, although the store accepted the upload",
+  );
 }

@@ -36,7 +36,11 @@ export async function requireOnlyArchivedJobs(cluster: OpenCluster, options: Loa
   for (const [id, { snapshot }] of existing) {
     const before = archived.get(id);
     if (!before)
-      throw new ArchiveRefusedError("OtherJobs", `the cluster already has an execution record of job ${id}`, emptyClusterRemedy);
+      throw new ArchiveRefusedError(
+        "OtherJobs",
+        `the cluster already has an execution record of job ${id}`,
+        emptyClusterRemedy,
+      );
     if (snapshot?.id === before.snapshot?.id) continue;
     const observed = `job ${id} has snapshot ${snapshot?.id ?? "none"} here and ${before.snapshot?.id ?? "none"} in the archive`;
     throw new ArchiveRefusedError("JobWentOn", observed, restoreAgainRemedy);
@@ -54,7 +58,11 @@ export async function requireNoJobs(cluster: OpenCluster): Promise<void> {
 
 function requireSuspendedArchivedJob({ id, name, status, light }: Job, archivedIds: ReadonlySet<JobId>): void {
   if (light || !archivedIds.has(id)) {
-    throw new ArchiveRefusedError("OtherJobs", `the cluster already has job ${name ?? id}, which is ${status}`, emptyClusterRemedy);
+    throw new ArchiveRefusedError(
+      "OtherJobs",
+      `the cluster already has job ${name ?? id}, which is ${status}`,
+      emptyClusterRemedy,
+    );
   }
   if (status !== "SUSPENDED") {
     throw new ArchiveRefusedError("JobWentOn", `job ${name ?? id} is ${status}, not SUSPENDED`, restoreAgainRemedy);
@@ -129,7 +137,12 @@ async function tryListJobs(cluster: OpenCluster): Promise<readonly Job[] | undef
  */
 function notSuspended(listed: readonly Job[], ids: readonly JobId[]): JobId[] {
   const other = listed.find(({ id }) => !ids.includes(id));
-  if (other) throw new ArchiveRefusedError("OtherJobs", `the cluster already has job ${other.name ?? other.id}`, emptyClusterRemedy);
+  if (other)
+    throw new ArchiveRefusedError(
+      "OtherJobs",
+      `the cluster already has job ${other.name ?? other.id}`,
+      emptyClusterRemedy,
+    );
   const suspended = new Set(listed.filter(({ status }) => status === "SUSPENDED").map(({ id }) => id));
   return ids.filter((id) => !suspended.has(id));
 }

@@ -127,7 +127,11 @@ export async function restoreInto(
 async function checkTargetCluster({ maps }: OpenCluster, manifest: Manifest, jobs: RestoredAs): Promise<string> {
   const { clusterId, state, engineVersion } = await maps.look();
   if (state !== "ACTIVE") {
-    throw new ArchiveRefusedError("ClusterState", `the cluster is ${state}, not ACTIVE`, "set the cluster state to ACTIVE");
+    throw new ArchiveRefusedError(
+      "ClusterState",
+      `the cluster is ${state}, not ACTIVE`,
+      "set the cluster state to ACTIVE",
+    );
   }
   if (clusterId === manifest.cluster.id) {
     const remedy = "resume its jobs: their state is at least as recent as the archive";
@@ -139,7 +143,11 @@ async function checkTargetCluster({ maps }: OpenCluster, manifest: Manifest, job
     throw new ArchiveRefusedError("EngineVersion", observed, `start the cluster with version ${line}`);
   }
   if (isPlatform(version) && !isPlatform(engineVersion)) {
-    throw new ArchiveRefusedError("EngineVersion", `${observed}, which 4.x cannot read`, "start the cluster with version 5.x");
+    throw new ArchiveRefusedError(
+      "EngineVersion",
+      `${observed}, which 4.x cannot read`,
+      "start the cluster with version 5.x",
+    );
   }
   return engineVersion;
 }

@@ -142,7 +142,11 @@ function checkNoMigration(before: ClusterView, now: ClusterView): void {
   checkClusterUnchanged(before, now);
   if (String(before.owners) === String(now.owners)) return;
   const observed = "entries moved between members while they were copied";
-  throw new ArchiveRefusedError("ClusterChanged", observed, "the next backup runs when partition migration has finished");
+  throw new ArchiveRefusedError(
+    "ClusterChanged",
+    observed,
+    "the next backup runs when partition migration has finished",
+  );
 }
 
 /**
@@ -153,7 +157,11 @@ function checkNoMigration(before: ClusterView, now: ClusterView): void {
 function requireExpectedCluster({ clusterId: found }: ClusterView, { clusterId: wanted }: LiveBackupRequest): void {
   if (wanted === undefined || found === wanted) return;
   const observed = `the cluster is ${found}, not ${wanted}: all members were replaced`;
-  throw new ArchiveRefusedError("OtherCluster", observed, "see the JetCluster's StateLost condition for how to recover");
+  throw new ArchiveRefusedError(
+    "OtherCluster",
+    observed,
+    "see the JetCluster's StateLost condition for how to recover",
+  );
 }
 
 /** Counts the entries for the progress estimate only. The number changes during the copy. */

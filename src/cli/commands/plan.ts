@@ -38,8 +38,7 @@ The API server validates the manifest in a dry run of kubectl apply. Objects of 
   async run(call) {
     const { terminal, json, now } = call;
     const file = call.given.filename;
-    if (file === undefined)
-      throw new UsageError("plan: -f is required; use -f FILE, or -f - for standard input");
+    if (file === undefined) throw new UsageError("plan: -f is required; use -f FILE, or -f - for standard input");
     const manifest = await readManifest(file, terminal);
     const session = call.connect();
     const { live, cluster } = await dryRunApply(

@@ -39,7 +39,7 @@ function toJson(cluster: JetCluster) {
 }
 
 function formatOverview(terminal: Terminal, clusters: readonly JetCluster[], allNamespaces: boolean): string {
-  const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "BLOCKED BY"];
+  const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITS FOR"];
   const rows = clusters.map((cluster) => {
     const {
       readyMembers = 0,

@@ -61,8 +61,7 @@ function validateManifest(file: string, object: unknown): Manifest {
   if (given["apiVersion"] !== apiVersion)
     throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${apiVersion}`);
   const { name, namespace } = isObject(metadata) ? metadata : {};
-  if (typeof name !== "string")
-    throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
+  if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
   parseClusterName(name);
   if (namespace !== undefined && typeof namespace !== "string")
     throw new UsageError(`${file}: metadata.namespace is ${formatValue(namespace)}; expected a namespace name`);

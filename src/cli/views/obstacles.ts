@@ -64,9 +64,7 @@ function unobservedSpecObstacles({ metadata, status }: JetCluster): Obstacle[] {
     {
       check: "NotSeenByOperator",
       observed:
-        observed < 0
-          ? "no operator has written a status yet"
-          : "the operator has not processed the latest spec yet",
+        observed < 0 ? "no operator has written a status yet" : "the operator has not processed the latest spec yet",
       needed: "a running operator that manages this namespace",
       remedy:
         "wait a few seconds; if this persists, check that the operator is running and that it watches this namespace",

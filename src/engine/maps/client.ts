@@ -242,7 +242,10 @@ function validateAddresses({ members, addresses = podAddressPolicy() }: ClusterM
   if (members.length === 0) throw new RangeError("no member address was given; at least one is required");
   for (const address of members) {
     const refusal = addresses.refusal(address);
-    if (refusal) throw new RangeError(`member ${address.host}:${address.port}: the operator does not connect to this address: ${refusal}`);
+    if (refusal)
+      throw new RangeError(
+        `member ${address.host}:${address.port}: the operator does not connect to this address: ${refusal}`,
+      );
   }
 }
 

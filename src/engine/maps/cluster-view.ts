@@ -60,7 +60,8 @@ async function queryView(session: ProtocolSession, address: MemberAddress): Prom
   await session.ask(membersListener);
   const members = readMembers(await session.event(membersEvent)).map(({ uuid }) => uuid);
   const owners = readPartitions(await session.event(partitionsEvent));
-  if (owners.length !== partitionCount) throw new MalformedError(`the partition table has ${owners.length} of ${partitionCount} partitions`);
+  if (owners.length !== partitionCount)
+    throw new MalformedError(`the partition table has ${owners.length} of ${partitionCount} partitions`);
   return { uuid, clusterId, engineVersion: jetVersion ?? memberVersion, state, members, owners };
 }
 

@@ -62,7 +62,8 @@ function readDictionary(reader: DataReader): ReadonlyMap<number, string> {
         .swap16()
         .toString("utf16le");
     words.set(id, word);
-    if (words.size > maxDictionaryWords) throw new MalformedError(`the metrics dictionary has more than ${maxDictionaryWords} words`);
+    if (words.size > maxDictionaryWords)
+      throw new MalformedError(`the metrics dictionary has more than ${maxDictionaryWords} words`);
   }
   return words;
 }

@@ -160,7 +160,8 @@ export class MessageReader {
 
   #begin(bytes: Buffer, at: number): void {
     const length = bytes.readInt32LE(at);
-    if (length < headerBytes || length > this.#frameBytes) throw new MalformedError(`invalid frame length of ${length} bytes`);
+    if (length < headerBytes || length > this.#frameBytes)
+      throw new MalformedError(`invalid frame length of ${length} bytes`);
     this.#countFrame();
     this.#left = length - headerBytes;
     this.#isLast = (bytes.readUInt16LE(at + 4) & flag.final) !== 0;

@@ -58,7 +58,8 @@ export class DataReader {
    */
   count(minBytes: number): number {
     const count = this.int();
-    if (count < 0 || count * minBytes > this.#bytes.length - this.#at) throw new MalformedError(`invalid list length ${count}`);
+    if (count < 0 || count * minBytes > this.#bytes.length - this.#at)
+      throw new MalformedError(`invalid list length ${count}`);
     return count;
   }
 

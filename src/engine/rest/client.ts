@@ -84,7 +84,8 @@ export function createEngineRest(options: EngineRestOptions = {}): EngineRest {
   const limits = { ...defaultLimits, ...options.limits };
   const ask = (address: MemberAddress, request: HttpRequest, signal: AbortSignal, requestLimits = limits) => {
     const refusal = addresses.refusal(address);
-    if (refusal) return Promise.resolve(unknown("Refused", `the operator does not connect to this address: ${refusal}`));
+    if (refusal)
+      return Promise.resolve(unknown("Refused", `the operator does not connect to this address: ${refusal}`));
     return exchange(address, request, requestLimits, signal);
   };
   return {
@@ -95,7 +96,9 @@ export function createEngineRest(options: EngineRestOptions = {}): EngineRest {
     async clusterState(address, clusterName, signal) {
       const answer = parseJsonReply(await ask(address, post("state", [clusterName, ""]), signal), stateSchema);
       if (!answer.known) return answer;
-      return answer.value.status === "success" ? known(answer.value.state) : unknown("Refused", "the engine reported a failure");
+      return answer.value.status === "success"
+        ? known(answer.value.state)
+        : unknown("Refused", "the engine reported a failure");
     },
     async changeState(address, { clusterName, to, deadlineMillis }, signal) {
       const request = post("changeState", [clusterName, "", to.toLowerCase()]);

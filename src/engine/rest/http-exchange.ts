@@ -132,7 +132,8 @@ function readBody(response: IncomingMessage, limits: HttpLimits, settle: (answer
   let length = 0;
   response.on("data", (chunk: Buffer) => {
     length += chunk.length;
-    if (length > limits.bodyBytes) return settle(unknown("Malformed", `the response body exceeds ${limits.bodyBytes} bytes`));
+    if (length > limits.bodyBytes)
+      return settle(unknown("Malformed", `the response body exceeds ${limits.bodyBytes} bytes`));
     chunks.push(chunk);
   });
   response.on("error", () => settle(unknown("Malformed", "truncated response body")));
@@ -159,7 +160,10 @@ function networkErrorResult(error: NodeJS.ErrnoException): Answer<never> {
   if (code.startsWith("HPE_")) return unknown("Malformed", "not HTTP");
   if (code === "ECONNREFUSED") return unknown("NoAnswer", "connection refused");
   if (code === "ECONNRESET" && error.syscall === undefined) {
-    return unknown("NotEnabled", "closed without an answer: the REST API or this endpoint group is disabled, or the member is leaving");
+    return unknown(
+      "NotEnabled",
+      "closed without an answer: the REST API or this endpoint group is disabled, or the member is leaving",
+    );
   }
   if (code === "ECONNRESET") return unknown("NoAnswer", "connection reset");
   return unknown("NoAnswer", /^[A-Z0-9_]{1,40}$/.test(code) ? code : "the connection failed");

@@ -61,7 +61,11 @@ describe("a file with valid checksums", () => {
     ["a key that extends beyond its block", [block(packEntry("key", "value", { key: 900, value: 5 }))], /\b16 .*\b1$/],
     ["a value of 4 GB in its block", [block(packEntry("key", "value", { key: 3, value: 0xffff_ffff }))], /\b16 .*\b1$/],
     ["a truncated last entry", [block(Buffer.concat([validEntry, Buffer.alloc(3)]))], /\b19 .*\b1$/],
-    ["data that is not zstd", [Buffer.concat([encodeRecordHead(uncompressedBlockHead(validEntry)), validEntry])], /zstd/],
+    [
+      "data that is not zstd",
+      [Buffer.concat([encodeRecordHead(uncompressedBlockHead(validEntry)), validEntry])],
+      /zstd/,
+    ],
   ])("is rejected for %s", async (_, records, message) => {
     const refusal = writeAndRead(records);
     await expect(refusal).rejects.toThrow(message);

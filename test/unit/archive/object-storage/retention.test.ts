@@ -48,7 +48,12 @@ test.each<[string, readonly (readonly [Kind, number])[], Retention, number[]]>([
     [],
   ],
   ["older than all retained generations", [...good(1, 2), ["damaged", 3], ["interrupted", 4]], { keep: 2 }, [2, 3]],
-  ["removes only interrupted uploads if no retention is set", [...good(1), ["damaged", 2], ["interrupted", 3]], {}, [2]],
+  [
+    "removes only interrupted uploads if no retention is set",
+    [...good(1), ["damaged", 2], ["interrupted", 3]],
+    {},
+    [2],
+  ],
   ["keeps an upload that may be in progress", [...good(0), ["interrupted", 0.5], ...good(1)], { keep: 1 }, [2]],
 ])("%s", (_, generations, retention, expected) => {
   expect(superseded(generations, retention)).toEqual(expected);

@@ -136,13 +136,7 @@ describe("a restore into another minor version of the engine", () => {
 
   const refusals: [string, (cluster: FakeCluster) => void, RefusalReason, ...(readonly string[])][] = [
     ["runs 4.x", (c) => (c.sight = { ...c.sight, engineVersion: "4.5.4" }), "EngineVersion", "4.5.4", "5.5.0", "5.x"],
-    [
-      "has any job",
-      (c) => c.jobs.set(runningJobId, "SUSPENDED"),
-      "OtherJobs",
-      runningJobId,
-      "SUSPENDED",
-    ],
+    ["has any job", (c) => c.jobs.set(runningJobId, "SUSPENDED"), "OtherJobs", runningJobId, "SUSPENDED"],
     ["is the one that was archived", (c) => (c.sight = { ...c.sight, clusterId: "old" }), "SameCluster"],
   ];
   test.each(refusals)("is refused before any write when the cluster %s", async (_, change, reason, ...facts) => {

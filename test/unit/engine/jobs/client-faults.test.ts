@@ -24,7 +24,11 @@ describe("a job list request to a server that", () => {
     ["speaks HTTP", (s) => s.end("HTTP/1.1 400 Bad Request\r\n\r\n"), /^Malformed: \D+\d+\b/],
     ["begins a frame of two gigabytes", (s) => s.write(Buffer.from("ffffff7f00c0", "hex")), /^Malformed: \D+\d+\b/],
     ["sends an endless stream of frames", (s) => endlessFrames(s), /^Malformed: .*\b200000\b/],
-    ["sends an unsolicited response", (s) => s.write(Buffer.from("1a00000000e0".padEnd(52, "0"), "hex")), /^Malformed: /],
+    [
+      "sends an unsolicited response",
+      (s) => s.write(Buffer.from("1a00000000e0".padEnd(52, "0"), "hex")),
+      /^Malformed: /,
+    ],
     ["sends an empty message", (s) => s.write(Buffer.from("0600000000e0", "hex")), /^Malformed: /],
     [
       "sends a message of empty fragments",

@@ -72,7 +72,11 @@ describe("map statistics", () => {
       { error: { className: "java.lang.IllegalStateException", message: "metrics are off" } },
       /^Refused: IllegalStateException: metrics are off$/,
     ],
-    ["whose metrics cannot be decompressed", metricsReply(Buffer.from([0, 1, 0, 0, 0, 1, 65, 0, 0, 0, 1])), /^Malformed: /],
+    [
+      "whose metrics cannot be decompressed",
+      metricsReply(Buffer.from([0, 1, 0, 0, 0, 1, 65, 0, 0, 0, 1])),
+      /^Malformed: /,
+    ],
     [
       "that reports too many measurements",
       metricsReply(metricsBlob(Array.from({ length: 50_001 }, () => mapMetrics("orders", 1, 1)[0]!))),

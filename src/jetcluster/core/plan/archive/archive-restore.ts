@@ -320,7 +320,8 @@ function restoreInProgress({ archiveProgress }: Observation): Blocker {
     check: "Restoring",
     observed: `restoring jobs and maps${progress === undefined ? "" : `: ${progress}`}`,
     needed: "the whole archive restored into the cluster",
-    remedy: "wait: the duration depends on the size of all job state and maps, and on the speed of the volume and the members",
+    remedy:
+      "wait: the duration depends on the size of all job state and maps, and on the speed of the volume and the members",
   };
 }
 
@@ -346,9 +347,7 @@ function checkRestoredJobs(
     ...(live && live.jobs !== existingJobs.length
       ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} found`]
       : []),
-    ...jobs
-      .filter(({ id }) => !existingJobs.some((job) => job.id === id))
-      .map((job) => `${nameAndId(job)} is missing`),
+    ...jobs.filter(({ id }) => !existingJobs.some((job) => job.id === id)).map((job) => `${nameAndId(job)} is missing`),
     ...existingJobs
       .filter(({ id }) => !jobs.some((job) => job.id === id))
       .map((job) => `${nameAndId(job)} is not in the archive`),

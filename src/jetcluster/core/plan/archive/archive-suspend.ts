@@ -45,7 +45,11 @@ function suspendRemainingJobs(observation: Observation, ledger: Ledger, operatio
   const late = others.filter((job) => job.status === "RUNNING").map(({ id }) => ({ id, refresh: false }));
   if (late.length > 0) {
     const next = suspendForArchive(ledger, [...jobs, ...late], observationTime(observation));
-    return planEffect(observation, { kind: "WriteLedger", ledger: next }, "suspending jobs that started in the meantime");
+    return planEffect(
+      observation,
+      { kind: "WriteLedger", ledger: next },
+      "suspending jobs that started in the meantime",
+    );
   }
   const moving = others.filter((job) => !isSkippedAsStuck(job, operation));
   if (moving.length > 0) return waitFor(notSuspended(moving));

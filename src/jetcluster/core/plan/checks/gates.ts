@@ -116,7 +116,8 @@ function oneViewExcept(excused: readonly PodFacts[]): Gate {
           ? `listed as members, but not pods of this cluster: ${foreign.map((m) => m.address).join(", ")}`
           : "the member list still contains a member that has left",
       needed: `${formatCount(expected.length, "connected member")}, all of them pods of this cluster`,
-      remedy: "wait for the engine to drop a member that has left; if this persists, find out what joined from outside the cluster",
+      remedy:
+        "wait for the engine to drop a member that has left; if this persists, find out what joined from outside the cluster",
     };
   };
 }

@@ -19,8 +19,16 @@ export function syncFinalizer(observation: Observation): Step | undefined {
   const hasFinalizer = cluster.metadata.finalizers?.includes(finalizer) ?? false;
   if (wanted === hasFinalizer || cluster.metadata.deletionTimestamp !== undefined) return undefined;
   return wanted
-    ? planEffect(observation, { kind: "AddFinalizer" }, "adding the finalizer: a deletion will stop the cluster gracefully first")
-    : planEffect(observation, { kind: "RemoveFinalizer" }, "removing the finalizer: a deletion need not wait for a graceful stop");
+    ? planEffect(
+        observation,
+        { kind: "AddFinalizer" },
+        "adding the finalizer: a deletion will stop the cluster gracefully first",
+      )
+    : planEffect(
+        observation,
+        { kind: "RemoveFinalizer" },
+        "removing the finalizer: a deletion need not wait for a graceful stop",
+      );
 }
 
 /**
@@ -42,7 +50,8 @@ export function planDeletion(observation: Observation, ledger: Ledger | undefine
   const why = finalizerRemovalReason(observation, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
   // A member that runs a stuck job terminates only when the grace period of its pod expires.
   const isKept = isOverdue && saved && ledger?.operation?.lossless;
-  const message = why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
+  const message =
+    why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
   if (message === undefined) return stopFirst();
   const unsaved = isOverdue && ledger ? recordUnsavedState(observation, ledger) : undefined;
   if (unsaved) return unsaved;
@@ -75,11 +84,7 @@ function recordUnsavedState(observation: Observation, ledger: Ledger): Step | un
   const names = jobs.map(({ id, name }) => nameAndId({ id, name }));
   if (names.length === 0 && stateSize?.known && stateSize.bytes === 0) return undefined;
   const next = recordUnsaved(ledger, names, observationTime(observation));
-  return planEffect(
-    observation,
-    { kind: "WriteLedger", ledger: next },
-    "the cluster's data can no longer be saved",
-  );
+  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the cluster's data can no longer be saved");
 }
 
 function finalizerRemovalReason(

@@ -77,7 +77,11 @@ export function continueStart(observation: Observation, ledger: Ledger, operatio
   if (operation.lossless && observation.members.some(isInStopState)) {
     if (operation.step === "Joining") {
       const next = enterStep(ledger, "Activating", observationTime(observation));
-      return planEffect(observation, { kind: "WriteLedger", ledger: next }, `all ${size} members have rejoined the cluster`);
+      return planEffect(
+        observation,
+        { kind: "WriteLedger", ledger: next },
+        `all ${size} members have rejoined the cluster`,
+      );
     }
     return planEffect(
       observation,

@@ -93,7 +93,11 @@ const cases: Record<string, [string, Case, string][]> = {
   ],
   forming: [
     ["waits for pods", { size: 3, ledger: forming(3), pods: [0, 1] }, "wait PodsNotReady"],
-    ["waits until all members share one view", { size: 3, ledger: forming(3), islands: [[0], [1, 2]] }, "wait ViewsDiffer"],
+    [
+      "waits until all members share one view",
+      { size: 3, ledger: forming(3), islands: [[0], [1, 2]] },
+      "wait ViewsDiffer",
+    ],
     ["records the first complete view", { size: 3, ledger: forming(3) }, "WriteLedger rest Q3"],
     [
       "adopts a new size while nothing has formed",
@@ -144,7 +148,11 @@ const cases: Record<string, [string, Case, string][]> = {
       { size: 3, spec: { replicas: 5 }, member: { 0: { safe: false } } },
       "wait PartitionsNotSafe",
     ],
-    ["no scale-up while the cluster is split", { size: 3, spec: { replicas: 5 }, islands: [[0, 1], [2]] }, "wait ViewsDiffer"],
+    [
+      "no scale-up while the cluster is split",
+      { size: 3, spec: { replicas: 5 }, islands: [[0, 1], [2]] },
+      "wait ViewsDiffer",
+    ],
     [
       "no scale-up while a member does not respond",
       { size: 3, spec: { replicas: 5 }, member: { 0: "timeout" } },
@@ -321,7 +329,11 @@ const cases: Record<string, [string, Case, string][]> = {
       },
       "WriteLedger Form Q7",
     ],
-    ["ledger damaged: rebuilt from the observed state", { size: 3, ledger: { kind: "damaged", detail: "x" } }, "WriteLedger Form Q3"],
+    [
+      "ledger damaged: rebuilt from the observed state",
+      { size: 3, ledger: { kind: "damaged", detail: "x" } },
+      "WriteLedger Form Q3",
+    ],
     [
       "ledger removed and scaled to zero: the size comes from the status",
       {

@@ -131,7 +131,11 @@ const cases: Record<string, [string, Case, string][]> = {
       { size: 3, pod: all, jobs, ...shared, ...withFinalizerAndPvcs, spec: { replicas: 3, ...archive } },
       "blocked RestartWaits",
     ],
-    ["in a rolling update", { size: 3, pod: all, jobs, ...corrected, ledger: rolling }, "WriteTemplate Roll/Replacing Q3"],
+    [
+      "in a rolling update",
+      { size: 3, pod: all, jobs, ...corrected, ledger: rolling },
+      "WriteTemplate Roll/Replacing Q3",
+    ],
     [
       "each is replaced",
       { size: 3, pod: { 0: before, 1: before, 2: before }, jobs, ledger: rolling },
@@ -374,7 +378,11 @@ const cases: Record<string, [string, Case, string][]> = {
       { size: 5, ledger: growing, ...newOnes(bad), ...corrected, member: { 0: { safe: false } } },
       "wait PodsNotReady",
     ],
-    ["not with a change of a shared setting", { size: 5, ledger: growing, ...newOnes(bad), ...shared }, "wait PodsNotReady"],
+    [
+      "not with a change of a shared setting",
+      { size: 5, ledger: growing, ...newOnes(bad), ...shared },
+      "wait PodsNotReady",
+    ],
     ["are replaced", { size: 5, ledger: retemplated, ...newOnes(before) }, "DeletePod orders-4"],
     [
       "the other members keep their template",

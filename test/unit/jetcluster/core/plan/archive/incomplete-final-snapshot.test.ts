@@ -88,7 +88,11 @@ test.each<[string, Case, string]>([
     "WriteLedger Stop/Quiescing Q3",
   ],
   ["does not abort a deletion", suspended(incomplete, begun("Remove")), "WriteLedger Stop/Quiescing Q3"],
-  ["does not abort if a deletion arrives during the stop", suspended(incomplete, suspending, deleted), "WriteLedger Stop/Quiescing Q3"],
+  [
+    "does not abort if a deletion arrives during the stop",
+    suspended(incomplete, suspending, deleted),
+    "WriteLedger Stop/Quiescing Q3",
+  ],
   [
     "records an acceptance that was given during the stop",
     suspended(incomplete, suspending, accepting),
@@ -109,7 +113,11 @@ test.each<[string, Case, string]>([
     stopping(abortedForSpace, { completeness: complete }),
     "blocked SnapshotIncomplete",
   ],
-  ["begins once the user accepts", stopping(aborted, { completeness: complete }, accepting), "WriteLedger Stop/Preparing Q3"],
+  [
+    "begins once the user accepts",
+    stopping(aborted, { completeness: complete }, accepting),
+    "WriteLedger Stop/Preparing Q3",
+  ],
   [
     "begins if no job is that large any more",
     stopping(aborted, { completeness: small }),

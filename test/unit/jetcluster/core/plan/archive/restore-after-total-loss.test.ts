@@ -119,7 +119,11 @@ const rows: [string, Case, string][] = [
     accepted({ spec: { losslessRestart, replicas: 3, suspend: true } }),
     "Scale 3→0 Stop/Halting Q3",
   ],
-  ["is stopped again immediately if replicas is 0", accepted({ spec: { losslessRestart, replicas: 0 } }), "Scale 3→0 Stop/Halting Q3"],
+  [
+    "is stopped again immediately if replicas is 0",
+    accepted({ spec: { losslessRestart, replicas: 0 } }),
+    "Scale 3→0 Stop/Halting Q3",
+  ],
   [
     "is not restored during a deletion",
     accepted({ metadata: { ...accepting("restore-archive"), ...deleted } }),

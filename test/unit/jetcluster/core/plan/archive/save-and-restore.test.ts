@@ -146,7 +146,11 @@ const cases: Record<string, [string, Case, string][]> = {
       "wait SaveFailed",
     ],
     ["starts the Job before anything else", stopping(preparing), "CreateArchiveJob save"],
-    ["starts the Job only once all members are known", stopping(preparing, { member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
+    [
+      "starts the Job only once all members are known",
+      stopping(preparing, { member: { 2: "NoAnswer" } }),
+      "wait MembersUnknown",
+    ],
     [
       "deletes the Job of an earlier attempt",
       stopping(preparing, { archive: withArchiveJob({ run: "save/other" }) }),
@@ -243,7 +247,11 @@ const cases: Record<string, [string, Case, string][]> = {
       stopping(quiescing, { jobs: listed }),
       "WriteLedger Stop/Reactivating Q3",
     ],
-    ["requests PASSIVE when all jobs are suspended", stopping(quiescing, { archive: withArchiveJob({}), jobs: listed }), "PASSIVE"],
+    [
+      "requests PASSIVE when all jobs are suspended",
+      stopping(quiescing, { archive: withArchiveJob({}), jobs: listed }),
+      "PASSIVE",
+    ],
     [
       "aborts if a job is still running",
       stopping(quiescing, { archive: withArchiveJob({}), member: passive, jobs: [{ id: "r" }] }),
@@ -502,7 +510,11 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteTemplate stopped Q3",
     ],
     ["restores after the change is applied", starting(stopped, { size: 0 }), "Scale 0→3 Start/Joining Q3"],
-    ["waits for a rolling update in progress", running({ ...fullRestartChange, ledger: rolling }), "WriteLedger rest 3 Q3"],
+    [
+      "waits for a rolling update in progress",
+      running({ ...fullRestartChange, ledger: rolling }),
+      "WriteLedger rest 3 Q3",
+    ],
   ],
   "a cluster whose StatefulSet or JetCluster was made anew": [
     [

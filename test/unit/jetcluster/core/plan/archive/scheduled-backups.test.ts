@@ -166,7 +166,11 @@ test.each([
   ["a running cluster", running, "cluster-id"],
   ["a cluster after a total loss", lost, undefined],
   ["a cluster after a possible partial loss", withPartialLoss(running, { at, says: "some", certain: true }), undefined],
-  ["a cluster that is being stopped", beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at), undefined],
+  [
+    "a cluster that is being stopped",
+    beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at),
+    undefined,
+  ],
 ])("decides whether to schedule backups of %s", (_, ledger, clusterId) => {
   expect(backupSource(observe(cluster({ ledger })), ledger)?.clusterId).toBe(clusterId);
 });

@@ -166,7 +166,11 @@ describe("jobs that take their final snapshots at the same time", () => {
   const one = { jobs: { duringDisruption: "Suspend" as const } };
 
   test.each<[string, Case, string]>([
-    ["block a rolling update when they are too large together", { ...rolloutCase, ...two(half) }, "blocked SnapshotsTogether"],
+    [
+      "block a rolling update when they are too large together",
+      { ...rolloutCase, ...two(half) },
+      "blocked SnapshotsTogether",
+    ],
     ["block a lossless stop", { ...stop, ...two(half) }, "blocked SnapshotsTogether"],
     [
       "do not block when they are suspended one after the other",

@@ -133,7 +133,10 @@ describe("jobs without auto-scaling", () => {
   test.each<[string, Case]>([
     ["those that the user suspended while all members were present", { jobs: [suspended] }],
     ["those that have ended", { jobs: [{ ...running, status: "COMPLETED" }] }],
-    ["those that the engine suspended because of their snapshot", { jobs: [{ ...suspended, suspension: "is corrupted" }] }],
+    [
+      "those that the engine suspended because of their snapshot",
+      { jobs: [{ ...suspended, suspension: "is corrupted" }] },
+    ],
     ["those that no longer keep state", { jobs: [{ ...running, keepsState: false }] }],
   ])("are dropped from the records: %s", (_, scenario) => {
     const here = withJobRecords({ unscaled: { members: three, jobs: ["f"] } });

@@ -92,7 +92,11 @@ describe("after a repair", () => {
     ["the other members wait for a window", { ...repaired, spec: closed }, "done"],
     ["the other members get the template in a window", { ...repaired, spec: open }, "WriteLedger Roll/Replacing Q3"],
     ["the next member is replaced in a window", { ...repaired, ledger: repairing, spec: open }, "DeletePod orders-1"],
-    ["the other members get the template immediately if there are no windows", { ...repaired, ledger: repairing }, "DeletePod orders-1"],
+    [
+      "the other members get the template immediately if there are no windows",
+      { ...repaired, ledger: repairing },
+      "DeletePod orders-1",
+    ],
   ])("%s", (_, scenario, expected) => {
     expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
   });

@@ -26,11 +26,7 @@ const jobs = [{ id: "p", name: "payments" }];
 test.each<[string, Case, string]>([
   ["with another patch version", { ...hotRestartCluster, version: "5.7.1", jobs }, "WriteLedger Stop/Quiescing Q3"],
   ["not with another minor version", { ...hotRestartCluster, version: "5.6.0", jobs }, "blocked MinorVersionChanged"],
-  [
-    "not while its jobs are unknown",
-    { ...hotRestartCluster, version: "5.6.0", jobs: "no answer" },
-    "wait JobsUnknown",
-  ],
+  ["not while its jobs are unknown", { ...hotRestartCluster, version: "5.6.0", jobs: "no answer" }, "wait JobsUnknown"],
   ["once no job is left", { ...hotRestartCluster, version: "5.6.0" }, "WriteLedger Stop/Quiescing Q3"],
 ])("a cluster in HotRestart mode restarts: %s", (_, scenario, expected) => {
   expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
@@ -160,7 +156,11 @@ test.each<[string, Case, string]>([
   ["not with another serializer", inArchive(savedBy("a.B"), savedBy("a.C")), "blocked ConfigurationLosesState"],
   ["with a first serializer", inArchive(savedWithDefaults, savedBy("a.B")), "Scale 0→3 Start/Joining Q3"],
   ["with the same keys", inArchive(savedCompressed, savedCompressed), "Scale 0→3 Start/Joining Q3"],
-  ["after the edit that reverts the keys", { ...inArchive(savedWithDefaults, {}), ...edited }, "WriteTemplate stopped Q3"],
+  [
+    "after the edit that reverts the keys",
+    { ...inArchive(savedWithDefaults, {}), ...edited },
+    "WriteTemplate stopped Q3",
+  ],
   [
     "not after an edit that loses state, if the saved settings are unknown",
     { ...inArchive(undefined, {}), ...edited },

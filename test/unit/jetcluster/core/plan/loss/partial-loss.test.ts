@@ -87,9 +87,21 @@ const rows: [string, Case, string][] = [
     withLoss(vanished(since), stopRequested),
     "blocked StatePartlyLost",
   ],
-  ["does not overwrite its archive if a job is damaged", withLoss({}, { ...stopRequested, jobs: damaged }), "blocked StatePartlyLost"],
-  ["does not overwrite its archive if members were missing", withLoss(membersMissing, stopRequested), "blocked StatePartlyLost"],
-  ["does not overwrite its archive for a restart", withLoss(membersMissing, { specHash: "new", restartHash: "new" }), "blocked StatePartlyLost"],
+  [
+    "does not overwrite its archive if a job is damaged",
+    withLoss({}, { ...stopRequested, jobs: damaged }),
+    "blocked StatePartlyLost",
+  ],
+  [
+    "does not overwrite its archive if members were missing",
+    withLoss(membersMissing, stopRequested),
+    "blocked StatePartlyLost",
+  ],
+  [
+    "does not overwrite its archive for a restart",
+    withLoss(membersMissing, { specHash: "new", restartHash: "new" }),
+    "blocked StatePartlyLost",
+  ],
   [
     "is saved if the archive is newer than the loss",
     withLoss(vanished(before), stopRequested),
@@ -110,7 +122,11 @@ const rows: [string, Case, string][] = [
     withLoss(lacking, { ...stopRequested, ...lossAccepted }),
     "WriteLedger rest 3 Q3",
   ],
-  ["is saved beside the archive when it is deleted", withLoss(vanished(since), deleted), "WriteLedger Stop/Preparing Q3"],
+  [
+    "is saved beside the archive when it is deleted",
+    withLoss(vanished(since), deleted),
+    "WriteLedger Stop/Preparing Q3",
+  ],
   [
     "verifies the archive first when the restore is accepted",
     withLoss(vanished(since), restoreAccepted),
@@ -376,7 +392,10 @@ describe("members that are missing at the same time", () => {
   });
 
   const harmless: [string, Case][] = [
-    ["with enough partition backups", withLoss({}, { ...gone, spec: { ...archiveMode, backupCount: 2 }, stateSize: onlyJobs })],
+    [
+      "with enough partition backups",
+      withLoss({}, { ...gone, spec: { ...archiveMode, backupCount: 2 }, stateSize: onlyJobs }),
+    ],
     ["with only one missing", withLoss({}, { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } })],
     ["with a pod that is ready but unresponsive", withLoss({}, { ...gone, pod: { 0: down } })],
     ["when all are new", withLoss({ members: ["a", "b", "c"] }, gone)],
