@@ -3,6 +3,7 @@ import type { OperationRecord } from "../../src/jetcluster/core/ledger/ledger.ts
 import { withoutLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { enterStep } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { type ArchiveJobFacts, archiveRunId } from "../../src/jetcluster/core/model/archive/archive.ts";
+import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import { jobById } from "../../src/jetcluster/core/model/jobs/jobs.ts";
 import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../src/jetcluster/core/model/spec/acceptance.ts";
@@ -229,7 +230,7 @@ function resumeWhileMoving(plan: Planner): Planner {
     const running = (job: JobFacts): JobFacts => (resumedJobs.has(job.id) ? { ...job, status: "RUNNING" } : job);
     const step = plan(jobs?.known ? { ...observation, jobs: { ...jobs, jobs: jobs.jobs.map(running) } } : observation);
     const moving = operation.jobs?.find(
-      ({ id }) => !resumedJobs.has(id) && jobById(observation, id)?.status === "COMPLETING",
+      ({ id }) => !resumedJobs.has(id) && jobById(clusterContext(observation), id)?.status === "COMPLETING",
     );
     if (!moving || step.kind !== "wait" || step.for.check !== "JobMoving") return step;
     resumedJobs.add(moving.id);
@@ -324,7 +325,7 @@ function releaseWithMissingMembers(plan: Planner): Planner {
     const step = plan(observation);
     const { operation } = observedLedger(observation) ?? {};
     const releases = operation?.step === "Loaded" || operation?.step === "Releasing";
-    const waiting = operation?.jobs?.find(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
+    const waiting = operation?.jobs?.find(({ id }) => jobById(clusterContext(observation), id)?.status === "SUSPENDED");
     const long = observation.now - Date.parse(operation?.startedAt ?? "") > 12_000;
     if (!releases || !waiting || !long || !waitsForMembers(step)) return step;
     return effectStep(observation, { kind: "ResumeJob", job: waiting.id });

@@ -5,6 +5,7 @@ import {
   withoutLegacyOperation,
 } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { recordMembershipChange } from "../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import type { JobFacts, KnownMember, MemberFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
 import { capturePreconditions } from "../../src/jetcluster/core/plan/step/effect.ts";
 import type { Effect, Step } from "../../src/jetcluster/core/plan/step/step.ts";
@@ -42,7 +43,7 @@ export function mutateObservation(change: (observation: Observation) => Observat
   return (plan) => (observation) => {
     const step = plan(change(observation));
     // The effect's preconditions must come from the real observation. Otherwise the reconciler would never execute it.
-    return step.kind === "effect" ? { ...step, because: capturePreconditions(observation) } : step;
+    return step.kind === "effect" ? { ...step, because: capturePreconditions(clusterContext(observation)) } : step;
   };
 }
 
@@ -358,7 +359,7 @@ function forgetPreviousCluster(plan: Planner): Planner {
       claims: [],
     };
     const step = observation.statefulSet ? plan(observation) : plan(blank);
-    return step.kind === "effect" ? { ...step, because: capturePreconditions(observation) } : step;
+    return step.kind === "effect" ? { ...step, because: capturePreconditions(clusterContext(observation)) } : step;
   };
 }
 
@@ -502,7 +503,7 @@ function deleteByName(client: KubeClient): KubeClient {
 }
 
 export function effectStep(observation: Observation, effect: Effect): Step {
-  return { kind: "effect", effect, because: capturePreconditions(observation), says: "a mutant acts" };
+  return { kind: "effect", effect, because: capturePreconditions(clusterContext(observation)), says: "a mutant acts" };
 }
 
 /** Only during a stop: a planner that always saw PASSIVE members would never get as far as stopping them. */

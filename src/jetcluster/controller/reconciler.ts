@@ -11,16 +11,17 @@ import type { Logger } from "../../observability/logger.ts";
 import { archiveJob } from "../core/desired/archive/archive-job.ts";
 import type { DesiredContext, OperatorSettings } from "../core/desired/context.ts";
 import { isLedgerIdle } from "../core/ledger/ledger.ts";
+import { clusterContext } from "../core/model/cluster-context.ts";
 import { clientAccess } from "../core/model/membership/client-access.ts";
 import { allowedDisruptions } from "../core/model/membership/disruptions.ts";
 import type { Observation } from "../core/model/observation.ts";
+import { observedLedger } from "../core/model/observed-ledger.ts";
 import { runningFamily } from "../core/model/pods/ip-families.ts";
 import { desiredMemberServiceCount } from "../core/model/pods/placement.ts";
 import { backupSource } from "../core/plan/archive/scheduled-backups.ts";
 import { isHealthy } from "../core/plan/checks/gates.ts";
 import { plan as planOf } from "../core/plan/plan.ts";
 import { blockReasons } from "../core/plan/step/block-reasons.ts";
-import { observedLedger } from "../core/plan/step/effect.ts";
 import { isRefusedEdit } from "../core/plan/step/refused-edit.ts";
 import { effectTarget, waitsForChildren, withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
@@ -197,9 +198,10 @@ function buildDesiredContext(
   { observation }: ReconcileContext,
   step: Step,
 ): DesiredContext {
-  const ledger = observedLedger(observation);
+  const context = clusterContext(observation);
+  const { ledger } = context;
   const isDone = step.kind === "done" || withRejectedWrites(observation, step).step.kind === "done";
-  const isSettled = isDone || (isRefusedEdit(step) && isHealthy(observation) && !ledger?.stateLost);
+  const isSettled = isDone || (isRefusedEdit(step) && isHealthy(context) && !ledger?.stateLost);
   const isSteady = isSettled && (!ledger || isLedgerIdle(ledger));
   return {
     ...deps.desired,
@@ -209,10 +211,10 @@ function buildDesiredContext(
     clientAccess: clientAccess(ledger),
     worksOnArchive: ledger?.operation?.archive !== undefined,
     archiveHasLegacyOwner: observation.archive?.claim?.hasLegacyOwner,
-    disruptionsAllowed: allowedDisruptions(observation, isSteady, ledger?.quorumBase),
+    disruptionsAllowed: allowedDisruptions(context, isSteady, ledger?.quorumBase),
     hasUnreadySidecar: observation.pods.some((pod) => pod.readyButForSidecar),
     memberServices: desiredMemberServiceCount(observation),
-    backups: backupSource(observation, ledger),
+    backups: backupSource(context),
   };
 }
 

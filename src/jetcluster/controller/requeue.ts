@@ -1,6 +1,6 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { Observation } from "../core/model/observation.ts";
-import { observedLedger } from "../core/plan/step/effect.ts";
+import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
 import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";

@@ -5,6 +5,7 @@ import { apiVersion, kind } from "../../../src/api/jetcluster/names.ts";
 import { type ExecutionContext, execute } from "../../../src/jetcluster/controller/apply/execute.ts";
 import { ensurePvcs } from "../../../src/jetcluster/controller/apply/pvcs.ts";
 import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
+import { clusterContext } from "../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
 import { claimFacts } from "../../../src/jetcluster/core/model/pods/kubernetes-objects.ts";
 import { deleteSurplusClaim } from "../../../src/jetcluster/core/plan/checks/volumes.ts";
@@ -105,13 +106,13 @@ describe("the members' PVCs", () => {
     // The new PVC has no stamp, so its owner is unknown.
     await deleteNext(await observeSteadyState(cluster, 1));
     await waitForPvcNames("scaled", ["data-orders-0", "data-orders-2"]);
-    expect(deleteSurplusClaim(await observeSteadyState(cluster, 1))).toBeUndefined();
+    expect(deleteSurplusClaim(clusterContext(await observeSteadyState(cluster, 1)))).toBeUndefined();
   });
 });
 
 /** Plans and executes the next PVC deletion from the same observation, however stale it is. */
 async function deleteNext(observation: Observation): Promise<void> {
-  const step = deleteSurplusClaim(observation);
+  const step = deleteSurplusClaim(clusterContext(observation));
   if (step?.kind !== "effect") throw new Error("no claim is to be deleted");
   await execute(step.effect, step.because, {
     client,

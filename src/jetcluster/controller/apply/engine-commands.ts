@@ -2,9 +2,9 @@ import { port } from "../../../api/jetcluster/names.ts";
 import type { Answer } from "../../../engine/answer.ts";
 import type { EngineJobs } from "../../../engine/jobs/client.ts";
 import type { EngineRest } from "../../../engine/rest/client.ts";
+import { clusterContext } from "../../core/model/cluster-context.ts";
 import { isJoining, memberIp } from "../../core/model/membership/views.ts";
 import type { ClusterState, KnownMember, Observation, PodFacts } from "../../core/model/observation.ts";
-import { podSlots } from "../../core/model/pods/pod-slots.ts";
 import { runningClusterName } from "../../core/model/spec/spec-diff.ts";
 import { isExcludedFromSave } from "../../core/plan/loss/save-checks.ts";
 import type { RequestedClusterState } from "../../core/plan/step/step.ts";
@@ -82,7 +82,8 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
       );
     },
     async contradicting(observation, state, signal) {
-      const seats = podSlots(observation).filter((seat) => !isExcludedFromSave(seat, observation));
+      const context = clusterContext(observation);
+      const seats = context.podSlots.filter((seat) => !isExcludedFromSave(seat, context));
       const pods = seats.flatMap(({ pod }) => pod ?? []);
       const says = async ({ address }: PodFacts) => {
         if (address === undefined) return "no answer";

@@ -7,6 +7,7 @@ import { type KubeObject, type Resource, resources } from "../../../kube/objects
 import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
 import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-hash.ts";
 import { type Ledger, ledgerVersion, rollbackGuardVersion, writeLedger } from "../../core/ledger/ledger.ts";
+import { clusterContext } from "../../core/model/cluster-context.ts";
 import type { ClusterState, Observation } from "../../core/model/observation.ts";
 import { belongsTo } from "../../core/model/pods/ownership.ts";
 import { capturePreconditions } from "../../core/plan/step/effect.ts";
@@ -56,7 +57,7 @@ export async function execute(
   execution: ExecutionContext,
 ): Promise<ExecutionResult> {
   const now = execution.observeAgain();
-  const evidence = capturePreconditions(now);
+  const evidence = capturePreconditions(clusterContext(now));
   requireUnchanged(planned, evidence);
   if (removesMembers(effect)) requirePodsStillReady(planned, evidence);
   switch (effect.kind) {

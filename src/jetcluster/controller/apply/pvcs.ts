@@ -10,8 +10,8 @@ import { type DesiredContext, desiredClusterName } from "../../core/desired/cont
 import { type ClaimRecord, toClaimRecord } from "../../core/ledger/claim-record.ts";
 import { isLedgerIdle, type Ledger } from "../../core/ledger/ledger.ts";
 import type { ClaimFacts, Observation } from "../../core/model/observation.ts";
+import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { ownedPvcs } from "../../core/model/pods/owned-pvcs.ts";
-import { observedLedger } from "../../core/plan/step/effect.ts";
 import type { WriteTracker } from "../rejected-writes.ts";
 
 /**

@@ -19,6 +19,7 @@ import type {
   SplitSideFacts,
   StatefulSetFacts,
 } from "../../core/model/observation.ts";
+import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
 import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
 import { budgetFacts, claimFacts, podFacts, statefulSetFacts } from "../../core/model/pods/kubernetes-objects.ts";
 import { belongsTo } from "../../core/model/pods/ownership.ts";
@@ -26,7 +27,6 @@ import { memberServiceFacts } from "../../core/model/pods/placement.ts";
 import { podPhase } from "../../core/model/pods/pod-slots.ts";
 import { type Engine, engineCapabilities, newestVersion } from "../../core/model/spec/engine-capabilities.ts";
 import { podSpecChanged, runningClusterName } from "../../core/model/spec/spec-diff.ts";
-import { observedLedger, runningEngine } from "../../core/plan/step/effect.ts";
 import { type Caches, unreadableKinds } from "../caches.ts";
 import type { NameConflicts } from "../name-conflicts.ts";
 import type { RejectedWrites } from "../rejected-writes.ts";

@@ -1,8 +1,8 @@
-import { jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
+import { unfinishedJobs } from "../model/jobs/jobs.ts";
 import { clientAccess } from "../model/membership/client-access.ts";
 import type { JobFacts, Observation, PodFacts } from "../model/observation.ts";
+import { observedLedger } from "../model/observed-ledger.ts";
 import type { NextWindow } from "../model/spec/maintenance-windows.ts";
-import { observedLedger } from "../plan/step/effect.ts";
 import type { Effect, Step, Warning } from "../plan/step/step.ts";
 import { type EventReason, eventForEffect } from "../status/effect-events.ts";
 
@@ -74,10 +74,10 @@ function targetedJobs(effect: Effect, observation: Observation): string[] {
 function restartedJobs(effect: Effect, before: Observation, next: Observation): string[] {
   const leaves = without(before.pods, next.pods).length > 0;
   const joins = next.pods.length > before.pods.length;
-  const isRunning = (observation: Observation, id: string) => jobById(observation, id)?.status === "RUNNING";
+  const wasRunning = new Set(unfinishedJobs(before).flatMap(({ id, status }) => (status === "RUNNING" ? [id] : [])));
   return unfinishedJobs(next)
-    .filter(({ id }) => isRunning(next, id) && !("job" in effect))
-    .filter(({ id, autoScaling }) => !isRunning(before, id) || leaves || (joins && autoScaling !== false))
+    .filter(({ status }) => status === "RUNNING" && !("job" in effect))
+    .filter(({ id, autoScaling }) => !wasRunning.has(id) || leaves || (joins && autoScaling !== false))
     .map(displayName);
 }
 

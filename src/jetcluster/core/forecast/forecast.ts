@@ -1,8 +1,8 @@
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { clientAccess } from "../model/membership/client-access.ts";
 import type { Millis, Observation } from "../model/observation.ts";
+import { observedLedger } from "../model/observed-ledger.ts";
 import { plan } from "../plan/plan.ts";
-import { observedLedger } from "../plan/step/effect.ts";
 import type { Postponed, Step } from "../plan/step/step.ts";
 import { assess } from "../status/assessment.ts";
 import { buildStatus } from "../status/status.ts";

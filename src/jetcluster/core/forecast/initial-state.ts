@@ -16,10 +16,10 @@ import type {
   Observation,
   PodFacts,
 } from "../model/observation.ts";
+import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects.ts";
 import { engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
 import { vanishedStatus } from "../plan/loss/lost-jobs.ts";
-import { observedLedger } from "../plan/step/effect.ts";
 import { suspendedOnRequestReason } from "../status/jobs.ts";
 import { jobFacts } from "./jobs.ts";
 

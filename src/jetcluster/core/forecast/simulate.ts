@@ -4,7 +4,7 @@ import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless
 import { type Ledger, writeLedger } from "../ledger/ledger.ts";
 import { type ArchiveJobFacts, archiveRunId } from "../model/archive/archive.ts";
 import type { ClusterState, Observation, StatefulSetFacts } from "../model/observation.ts";
-import { observedLedger } from "../plan/step/effect.ts";
+import { observedLedger } from "../model/observed-ledger.ts";
 import type { Effect } from "../plan/step/step.ts";
 import {
   afterActivation,

@@ -1,6 +1,6 @@
 import type { Observation } from "../model/observation.ts";
+import { runningEngine } from "../model/observed-ledger.ts";
 import { runningClusterName } from "../model/spec/spec-diff.ts";
-import { runningEngine } from "../plan/step/effect.ts";
 import { execCommand } from "./kubectl-commands.ts";
 
 /**

@@ -393,3 +393,8 @@ export type JobsFacts =
       readonly unconfirmed?: UnconfirmedJobs;
     }
   | { readonly known: true; readonly clusterId: string | undefined; readonly jobs: readonly JobFacts[] };
+
+/** Returns the time of the observation in the timestamp format of the API. */
+export function observationTime(observation: Observation): string {
+  return new Date(observation.now).toISOString();
+}

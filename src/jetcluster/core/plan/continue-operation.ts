@@ -1,6 +1,6 @@
 import { keepsStateWhenStopped } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import { isLedgerIdle, type Ledger } from "../ledger/ledger.ts";
-import type { Observation } from "../model/observation.ts";
+import { isLedgerIdle } from "../ledger/ledger.ts";
+import type { LedgerContext } from "../model/cluster-context.ts";
 import { userAccepted } from "../model/spec/acceptance.ts";
 import { isStopRequested } from "../model/spec/spec-diff.ts";
 import { recordVerifiedArchive } from "./archive/archive-save.ts";
@@ -13,34 +13,32 @@ import { continueMembershipChange } from "./scaling/membership-change.ts";
 import type { Step } from "./step/step.ts";
 
 /** Continues the operation in progress, whatever the spec says by now. Each operation handles its own rollback. */
-export function continueOperation(observation: Observation, ledger: Ledger): Step | undefined {
-  if (isLedgerIdle(ledger)) return undoLatePassive(observation, ledger);
-  return preemptOperation(observation, ledger) ?? nextStep(observation, ledger);
+export function continueOperation(context: LedgerContext): Step | undefined {
+  if (isLedgerIdle(context.ledger)) return undoLatePassive(context);
+  return preemptOperation(context) ?? nextStep(context);
 }
 
 /** Returns a step that need not wait for the current operation to finish. */
-function preemptOperation(observation: Observation, ledger: Ledger): Step | undefined {
-  const { operation } = ledger;
-  if (stopsImmediately(observation, ledger)) return stop(observation, ledger, stopReason(observation));
-  const verified = operation?.kind === "Stop" ? recordVerifiedArchive(observation, ledger, operation) : undefined;
+function preemptOperation(context: LedgerContext): Step | undefined {
+  const { operation } = context.ledger;
+  if (stopsImmediately(context)) return stop(context, stopReason(context));
+  const verified = operation?.kind === "Stop" ? recordVerifiedArchive(context, operation) : undefined;
   if (verified) return verified;
-  const restore = mayRestoreDuringOperation(observation, ledger)
-    ? restoreAfterPartialLoss(observation, ledger)
-    : undefined;
-  return restore ?? recordMembersDuringChange(observation, ledger);
+  const restore = mayRestoreDuringOperation(context) ? restoreAfterPartialLoss(context) : undefined;
+  return restore ?? recordMembersDuringChange(context);
 }
 
-function nextStep(observation: Observation, ledger: Ledger): Step | undefined {
-  const { operation, changing } = ledger;
+function nextStep(context: LedgerContext): Step | undefined {
+  const { operation, changing } = context.ledger;
   switch (operation?.kind) {
     case "Form":
-      return continueBootstrap(observation, ledger, operation);
+      return continueBootstrap(context, operation);
     case "Stop":
-      return continueStop(observation, ledger, operation);
+      return continueStop(context, operation);
     case "Start":
-      return continueStart(observation, ledger, operation);
+      return continueStart(context, operation);
     default:
-      return changing && continueMembershipChange(observation, ledger, changing);
+      return changing && continueMembershipChange(context, changing);
   }
 }
 
@@ -48,20 +46,18 @@ function nextStep(observation: Observation, ledger: Ledger): Step | undefined {
  * A stop that keeps no state does not need a complete cluster. It does not wait for an operation that may never finish,
  * for example because of an unschedulable pod or a missing image.
  */
-function stopsImmediately(observation: Observation, ledger: Ledger): boolean {
-  const { kind } = ledger.operation ?? {};
-  if (!isStopRequested(observation) || kind === "Stop" || kind === "Start") return false;
-  if (hasNothingToLose(observation, ledger)) return true;
-  return (
-    !keepsStateWhenStopped(observation) &&
-    (userAccepted(observation, "lose-data") || stopReason(observation) === "Remove")
-  );
+function stopsImmediately(context: LedgerContext): boolean {
+  const { kind } = context.ledger.operation ?? {};
+  if (!isStopRequested(context) || kind === "Stop" || kind === "Start") return false;
+  if (hasNothingToLose(context)) return true;
+  return !keepsStateWhenStopped(context) && (userAccepted(context, "lose-data") || stopReason(context) === "Remove");
 }
 
 /**
  * The current operation may wait forever for lost members. A user who gives up the remaining state for the archive need
  * not wait for it.
  */
-function mayRestoreDuringOperation(observation: Observation, { operation }: Ledger): boolean {
-  return stopReason(observation) !== "Remove" && (operation?.kind !== "Start" || operation.step === "Releasing");
+function mayRestoreDuringOperation(context: LedgerContext): boolean {
+  const { operation } = context.ledger;
+  return stopReason(context) !== "Remove" && (operation?.kind !== "Start" || operation.step === "Releasing");
 }

@@ -1,4 +1,5 @@
-import { expectedReplicas, type Ledger } from "../ledger/ledger.ts";
+import { expectedReplicas } from "../ledger/ledger.ts";
+import { type ClusterContext, clusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
 import type { Observation } from "../model/observation.ts";
 import { desiredReplicas } from "../model/spec/replicas.ts";
 import { isStopRequested, needsFullRestart } from "../model/spec/spec-diff.ts";
@@ -28,12 +29,11 @@ import { repair } from "./repair.ts";
 import { refreshQuorums } from "./scaling/refresh-quorum.ts";
 import { scaleDown } from "./scaling/scale-down.ts";
 import { scaleUp } from "./scaling/scale-up.ts";
-import { observedLedger } from "./step/effect.ts";
 import { isRefusedEdit } from "./step/refused-edit.ts";
 import { blocked, done, type Step, waitOrBlocked } from "./step/step.ts";
 
 /** A rule handles one concern. It returns undefined if it has nothing to do, and the next rule is evaluated. */
-type Rule = (observation: Observation, ledger: Ledger) => Step | undefined;
+type Rule = (context: LedgerContext) => Step | undefined;
 
 /** The first rule that returns a step wins. */
 const rules: readonly Rule[] = [
@@ -62,101 +62,94 @@ const rules: readonly Rule[] = [
  * pure and total, so the same observation always gives the same step.
  */
 export function plan(observation: Observation): Step {
-  const { cluster, statefulSet } = observation;
-  if (cluster.metadata.deletionTimestamp !== undefined) {
-    const ledger = observedLedger(observation);
-    return planDeletion(observation, ledger, () =>
-      ledger ? applyRules(observation, ledger) : planWithoutLedger(observation),
-    );
-  }
-  const obstacle = firstBlocker(observation, [notPaused, namesFree, ledgerReadable, statefulSetNotDeleting]);
+  const context = clusterContext(observation);
+  if (context.deleting)
+    return planDeletion(context, () => (hasLedger(context) ? applyRules(context) : planWithoutLedger(context)));
+  const obstacle = firstBlocker(context, [notPaused, namesFree, ledgerReadable, statefulSetNotDeleting]);
   if (obstacle) return waitOrBlocked(obstacle);
-  const finalizer = syncFinalizer(observation);
+  const finalizer = syncFinalizer(context);
   if (finalizer) return finalizer;
-  if (!statefulSet) return isStopRequested(observation) ? done : bootstrap(observation);
-  if (statefulSet.ledger.kind !== "ledger") return recoverLedger(observation);
-  return applyRules(observation, statefulSet.ledger.ledger);
+  if (!context.statefulSet) return isStopRequested(context) ? done : bootstrap(context);
+  return hasLedger(context) ? applyRules(context) : recoverLedger(context);
 }
 
 /**
  * Plans a deletion without a ledger. An unreadable ledger is no reason to remove the finalizer of a cluster that has
  * state. Wait; the deletion timeout bounds the wait.
  */
-function planWithoutLedger(observation: Observation): Step {
-  const unreadable = firstBlocker(observation, [ledgerReadable]);
-  return unreadable ? waitOrBlocked(unreadable) : recoverLedger(observation);
+function planWithoutLedger(context: ClusterContext): Step {
+  const unreadable = firstBlocker(context, [ledgerReadable]);
+  return unreadable ? waitOrBlocked(unreadable) : recoverLedger(context);
 }
 
-function applyRules(observation: Observation, ledger: Ledger): Step {
+function applyRules(context: LedgerContext): Step {
   for (const rule of rules) {
-    const step = rule(observation, ledger);
-    if (step) return repair(observation, ledger, step) ?? step;
+    const step = rule(context);
+    if (step) return repair(context, step) ?? step;
   }
   return done;
 }
 
-function enforceReplicas(observation: Observation, ledger: Ledger): Step | undefined {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  const expected = expectedReplicas(ledger) ?? replicas;
+function enforceReplicas(context: LedgerContext): Step | undefined {
+  const { replicas } = context;
+  const expected = expectedReplicas(context.ledger) ?? replicas;
   if (replicas === expected) return undefined;
-  return revertManualScale(observation, ledger, expected);
+  return revertManualScale(context, expected);
 }
 
 /** Records lost members and jobs, whatever the cause, even during an operation. */
-function trackLosses(observation: Observation, ledger: Ledger): Step | undefined {
-  return detectPartialLoss(observation, ledger) ?? trackJobs(observation, ledger);
+function trackLosses(context: LedgerContext): Step | undefined {
+  return detectPartialLoss(context) ?? trackJobs(context);
 }
 
-function startIfStopped(observation: Observation, ledger: Ledger): Step | undefined {
-  if (!ledger.stopped) return undefined;
-  return isStopRequested(observation) ? done : start(observation, ledger);
+function startIfStopped(context: LedgerContext): Step | undefined {
+  if (!context.ledger.stopped) return undefined;
+  return isStopRequested(context) ? done : start(context);
 }
 
-function restoreIfAccepted(observation: Observation, ledger: Ledger): Step | undefined {
-  if (stopReason(observation) === "Remove") return undefined;
-  return restoreAfterTotalLoss(observation, ledger) ?? restoreAfterPartialLoss(observation, ledger);
+function restoreIfAccepted(context: LedgerContext): Step | undefined {
+  if (stopReason(context) === "Remove") return undefined;
+  return restoreAfterTotalLoss(context) ?? restoreAfterPartialLoss(context);
 }
 
-function stopIfRequested(observation: Observation, ledger: Ledger): Step | undefined {
-  if (!isStopRequested(observation)) return undefined;
-  const step = stop(observation, ledger, stopReason(observation));
-  return isRefusedEdit(step) && !ledger.stateLost ? (resumeNextWaitingJob(observation, ledger) ?? step) : step;
+function stopIfRequested(context: LedgerContext): Step | undefined {
+  if (!isStopRequested(context)) return undefined;
+  const step = stop(context, stopReason(context));
+  return isRefusedEdit(step) && !context.ledger.stateLost ? (resumeNextWaitingJob(context) ?? step) : step;
 }
 
-function blockOnTotalLoss(observation: Observation, ledger: Ledger): Step | undefined {
-  const lost = firstBlocker(observation, [noTotalLoss]);
-  return lost && (acknowledgeLoss(observation, ledger) ?? waitOrBlocked(lost));
+function blockOnTotalLoss(context: LedgerContext): Step | undefined {
+  const lost = firstBlocker(context, [noTotalLoss]);
+  return lost && (acknowledgeLoss(context) ?? waitOrBlocked(lost));
 }
 
 /** Scales first and updates pods afterward, so that new members get the same template as all others. */
-function applySpecChanges(observation: Observation, ledger: Ledger): Step | undefined {
-  const step = resize(observation, ledger) ?? changePods(observation, ledger);
-  if (!step) return refreshQuorums(observation, ledger);
-  return isRefusedEdit(step) ? (continueDespiteRefusal(observation, ledger, step) ?? step) : step;
+function applySpecChanges(context: LedgerContext): Step | undefined {
+  const step = resize(context) ?? changePods(context);
+  if (!step) return refreshQuorums(context);
+  return isRefusedEdit(step) ? (continueDespiteRefusal(context, step) ?? step) : step;
 }
 
 /** A refused edit blocks only itself. A full restart waits too, because the cluster would start at the refused size. */
-function continueDespiteRefusal(observation: Observation, ledger: Ledger, refusal: Step): Step | undefined {
-  const isResize = desiredReplicas(observation.cluster.spec) !== observation.statefulSet?.replicas;
-  const rollout = isResize && !needsFullRestart(observation) ? changePods(observation, ledger) : undefined;
-  if (rollout?.kind !== "blocked" || refusal.kind !== "blocked") return rollout ?? refreshQuorums(observation, ledger);
+function continueDespiteRefusal(context: LedgerContext, refusal: Step): Step | undefined {
+  const isResize = desiredReplicas(context.cluster.spec) !== context.replicas;
+  const rollout = isResize && !needsFullRestart(context) ? changePods(context) : undefined;
+  if (rollout?.kind !== "blocked" || refusal.kind !== "blocked") return rollout ?? refreshQuorums(context);
   return blocked(
     ...refusal.by,
     ...rollout.by.filter(({ check }) => refusal.by.every((other) => other.check !== check)),
   );
 }
 
-function resize(observation: Observation, ledger: Ledger): Step | undefined {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  const desiredSize = desiredReplicas(observation.cluster.spec);
+function resize(context: LedgerContext): Step | undefined {
+  const { replicas } = context;
+  const desiredSize = desiredReplicas(context.cluster.spec);
   if (desiredSize === replicas) return undefined;
-  return desiredSize > replicas
-    ? scaleUp(observation, ledger, desiredSize)
-    : scaleDown(observation, ledger, desiredSize);
+  return desiredSize > replicas ? scaleUp(context, desiredSize) : scaleDown(context, desiredSize);
 }
 
-function planSteadyState(observation: Observation, ledger: Ledger): Step | undefined {
-  const blocker = healthy(observation);
+function planSteadyState(context: LedgerContext): Step | undefined {
+  const blocker = healthy(context);
   if (blocker) return waitOrBlocked(blocker);
-  return deleteSurplusClaim(observation) ?? postponeChange(observation, ledger);
+  return deleteSurplusClaim(context) ?? postponeChange(context);
 }

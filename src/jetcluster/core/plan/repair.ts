@@ -3,10 +3,10 @@ import {
   keepsStateWhenStopped,
   usesArchive,
 } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import type { Ledger, LedgerOperation } from "../ledger/ledger.ts";
-import { membershipViews } from "../model/membership/views.ts";
-import type { Observation, PodFacts } from "../model/observation.ts";
-import { anyCannotJoin, anyPodStuck, noPodRuns, replaceablePods } from "../model/pods/pod-slots.ts";
+import type { LedgerOperation } from "../ledger/ledger.ts";
+import type { ClusterContext, LedgerContext } from "../model/cluster-context.ts";
+import type { PodFacts } from "../model/observation.ts";
+import { anyCannotJoin, anyPodStuck, noPodRuns, replaceablePods } from "../model/pods/slot-queries.ts";
 import { nextWindow } from "../model/spec/maintenance-windows.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/spec-diff.ts";
 import { deleteArchiveJob } from "./archive/archive-job.ts";
@@ -33,61 +33,55 @@ import { type Step, waitOrBlocked } from "./step/step.ts";
  * if it is no longer wanted.
  * @param step the step that would be taken without a repair
  */
-export function repair(observation: Observation, ledger: Ledger, step: Step): Step | undefined {
-  if (!isStalled(observation, step) || !hasUnstartablePod(observation)) return undefined;
+export function repair(context: LedgerContext, step: Step): Step | undefined {
+  const { ledger } = context;
+  if (!isStalled(context, step) || !hasUnstartablePod(context)) return undefined;
   switch (ledger.operation?.kind) {
     case "Form":
       // Until the first complete view, the bootstrap itself accepts any template and any size.
-      return ledger.formedSize === undefined ? undefined : repairOrRemovePod(observation, ledger);
+      return ledger.formedSize === undefined ? undefined : repairOrRemovePod(context);
     case "Start":
-      return mayInterruptStart(observation, ledger.operation) ? repairOrRemovePod(observation, ledger) : undefined;
+      return mayInterruptStart(context, ledger.operation) ? repairOrRemovePod(context) : undefined;
     case "Stop":
-      return mayInterruptStop(observation, ledger, ledger.operation)
-        ? repairBeforeStop(observation, ledger)
-        : undefined;
+      return mayInterruptStop(context, ledger.operation) ? repairBeforeStop(context) : undefined;
     default:
-      return repairOrRemovePod(observation, ledger);
+      return repairOrRemovePod(context);
   }
 }
 
 /**
  * If no pod runs, nothing else is possible, so a repair also takes precedence over a step that is blocked on the user.
  */
-function isStalled(observation: Observation, step: Step): boolean {
-  const needsNoMembers = isStopRequested(observation) && !keepsStateWhenStopped(observation);
-  return step.kind === "wait" || (step.kind === "blocked" && !needsNoMembers && noPodRuns(observation));
+function isStalled(context: ClusterContext, step: Step): boolean {
+  const needsNoMembers = isStopRequested(context) && !keepsStateWhenStopped(context);
+  return step.kind === "wait" || (step.kind === "blocked" && !needsNoMembers && noPodRuns(context));
 }
 
 /**
  * Whether Kubernetes reports why a pod does not run, or a pod has not been a member for a long time. A pod that is
  * merely restarting is waited for, because a rolling update would replace all members.
  */
-function hasUnstartablePod(observation: Observation): boolean {
-  return anyPodStuck(observation) || replaceablePods(observation).some((pod) => pod.trouble !== undefined);
+function hasUnstartablePod(context: ClusterContext): boolean {
+  return anyPodStuck(context) || replaceablePods(context).some((pod) => pod.trouble !== undefined);
 }
 
-function repairOrRemovePod(observation: Observation, ledger: Ledger): Step | undefined {
-  return (
-    correctTemplate(observation, ledger) ??
-    replaceOutdated(observation, ledger) ??
-    removeSurplusPod(observation, ledger) ??
-    postponeRestart(observation, ledger)
-  );
+function repairOrRemovePod(context: LedgerContext): Step | undefined {
+  return correctTemplate(context) ?? replaceOutdated(context) ?? removeSurplusPod(context) ?? postponeRestart(context);
 }
 
-function repairBeforeStop(observation: Observation, ledger: Ledger): Step | undefined {
-  const correction = correctTemplate(observation, ledger);
-  return correction && (deleteArchiveJob(observation, "the stop starts over when all pods run") ?? correction);
+function repairBeforeStop(context: LedgerContext): Step | undefined {
+  const correction = correctTemplate(context);
+  return correction && (deleteArchiveJob(context, "the stop starts over when all pods run") ?? correction);
 }
 
 /**
  * Writes a changed template, which may be what the pod needs to run. The running members get it later, one at a time.
  */
-function correctTemplate(observation: Observation, ledger: Ledger): Step | undefined {
-  if (!podSpecChanged(observation) || needsFullRestart(observation)) return undefined;
+function correctTemplate(context: LedgerContext): Step | undefined {
+  if (!podSpecChanged(context) || needsFullRestart(context)) return undefined;
   // A pod that is briefly unschedulable is no reason to start an update outside the maintenance windows.
-  if (nextWindow(observation) && replacesOnlyWorkingMembers(observation)) return undefined;
-  return onlyIfEffect(beginRollingUpdate(observation, ledger));
+  if (nextWindow(context) && replacesOnlyWorkingMembers(context)) return undefined;
+  return onlyIfEffect(beginRollingUpdate(context));
 }
 
 /**
@@ -95,16 +89,18 @@ function correctTemplate(observation: Observation, ledger: Ledger): Step | undef
  * the user requests a change. The exception is an update whose remainder waits for a maintenance window: an engine that
  * restarts reads the new configuration, which may name classes that its pod does not have.
  */
-function replaceOutdated(observation: Observation, { changing }: Ledger): Step | undefined {
-  if (!changing?.rollout && !observation.cluster.spec.maintenanceWindows?.length) return undefined;
-  const replaceable = replaceablePods(observation).filter((pod) => changing?.rollout || pod.down);
-  const stuck = outdatedPods(observation).find((pod) => replaceable.includes(pod));
-  return stuck && replaceStuck(observation, stuck);
+function replaceOutdated(context: LedgerContext): Step | undefined {
+  const { changing } = context.ledger;
+  if (!changing?.rollout && !context.cluster.spec.maintenanceWindows?.length) return undefined;
+  const replaceable = replaceablePods(context).filter((pod) => changing?.rollout || pod.down);
+  const stuck = outdatedPods(context).find((pod) => replaceable.includes(pod));
+  return stuck && replaceStuck(context, stuck);
 }
 
-function postponeRestart(observation: Observation, { changing }: Ledger): Step | undefined {
+function postponeRestart(context: LedgerContext): Step | undefined {
+  const { changing } = context.ledger;
   if (!changing?.rollout) return undefined;
-  const blocker = firstBlocker(observation, [noRestartBehindStuckPods]);
+  const blocker = firstBlocker(context, [noRestartBehindStuckPods]);
   return blocker && waitOrBlocked(blocker);
 }
 
@@ -112,22 +108,22 @@ function postponeRestart(observation: Observation, { changing }: Ledger): Step |
  * Replaces a pod that is not a member, so the cluster need not be able to lose a member. All other members must be
  * visible, though. Behind a network partition, the pod could be a member of the larger side and run jobs.
  */
-function replaceStuck(observation: Observation, { name, uid }: PodFacts): Step {
-  const others = membershipViews(observation).views.length === 0 ? [] : [remainingMembersSafe, evictionsBlocked];
-  const blocker = firstBlocker(observation, [allNodesReachable, ...others]);
+function replaceStuck(context: ClusterContext, { name, uid }: PodFacts): Step {
+  const others = context.views.views.length === 0 ? [] : [remainingMembersSafe, evictionsBlocked];
+  const blocker = firstBlocker(context, [allNodesReachable, ...others]);
   if (blocker) return waitOrBlocked(blocker);
-  return planEffect(observation, { kind: "DeletePod", name, uid }, `replacing ${name}, whose member never joined`);
+  return planEffect(context, { kind: "DeletePod", name, uid }, `replacing ${name}, whose member never joined`);
 }
 
 /** Scales down if fewer members are desired and one of the surplus pods cannot join, so that it is not waited for. */
-function removeSurplusPod(observation: Observation, ledger: Ledger): Step | undefined {
+function removeSurplusPod(context: LedgerContext): Step | undefined {
   // Members with volumes keep their state there, so all of them must come back.
-  if (ledger.operation?.kind === "Start" && keepsStateOnMemberVolumes(observation)) return undefined;
-  const desiredSize = sizeToKeep(observation, ledger);
-  const isUnwanted = desiredSize > 0 && desiredSize < (observation.statefulSet?.replicas ?? 0);
-  if (!isUnwanted || !anyCannotJoin(observation, desiredSize)) return undefined;
-  const step = scaleDown(observation, ledger, desiredSize);
-  return step && isStopRequested(observation) ? onlyIfEffect(step) : step;
+  if (context.ledger.operation?.kind === "Start" && keepsStateOnMemberVolumes(context)) return undefined;
+  const desiredSize = sizeToKeep(context);
+  const isUnwanted = desiredSize > 0 && desiredSize < context.replicas;
+  if (!isUnwanted || !anyCannotJoin(context, desiredSize)) return undefined;
+  const step = scaleDown(context, desiredSize);
+  return step && isStopRequested(context) ? onlyIfEffect(step) : step;
 }
 
 /** Uses the repair step only if it is an action. Otherwise the original wait reason is the more useful status. */
@@ -140,9 +136,9 @@ function onlyIfEffect(step: Step): Step | undefined {
  * for a pod that cannot run. A repair is not allowed while an archive is being restored, or while a PASSIVE transition
  * is pending, because a rolling update would attribute that state to the user.
  */
-function mayInterruptStart(observation: Observation, { lossless, archive, step }: LedgerOperation): boolean {
+function mayInterruptStart(context: ClusterContext, { lossless, archive, step }: LedgerOperation): boolean {
   const isRestoring = archive !== undefined && step !== "Releasing";
-  return lossless === true && !isRestoring && firstBlocker(observation, [noPassivePending]) === undefined;
+  return lossless === true && !isRestoring && firstBlocker(context, [noPassivePending]) === undefined;
 }
 
 /**
@@ -151,12 +147,12 @@ function mayInterruptStart(observation: Observation, { lossless, archive, step }
  * without that member, or while a PASSIVE transition is pending. It is also not allowed if volumes may bring members
  * back as PASSIVE, because only the stop itself undoes that.
  */
-function mayInterruptStop(observation: Observation, ledger: Ledger, { step }: LedgerOperation): boolean {
+function mayInterruptStop(context: LedgerContext, { step }: LedgerOperation): boolean {
   if (step === "Quiescing" || step === "Saving" || step === "Halting") return false;
-  if (usesArchive(observation) && !readyToSave(observation)) return false;
+  if (usesArchive(context) && !readyToSave(context)) return false;
   // The master may start no job until the cluster state has changed, and a rolling update waits for every job.
-  if (step === "Reactivating" && !checkMajorityActive(observation, ledger)) return false;
-  return noPodRuns(observation)
-    ? !keepsStateOnMemberVolumes(observation)
-    : firstBlocker(observation, [jobsKnown, noPassivePending]) === undefined;
+  if (step === "Reactivating" && !checkMajorityActive(context)) return false;
+  return noPodRuns(context)
+    ? !keepsStateOnMemberVolumes(context)
+    : firstBlocker(context, [jobsKnown, noPassivePending]) === undefined;
 }

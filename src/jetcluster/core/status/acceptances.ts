@@ -1,4 +1,5 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/acceptance.ts";
 import { resumeBlocker } from "../plan/jobs/resume-jobs.ts";
@@ -15,15 +16,16 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
   const acceptances = offers.flatMap(([explainedBy, actions]) =>
     [...new Set(actions)].map((action) => ({
       action,
-      value: requiredAcceptValue(assessment.observation, action),
+      value: requiredAcceptValue(assessment.context, action),
       explainedBy,
     })),
   );
   return acceptances.length > 0 ? { acceptances } : {};
 }
 
-function acceptancesForJobs({ observation, ledger, cluster, jobsAsBefore }: Assessment): AcceptedAction[] {
-  if (!ledger || ledger.stateLost) return [];
+function acceptancesForJobs({ context, cluster, jobsAsBefore }: Assessment): AcceptedAction[] {
+  if (!hasLedger(context) || context.ledger.stateLost) return [];
+  const { ledger } = context;
   if (jobsAsBefore) {
     const before = (cluster.status?.acceptances ?? []).filter(({ explainedBy }) => explainedBy === "JobsHealthy");
     return (["acknowledge-loss", "lose-data"] as const).filter((action) =>
@@ -31,14 +33,14 @@ function acceptancesForJobs({ observation, ledger, cluster, jobsAsBefore }: Asse
     );
   }
   const { vanished = [], waiting = [] } = ledger.jobs ?? {};
-  const suspended = waiting.filter(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
+  const suspended = waiting.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
   const isMissingJobs = vanished.length > 0 || (ledger.toSubmit !== undefined && !ledger.operation && !ledger.stopped);
-  const isLosing = unfinishedJobs(observation).some(
+  const isLosing = unfinishedJobs(context).some(
     (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),
   );
   return [
     ...(isMissingJobs ? (["acknowledge-loss"] as const) : []),
-    ...suspended.flatMap((job) => resumeBlocker(observation, ledger, job)?.accepts ?? []),
+    ...suspended.flatMap((job) => resumeBlocker(context, job)?.accepts ?? []),
     ...(isLosing ? (["lose-data"] as const) : []),
   ];
 }

@@ -1,9 +1,9 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Ledger, OperationRecord } from "../ledger/ledger.ts";
 import { currentOperation } from "../ledger/legacy-operation.ts";
-import { membershipViews, type View, type Views } from "../model/membership/views.ts";
+import { type ClusterContext, clusterContext } from "../model/cluster-context.ts";
+import type { View, Views } from "../model/membership/views.ts";
 import type { Observation } from "../model/observation.ts";
-import { observedLedger } from "../plan/step/effect.ts";
 import { withRejectedWrites } from "../plan/step/rejected-writes.ts";
 import type { Blocker, Step } from "../plan/step/step.ts";
 import { observedWithOperation } from "./held-operation.ts";
@@ -11,11 +11,11 @@ import { jobsMatchPreviousStatus, withPreviousCompleteness } from "./previous-st
 import { type Quorum, requiredQuorum } from "./required-quorum.ts";
 
 /**
- * The input of every condition: the observation, the planner's decision, and derived facts that several conditions
+ * The input of every condition: the cluster context, the planner's decision, and derived facts that several conditions
  * share.
  */
 export interface Assessment {
-  readonly observation: Observation;
+  readonly context: ClusterContext;
   readonly cluster: JetCluster;
   /** The planned step. It is replaced by a blocked step if the API server has rejected it. */
   readonly step: Step;
@@ -41,27 +41,26 @@ export interface ConditionResult {
 
 export function assess(observed: Observation, planned: Step): Assessment {
   const { step, unmet } = withRejectedWrites(observed, planned);
-  const observation = withPreviousCompleteness(observed);
-  const ledger = observedLedger(observation);
-  const views = membershipViews(observation);
+  const context = clusterContext(withPreviousCompleteness(observed));
+  const { cluster, ledger, views } = context;
   return {
-    observation,
-    cluster: observation.cluster,
+    context,
+    cluster,
     step,
     ledger,
     underWay: ledger && currentOperation(ledger),
     views,
     live: largestView(views)?.members.length ?? 0,
-    quorum: currentQuorum(ledger, observation),
+    quorum: currentQuorum(context),
     unmet,
-    jobsAsBefore: jobsMatchPreviousStatus(observation, ledger),
+    jobsAsBefore: jobsMatchPreviousStatus(context, ledger),
   };
 }
 
 /** Without a ledger, the status keeps its previous quorum base, because it is the last record of it. */
-function currentQuorum(ledger: Ledger | undefined, observation: Observation): Assessment["quorum"] {
-  const base = ledger?.quorumBase ?? observation.cluster.status?.quorum?.base;
-  return base === undefined ? undefined : requiredQuorum(base, observation);
+function currentQuorum(context: ClusterContext): Assessment["quorum"] {
+  const base = context.ledger?.quorumBase ?? context.cluster.status?.quorum?.base;
+  return base === undefined ? undefined : requiredQuorum(base, context);
 }
 
 /** Returns an Unknown condition if the cluster is stopped, because conditions about members do not apply then. */

@@ -1,14 +1,14 @@
 import { formatCount } from "../../../lib/format.ts";
 import type { Ledger, OperationRecord } from "../ledger/ledger.ts";
 import { currentOperation } from "../ledger/legacy-operation.ts";
-import type { Observation } from "../model/observation.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
 import { desiredReplicas } from "../model/spec/replicas.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/spec-diff.ts";
 import type { Blocker, Step } from "../plan/step/step.ts";
 
 interface PlanningState {
-  readonly observation: Observation;
-  readonly ledger: Ledger | undefined;
+  readonly context: ClusterContext;
+
   readonly step: Step;
 }
 
@@ -16,14 +16,12 @@ interface PlanningState {
  * Returns what a failed check observed, prefixed with the operation that it holds up: `Scaling down to 3 members is on
  * hold: …`.
  */
-export function observedWithOperation({ observation, ledger, step }: PlanningState, unmet: Blocker): string {
-  if (step.kind === "wait" && step.for === unmet && !isStoppingOrStarting(ledger)) {
-    return prefixWithOperation(describePendingOperation(observation, ledger), "waits", unmet);
+export function observedWithOperation({ context, step }: PlanningState, unmet: Blocker): string {
+  if (step.kind === "wait" && step.for === unmet && !isStoppingOrStarting(context.ledger)) {
+    return prefixWithOperation(describePendingOperation(context), "waits", unmet);
   }
   const isHeld = step.kind === "blocked" && step.by[0] === unmet;
-  return isHeld
-    ? prefixWithOperation(describePendingOperation(observation, ledger), "is on hold", unmet)
-    : unmet.observed;
+  return isHeld ? prefixWithOperation(describePendingOperation(context), "is on hold", unmet) : unmet.observed;
 }
 
 /** A stop or a start mostly waits for its own work, so its waits get no prefix. */
@@ -36,19 +34,19 @@ function prefixWithOperation(task: string | undefined, how: string, { observed }
 }
 
 /** Names the running operation, or else the change that the spec requests and that is not done yet. */
-function describePendingOperation(observation: Observation, ledger: Ledger | undefined): string | undefined {
-  const { cluster, statefulSet, templateHash } = observation;
-  if (cluster.metadata.deletionTimestamp !== undefined) return "The deletion";
+function describePendingOperation(context: ClusterContext): string | undefined {
+  const { ledger, cluster, statefulSet, templateHash } = context;
+  if (context.deleting) return "The deletion";
   if (!ledger) return undefined;
   const operation = currentOperation(ledger);
   if (operation) return operationText(operation);
-  if (ledger.stopped) return isStopRequested(observation) ? undefined : "The start";
+  if (ledger.stopped) return isStopRequested(context) ? undefined : "The start";
   if (ledger.formedSize === undefined) return undefined;
-  if (isStopRequested(observation)) return "The stop";
-  const [now, wanted] = [statefulSet?.replicas ?? 0, desiredReplicas(cluster.spec)];
+  if (isStopRequested(context)) return "The stop";
+  const [now, wanted] = [context.replicas, desiredReplicas(cluster.spec)];
   if (now !== wanted) return scalingText(now, wanted);
-  if (needsFullRestart(observation)) return fullRestartText;
-  return podSpecChanged(observation) && statefulSet?.templateHash !== templateHash ? rollingRestartText : undefined;
+  if (needsFullRestart(context)) return fullRestartText;
+  return podSpecChanged(context) && statefulSet?.templateHash !== templateHash ? rollingRestartText : undefined;
 }
 
 const fullRestartText = "The restart of all members";

@@ -2,18 +2,18 @@ import { statusLimit } from "../../../api/common/limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames, port } from "../../../api/jetcluster/names.ts";
 import { unnamedJobsSuffix } from "../ledger/stop-transitions.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
 import { withInitialSnapshot } from "../model/jobs/sql-statement.ts";
-import type { Observation } from "../model/observation.ts";
+import { runningEngine } from "../model/observed-ledger.ts";
 import { acceptCommand } from "../model/spec/acceptance.ts";
 import { runningClusterName } from "../model/spec/spec-diff.ts";
-import { runningEngine } from "../plan/step/effect.ts";
 import type { Assessment } from "./assessment.ts";
 
 /**
  * Lists the jobs that could not be carried over to another minor version of the engine, each with the command or
  * statement that resubmits it.
  */
-export function jobsToSubmitStatus({ observation, ledger }: Assessment): Pick<JetClusterStatus, "jobsToSubmit"> {
+export function jobsToSubmitStatus({ context, ledger }: Assessment): Pick<JetClusterStatus, "jobsToSubmit"> {
   const { toSubmit = [], withoutState = [], statements = {}, operation, stopped } = ledger ?? {};
   // A job that is submitted before its state is fully restored would lose the rest.
   if (operation || stopped) return {};
@@ -27,30 +27,30 @@ export function jobsToSubmitStatus({ observation, ledger }: Assessment): Pick<Je
         const statement = withInitialSnapshot(statements[name] ?? "", snapshot);
         return { ...job, ...(statement !== undefined && statement.length <= statusLimit.text && { statement }) };
       }
-      const command = submitCommand(observation, name, snapshot);
+      const command = submitCommand(context, name, snapshot);
       return { ...job, ...(command.length <= statusLimit.text && { command }) };
     });
   return jobsToSubmit.length > 0 ? { jobsToSubmit } : {};
 }
 
 /** Describes the jobs to resubmit for the JobsHealthy condition. */
-export function describeJobsToSubmit({ observation, ledger }: Assessment): string | undefined {
+export function describeJobsToSubmit({ context, ledger }: Assessment): string | undefined {
   const { toSubmit = [], withoutState = [] } = ledger ?? {};
   if (toSubmit.length === 0) return undefined;
   const names = toSubmit.map((name) => (withoutState.includes(name) ? `${name} (has no state)` : name)).join(", ");
   if (ledger?.operation)
     return `These jobs are to be submitted again when the cluster is Ready: ${toSubmit.join(", ")}.`;
-  const confirm = `For those that are not needed: ${acceptCommand(observation, "acknowledge-loss")}`;
-  return `These jobs came from another minor version of the engine: ${names}. Submit each again under its name, from its state (${engineCliName(observation)} submit -s NAME); status.jobsToSubmit has the commands and the SQL statements. ${confirm}.`;
+  const confirm = `For those that are not needed: ${acceptCommand(context, "acknowledge-loss")}`;
+  return `These jobs came from another minor version of the engine: ${names}. Submit each again under its name, from its state (${engineCliName(context)} submit -s NAME); status.jobsToSubmit has the commands and the SQL statements. ${confirm}.`;
 }
 
-const engineCliName = (observation: Observation) => (runningEngine(observation).line === "jet" ? "jet" : "hz-cli");
+const engineCliName = (context: ClusterContext) => (runningEngine(context).line === "jet" ? "jet" : "hz-cli");
 
-function submitCommand(observation: Observation, job: string, snapshot: string | undefined): string {
-  const { name, namespace } = observation.cluster.metadata;
-  const target = `${runningClusterName(observation)}@${childNames(name).clientService}.${namespace}:${port.member}`;
+function submitCommand(context: ClusterContext, job: string, snapshot: string | undefined): string {
+  const { name, namespace } = context.cluster.metadata;
+  const target = `${runningClusterName(context)}@${childNames(name).clientService}.${namespace}:${port.member}`;
   const flags = [`--targets=${target}`, `--name=${job}`, ...(snapshot === undefined ? [] : [`--snapshot=${snapshot}`])];
-  return [engineCliName(observation), "submit", ...flags.map(shellQuote), "JAR"].join(" ");
+  return [engineCliName(context), "submit", ...flags.map(shellQuote), "JAR"].join(" ");
 }
 
 /** Quotes an argument, because job names are arbitrary and the user pastes the command into a shell. */

@@ -14,11 +14,11 @@ import { toApiTimestamp, truncateText } from "./text.ts";
  * is the only record of them.
  */
 export function jobsStatus(assessment: Assessment): Pick<JetClusterStatus, "jobs" | "jobsListedAt" | "jobsSummary"> {
-  const { observation } = assessment;
+  const { context } = assessment;
   if (assessment.jobsAsBefore) return previousJobFields(assessment.cluster.status);
   if (!isListFromThisCluster(assessment)) return lastReportedJobs(assessment);
-  const jobsListedAt = refreshDaily(assessment.cluster.status?.jobsListedAt, observation.now);
-  const active = unfinishedJobs(observation);
+  const jobsListedAt = refreshDaily(assessment.cluster.status?.jobsListedAt, context.now);
+  const active = unfinishedJobs(context);
   const running = active.filter((job) => job.status === "RUNNING").length;
   // Sort the jobs, so that two reconciles with the same jobs produce the same status.
   const shown = [...active.map(jobStatus), ...missingJobEntries(assessment)].sort((x, y) => (x.id < y.id ? -1 : 1));
@@ -50,10 +50,10 @@ type JobStatusEntry = NonNullable<JetClusterStatus["jobs"]>[number];
  * Returns the reported jobs that the engine no longer lists although they had not ended. Each stays in the status until
  * the ledger records it, and for as long as that record exists.
  */
-function missingJobEntries({ observation, ledger, cluster }: Assessment): JobStatusEntry[] {
+function missingJobEntries({ context, ledger, cluster }: Assessment): JobStatusEntry[] {
   // Without a ledger, the status is the only record of these jobs. Keep them, so that the rebuilt ledger can record
   // them.
-  if (!ledger) return (cluster.status?.jobs ?? []).filter(({ id }) => !jobById(observation, id)).map(withUnknownStatus);
+  if (!ledger) return (cluster.status?.jobs ?? []).filter(({ id }) => !jobById(context, id)).map(withUnknownStatus);
   const unlisted = "the engine no longer lists it, although it had not ended";
   const shown =
     (status: string) =>
@@ -64,7 +64,7 @@ function missingJobEntries({ observation, ledger, cluster }: Assessment): JobSta
       reason: truncateText(cause, statusLimit.text),
     });
   const recorded = ledger.jobs?.vanished ?? [];
-  return [...recorded.map(shown(vanishedStatus)), ...missingJobs(observation, ledger).map(shown("UNKNOWN"))];
+  return [...recorded.map(shown(vanishedStatus)), ...missingJobs(context).map(shown("UNKNOWN"))];
 }
 
 /**
@@ -72,28 +72,22 @@ function missingJobEntries({ observation, ledger, cluster }: Assessment): JobSta
  * side of a split that has lost them.
  */
 export function unlistedJobs(assessment: Assessment): readonly Pick<MissingJob, "id" | "name">[] {
-  const { observation, ledger, cluster } = assessment;
-  if (isListFromThisCluster(assessment)) return ledger ? missingJobs(observation, ledger) : [];
-  return (cluster.status?.jobs ?? []).filter(
-    ({ id, status }) => status !== vanishedStatus && !jobById(observation, id),
-  );
+  const { context, cluster } = assessment;
+  if (isListFromThisCluster(assessment)) return missingJobs(context);
+  return (cluster.status?.jobs ?? []).filter(({ id, status }) => status !== vanishedStatus && !jobById(context, id));
 }
 
 /** A different cluster ID means a loss that is about to be either recorded or ruled out. */
-function isListFromThisCluster({ observation: { jobs }, ledger }: Assessment): boolean {
+function isListFromThisCluster({ context: { jobs }, ledger }: Assessment): boolean {
   if (!jobs?.known) return false;
   return jobs.clusterId === undefined || ledger?.clusterId === undefined || jobs.clusterId === ledger.clusterId;
 }
 
-function lastReportedJobs({
-  cluster,
-  observation,
-  ledger,
-}: Assessment): Pick<JetClusterStatus, "jobs" | "jobsListedAt"> {
+function lastReportedJobs({ cluster, context, ledger }: Assessment): Pick<JetClusterStatus, "jobs" | "jobsListedAt"> {
   const { jobs, jobsListedAt } = cluster.status ?? {};
   // A stopped cluster has no jobs to report. A cluster that only lost its StatefulSet will come back, and needs the
   // list to detect missing jobs.
-  const stopped = observation.statefulSet ? observation.statefulSet.replicas === 0 : isStopRequested(observation);
+  const stopped = context.statefulSet ? context.statefulSet.replicas === 0 : isStopRequested(context);
   if (!jobs || stopped) return {};
   const entries = jobs.map((job) => (ledger && job.status === vanishedStatus ? job : withUnknownStatus(job)));
   return { jobs: entries, ...(jobsListedAt !== undefined && { jobsListedAt }) };

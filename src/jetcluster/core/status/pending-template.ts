@@ -17,7 +17,7 @@ const rolloutTriggerText = `with the next change of the spec, or by the annotati
  * annotation.
  */
 export function pendingTemplateStatus(assessment: Assessment): Pending {
-  const { statefulSet, specHash, templateHash } = assessment.observation;
+  const { statefulSet, specHash, templateHash } = assessment.context;
   if (!statefulSet?.templateHash) return {};
   if (assessment.step.kind === "done" && assessment.step.postponed) {
     return { pendingTemplate: { hash: templateHash, reason: explainPostponed(assessment.step.postponed) } };
@@ -42,11 +42,11 @@ export function explainPostponed({ change, window }: Postponed): string {
  * Reports outdated pods that a recreated StatefulSet adopted, or that remain from a rolling update whose ledger was
  * lost. A rolling update in progress is reported as an operation instead.
  */
-function outdatedPodsStatus({ ledger, observation }: Assessment, hash: string): Pending {
+function outdatedPodsStatus({ ledger, context }: Assessment, hash: string): Pending {
   const replaces = ledger === undefined || ledger.formedSize === undefined || ledger.changing?.rollout;
-  const outdated = outdatedPods(observation);
+  const outdated = outdatedPods(context);
   if (replaces || outdated.length === 0) return {};
   const names = outdated.map((pod) => pod.name).sort();
-  const reason = `${outdated.length} of ${observation.pods.length} pods were made from an earlier template (${names.join(", ")}); replaced ${rolloutTriggerText}`;
+  const reason = `${outdated.length} of ${context.pods.length} pods were made from an earlier template (${names.join(", ")}); replaced ${rolloutTriggerText}`;
   return { pendingTemplate: { hash, reason: truncateText(reason, statusLimit.text) } };
 }

@@ -1,6 +1,6 @@
+import type { ClusterContext } from "../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../model/jobs/jobs.ts";
 import { majorityOf } from "../model/membership/quorum.ts";
-import type { Observation } from "../model/observation.ts";
 import { vanishedStatus } from "../plan/loss/lost-jobs.ts";
 
 export interface Quorum {
@@ -15,12 +15,12 @@ export interface Quorum {
  * A protected job keeps the quorum of the largest cluster that it has seen, and Hazelcast's protection of data structures
  * has a minimum of its own. Either can be more than a majority of the cluster.
  */
-export function requiredQuorum(base: number, observation: Observation): Quorum {
-  const { jobs, cluster, config } = observation;
+export function requiredQuorum(base: number, context: ClusterContext): Quorum {
+  const { jobs, cluster, config } = context;
   const lastKnown = (cluster.status?.jobs ?? []).filter(({ status }) => status !== vanishedStatus);
   const protection = config?.running?.protection;
   const demands = [
-    ...(jobs?.known ? unfinishedJobs(observation) : lastKnown).map((job) => ({
+    ...(jobs?.known ? unfinishedJobs(context) : lastKnown).map((job) => ({
       needed: job.quorum ?? 0,
       neededBy: `job ${nameAndId(job)}`,
       order: job.id,

@@ -70,8 +70,8 @@ function optionalConditions({ cluster: { spec } }: Assessment) {
  * state produce the same status.
  */
 export function buildStatus(assessment: Assessment): JetClusterStatus {
-  const { observation, cluster } = assessment;
-  const size = currentClusterSize(observation);
+  const { context, cluster } = assessment;
+  const size = currentClusterSize(context);
   const divided = assessment.views.views.length > 1;
   const blockedBy = blockedByStatus(assessment);
   const clusterState = reportedClusterStates(assessment);
@@ -79,8 +79,8 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     ...(cluster.metadata.generation !== undefined && { observedGeneration: cluster.metadata.generation }),
     replicas: size,
     selector: `${label.cluster}=${cluster.metadata.name}`,
-    version: assessment.ledger?.version ?? cluster.status?.version ?? observation.engine.version,
-    readyMembers: observation.pods.filter((pod) => pod.ready && !pod.terminating).length,
+    version: assessment.ledger?.version ?? cluster.status?.version ?? context.engine.version,
+    readyMembers: context.pods.filter((pod) => pod.ready && !pod.terminating).length,
     updatedMembers: updatedMembers(assessment),
     members: memberStatuses(assessment),
     ...(divided && { views: viewStatuses(assessment) }),
@@ -111,9 +111,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
 function toCondition(assessment: Assessment, conditionResult: ConditionResult): Condition {
   const previous = assessment.cluster.status?.conditions?.find((c) => c.type === conditionResult.type);
   const lastTransitionTime =
-    previous?.status === conditionResult.status
-      ? previous.lastTransitionTime
-      : toApiTimestamp(assessment.observation.now);
+    previous?.status === conditionResult.status ? previous.lastTransitionTime : toApiTimestamp(assessment.context.now);
   const message = truncateText(withIneffectiveAcceptanceNote(assessment, conditionResult.message), statusLimit.message);
   return {
     ...conditionResult,
@@ -131,7 +129,7 @@ function blockedByStatus(assessment: Assessment): BlockedBy[] {
     needed: truncateText(unmet.needed, statusLimit.text),
     remedy: truncateText(withIneffectiveAcceptanceNote(assessment, unmet.remedy), statusLimit.text),
     ...commandField(assessment, unmet),
-    since: previous.find((p) => p.check === unmet.check)?.since ?? toApiTimestamp(assessment.observation.now),
+    since: previous.find((p) => p.check === unmet.check)?.since ?? toApiTimestamp(assessment.context.now),
   }));
 }
 
@@ -149,19 +147,17 @@ const checksResolvedByEdit: readonly string[] = [
  * Returns the command that resolves a failed check. A command that is too long is omitted, because a truncated one
  * could do something else.
  */
-function commandField({ observation }: Assessment, { check, ...unmet }: Blocker): Pick<BlockedBy, "command"> {
+function commandField({ context }: Assessment, { check, ...unmet }: Blocker): Pick<BlockedBy, "command"> {
   const [accepted] = unmet.accepts ?? [];
-  const edit = checksResolvedByEdit.includes(check)
-    ? editCommand("jetcluster", observation.cluster.metadata)
-    : undefined;
-  const command = unmet.command ?? (accepted ? acceptCommand(observation, accepted) : edit);
+  const edit = checksResolvedByEdit.includes(check) ? editCommand("jetcluster", context.cluster.metadata) : undefined;
+  const command = unmet.command ?? (accepted ? acceptCommand(context, accepted) : edit);
   return command === undefined || command.length > statusLimit.text ? {} : { command };
 }
 
 /** If the text contains an accept command and the annotation has an ineffective value, appends that value. */
-function withIneffectiveAcceptanceNote({ observation }: Assessment, text: string): string {
+function withIneffectiveAcceptanceNote({ context }: Assessment, text: string): string {
   if (!text.includes(`${annotation.accept}=`)) return text;
-  const given = ineffectiveAcceptance(observation);
+  const given = ineffectiveAcceptance(context);
   return given === undefined
     ? text
     : `${text} (the annotation is "${truncateText(given, 100)}" now, which accepts nothing)`;
@@ -170,8 +166,8 @@ function withIneffectiveAcceptanceNote({ observation }: Assessment, text: string
 function memberStatuses(assessment: Assessment): MemberStatus[] {
   const master = largestView(assessment.views)?.master;
   // A user may have scaled the StatefulSet manually to more pods than the status can list.
-  return assessment.observation.pods.slice(0, statusLimit.members).map((pod) => {
-    const facts = assessment.observation.members.find((m) => m.podUid === pod.uid);
+  return assessment.context.pods.slice(0, statusLimit.members).map((pod) => {
+    const facts = assessment.context.members.find((m) => m.podUid === pod.uid);
     const [zone, publicAddress] = [placementInUse(pod, "zone"), placementInUse(pod, "public-address")];
     return {
       pod: pod.name,
@@ -190,7 +186,7 @@ function memberStatuses(assessment: Assessment): MemberStatus[] {
 
 function memberState(assessment: Assessment, facts: MemberFacts | undefined): string {
   if (!facts?.known) return "Unknown";
-  if (isJoining(facts, assessment.observation)) return "Joining";
+  if (isJoining(facts, assessment.context)) return "Joining";
   return facts.nodeState === "PASSIVE" && facts.clusterState === "ACTIVE" ? "Leaving" : "Joined";
 }
 
@@ -202,7 +198,7 @@ function viewStatuses(assessment: Assessment): NonNullable<JetClusterStatus["vie
 }
 
 function reportedClusterStates(assessment: Assessment): string | undefined {
-  const states = new Set(assessment.observation.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
+  const states = new Set(assessment.context.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
   return states.size === 0 ? undefined : [...states].sort().join(", ");
 }
 
@@ -216,8 +212,8 @@ function clusterIdStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus
 }
 
 function updatedMembers(assessment: Assessment): number {
-  const applied = assessment.observation.statefulSet?.templateHash;
-  return assessment.observation.pods.filter((pod) => pod.templateHash === applied && !pod.terminating).length;
+  const applied = assessment.context.statefulSet?.templateHash;
+  return assessment.context.pods.filter((pod) => pod.templateHash === applied && !pod.terminating).length;
 }
 
 function operationStatus(assessment: Assessment): Pick<JetClusterStatus, "operation" | "lastOperation"> {
@@ -255,7 +251,7 @@ function jobStepName({ ledger, step }: Assessment): string | undefined {
   return stepByEffectKind[step.effect.kind];
 }
 
-function progressStatus({ observation: { archiveProgress } }: Assessment) {
+function progressStatus({ context: { archiveProgress } }: Assessment) {
   if (!archiveProgress?.known || !archiveProgress.progress) return {};
   const { millisLeft: _, ...progress } = archiveProgress.progress;
   const left = secondsLeft(archiveProgress.progress);

@@ -7,6 +7,7 @@ import { createReconciler, type ReconcilerDependencies } from "../../../../src/j
 import { createRejectedWrites, type WriteTracker } from "../../../../src/jetcluster/controller/rejected-writes.ts";
 import { createStatusCache } from "../../../../src/jetcluster/controller/status-cache.ts";
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { capturePreconditions } from "../../../../src/jetcluster/core/plan/step/effect.ts";
 import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
@@ -394,7 +395,7 @@ describe("the log of a reconcile", () => {
     const step = {
       kind: "effect",
       effect: { kind: "AddFinalizer" },
-      because: capturePreconditions(observation),
+      because: capturePreconditions(clusterContext(observation)),
       says: "added",
     };
     const { lines, run } = logged({ plan: () => step, observer });

@@ -1,14 +1,15 @@
 import { expect, test } from "vitest";
 import { createStatusDebouncer } from "../../../../src/jetcluster/controller/status-debounce.ts";
 import { openLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { RejectedRequest } from "../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { planEffect } from "../../../../src/jetcluster/core/plan/step/effect.ts";
 import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import { type Case, clusterUid, now, observe } from "../core/observation-fixture.ts";
 
-const apiWriteStep = planEffect(observe({}), { kind: "AddFinalizer" }, "");
-const engineCommandStep = planEffect(observe({}), { kind: "ResumeJob", job: "a" }, "");
+const apiWriteStep = planEffect(clusterContext(observe({})), { kind: "AddFinalizer" }, "");
+const engineCommandStep = planEffect(clusterContext(observe({})), { kind: "ResumeJob", job: "a" }, "");
 const ready = (status: "True" | "False", reason = "R") => ({
   conditions: [{ type: "Ready", status, reason, message: "", lastTransitionTime: "2026-01-01T00:00:00Z" }],
 });

@@ -1,4 +1,4 @@
-import { memoize } from "../../../../lib/memoize.ts";
+import type { ClusterContext } from "../cluster-context.ts";
 import { majorityOf } from "../membership/quorum.ts";
 import type { JobFacts, Millis, Observation } from "../observation.ts";
 
@@ -29,9 +29,8 @@ const jobStartTimeoutMillis: Millis = 15 * 60_000;
  * Returns the jobs with snapshots that are waiting to start after a membership change or after an operation resumed
  * them. Jobs whose quorum exceeds the cluster size are excluded, because they cannot start.
  */
-export function startingJobs(observation: Observation): JobFacts[] {
-  const { now, pods, statefulSet } = observation;
-  const ledger = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
+export function startingJobs(context: ClusterContext): JobFacts[] {
+  const { now, pods, ledger, replicas } = context;
   const { operation, changing, lastOperation } = ledger ?? {};
   const operations = [operation?.startedAt, changing?.at, lastOperation?.finishedAt].map(
     (at = "") => Date.parse(at) || 0,
@@ -39,9 +38,8 @@ export function startingJobs(observation: Observation): JobFacts[] {
   // Ignore times far in the future. They come from a clock that has since been corrected.
   const plausibleTimes = operations.filter((at) => at - now <= jobStartTimeoutMillis);
   if (now - Math.max(...pods.map((pod) => pod.createdAt), ...plausibleTimes) > jobStartTimeoutMillis) return [];
-  return unfinishedJobs(observation).filter(
-    ({ status, keepsState, quorum = 0 }) =>
-      status === "NOT_RUNNING" && keepsState !== false && quorum <= (statefulSet?.replicas ?? 0),
+  return unfinishedJobs(context).filter(
+    ({ status, keepsState, quorum = 0 }) => status === "NOT_RUNNING" && keepsState !== false && quorum <= replicas,
   );
 }
 
@@ -75,10 +73,8 @@ export function hasDamagedSnapshot({ status, suspension, failure }: JobFacts): b
   return engineMessage !== undefined && /State for job|is corrupted|is damaged/.test(engineMessage);
 }
 
-const jobsById = memoize(({ jobs }: Observation) => new Map(jobs?.known ? jobs.jobs.map((job) => [job.id, job]) : []));
-
-export function jobById(observation: Observation, id: string): JobFacts | undefined {
-  return jobsById(observation).get(id);
+export function jobById(context: ClusterContext, id: string): JobFacts | undefined {
+  return context.jobsById.get(id);
 }
 
 /**

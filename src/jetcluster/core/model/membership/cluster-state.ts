@@ -1,7 +1,8 @@
 /** Determines whether the operator itself caused a cluster state other than ACTIVE. */
 
 import type { LedgerOperation } from "../../ledger/ledger.ts";
-import type { MemberFacts, Millis, Observation } from "../observation.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+import type { MemberFacts, Millis } from "../observation.ts";
 
 /**
  * How long after an aborted stop the cluster may still become PASSIVE. Snapshots can take hours, but the abort does not
@@ -22,8 +23,7 @@ const passiveSteps = ["Quiescing", "Saving", "Halting", "Reactivating", "Resumin
  * Returns whether the operator moved the cluster out of ACTIVE and will move it back. Setting the cluster to ACTIVE in
  * the meantime aborts the stop.
  */
-export function isStateSetByOperator({ now, members, statefulSet }: Observation): boolean {
-  const ledger = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
+export function isStateSetByOperator({ now, members, ledger }: ClusterContext): boolean {
   const changed = members.filter((member) => member.known && member.clusterState !== "ACTIVE");
   if (!ledger || changed.length === 0 || !changed.every(isInStopStateOrTransition)) return false;
   if (ledger.operation && changesClusterState(ledger.operation)) return true;

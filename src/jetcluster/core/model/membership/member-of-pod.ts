@@ -1,14 +1,18 @@
-import { memoize } from "../../../../lib/memoize.ts";
-import type { MemberFacts, Observation, PodFacts } from "../observation.ts";
-
-const membersByPodUid = memoize(
-  ({ members }: Observation) => new Map(members.map((member) => [member.podUid, member])),
-);
+import type { ClusterContext } from "../cluster-context.ts";
+import type { MemberFacts, PodFacts } from "../observation.ts";
+import { memberIp, undividedView } from "./views.ts";
 
 /**
  * Returns the response of the pod's member, or the reason why there was none. Returns undefined if the member was not
  * polled.
  */
-export function memberOfPod(observation: Observation, { uid }: Pick<PodFacts, "uid">): MemberFacts | undefined {
-  return membersByPodUid(observation).get(uid);
+export function memberOfPod(context: ClusterContext, { uid }: Pick<PodFacts, "uid">): MemberFacts | undefined {
+  return context.membersByPodUid.get(uid);
+}
+
+/** Returns the master's pod if there is a single view. */
+export function findMasterPod(context: ClusterContext): PodFacts | undefined {
+  const view = undividedView(context.views);
+  const master = view?.members.find((member) => member.uuid === view.master);
+  return master && context.pods.find((pod) => pod.address === memberIp(master.address));
 }

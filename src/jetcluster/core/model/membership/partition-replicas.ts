@@ -1,8 +1,8 @@
 import { hasUnresolvablePartitionGroups } from "../../../../api/jetcluster/engine-keys/unsupported-settings.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { formatCount } from "../../../../lib/format.ts";
-import { memoize } from "../../../../lib/memoize.ts";
 import type { Observation } from "../observation.ts";
+import { observedLedger } from "../observed-ledger.ts";
 import { currentClusterSize } from "../spec/replicas.ts";
 import { backupsAllowedByGroups, partitionGroupIndexes } from "./partition-groups.ts";
 import { zoneGroupIndexes } from "./zones.ts";
@@ -21,17 +21,16 @@ export function effectiveBackupCount(spec: JetClusterSpec, groups?: readonly num
  * Returns `effectiveBackupCount` for the current members. While a member has no pod, it uses the groups that the ledger
  * recorded when all members were present.
  */
-export const currentBackupCount = memoize((observation: Observation) => {
-  const { cluster, statefulSet } = observation;
+export function currentBackupCount(observation: Observation): number {
+  const { cluster } = observation;
   const hosts = observation.pods.flatMap(({ address, terminating }) => (terminating ? [] : (address ?? [])));
   const allPodsPresent = hosts.length > 0 && hosts.length >= currentClusterSize(observation);
-  const reading = statefulSet?.ledger;
-  const before = reading?.kind === "ledger" ? reading.ledger.groups : undefined;
+  const before = observedLedger(observation)?.groups;
   return effectiveBackupCount(
     cluster.spec,
     allPodsPresent ? (zoneGroupIndexes(observation, hosts) ?? partitionGroupIndexes(cluster.spec, hosts)) : before,
   );
-});
+}
 
 /** Returns a phrase such as `with only 1 backup` or `without backups`. */
 export function formatFewBackups(count: number): string {

@@ -5,8 +5,8 @@
 
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format.ts";
-import { memoize } from "../../../../lib/memoize.ts";
 import type { KnownMember, MemberFacts, Millis, Observation, PodFacts, SeenMember } from "../observation.ts";
+import { observedLedger } from "../observed-ledger.ts";
 import { canonicalAddress } from "../pods/ip-families.ts";
 
 /**
@@ -36,9 +36,7 @@ export interface Views {
   readonly unknown: readonly string[];
 }
 
-export const membershipViews = memoize(computeViews);
-
-function computeViews(observation: Observation): Views {
+export function membershipViews(observation: Observation): Views {
   const joined = observation.members.filter((m): m is KnownMember => m.known && !isJoining(m, observation));
   const groups = new Map<string, KnownMember[]>();
   for (const member of joined) {
@@ -72,20 +70,12 @@ export function isJoining(member: MemberFacts, observation: Observation): boolea
  */
 function hasJoinedBefore({ uuid }: KnownMember, observation: Observation): boolean {
   if (keepsStateOnMemberVolumes(observation)) return false;
-  const reading = observation.statefulSet?.ledger;
-  return reading?.kind === "ledger" && reading.ledger.members?.includes(uuid) === true;
+  return observedLedger(observation)?.members?.includes(uuid) === true;
 }
 
 /** Returns the single view if all responding members that have joined agree on the members and the master. */
 export function undividedView(views: Views): View | undefined {
   return views.views.length === 1 ? views.views[0] : undefined;
-}
-
-/** Returns the master's pod if there is a single view. */
-export function findMasterPod(observation: Observation): PodFacts | undefined {
-  const view = undividedView(membershipViews(observation));
-  const master = view?.members.find((member) => member.uuid === view.master);
-  return master && observation.pods.find((pod) => pod.address === memberIp(master.address));
 }
 
 /**

@@ -1,8 +1,8 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
 import type { ArchiveFacts } from "../archive/archive.ts";
 import { isStampedByThisCluster } from "../membership/recovered-state.ts";
 import type { ClaimFacts, Observation } from "../observation.ts";
+import { observedLedger } from "../observed-ledger.ts";
 
 export type AnyPvc = ClaimFacts | NonNullable<ArchiveFacts["claim"]>;
 
@@ -16,7 +16,7 @@ export function isForeignArchive(observation: Observation): boolean {
   const { archive, uid } = claim?.stamp ?? {};
   if (!claim || !archive || uid === observation.cluster.metadata.uid) return false;
   if (!isStampedByThisCluster(claim, observation)) return true;
-  const ledger = readableLedger(observation);
+  const ledger = observedLedger(observation);
   // A cluster that was restored from the archive continues its generation numbers.
   return ledger !== undefined && (ledger.archive?.generation ?? 0) < archive.generation;
 }
@@ -30,7 +30,7 @@ export function ownedPvcs(observation: Observation): readonly AnyPvc[] {
   const { cluster, archive, claims, statefulSet } = observation;
   // A newer operator's stamps may have fields that this version cannot read and would drop.
   if (statefulSet?.ledger.kind === "tooNew") return [];
-  const hasLedger = readableLedger(observation) !== undefined;
+  const hasLedger = observedLedger(observation) !== undefined;
   const isStamped = ({ stamp }: AnyPvc) => stamp?.uid === cluster.metadata.uid;
   const usesMemberVolumes = hasLedger && keepsStateOnMemberVolumes(observation);
   const isFree = (claim: AnyPvc) => usesMemberVolumes && (!claim.stamp || isStampedByThisCluster(claim, observation));
@@ -38,8 +38,4 @@ export function ownedPvcs(observation: Observation): readonly AnyPvc[] {
   const takesArchives = hasLedger && usesArchive(observation) && !isForeignArchive(observation);
   const archivePvcs = archive?.claim && (isStamped(archive.claim) || takesArchives) ? [archive.claim] : [];
   return [...memberPvcs, ...archivePvcs].filter((claim) => !claim.deleting);
-}
-
-function readableLedger({ statefulSet }: Observation): Ledger | undefined {
-  return statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
 }

@@ -2,6 +2,7 @@ import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import { annotation, label, memberServiceName } from "../../../../api/jetcluster/names.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
 import type { MemberService, Observation, Placement, PodFacts, PodPlacement } from "../observation.ts";
+import { observedLedger } from "../observed-ledger.ts";
 import { desiredReplicas } from "../spec/replicas.ts";
 
 /**
@@ -69,7 +70,7 @@ export function formatAddress(host: string, port: number): string {
  */
 export function desiredMemberServiceCount({ cluster, statefulSet, pods }: Observation): number {
   if (!cluster.spec.externalAccess) return 0;
-  const ledger = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger : undefined;
+  const ledger = observedLedger({ statefulSet });
   const made = (ledger?.operation ?? ledger?.changing)?.replicas ?? 0;
   const members = pods.filter((pod) => placementInUse(pod, "public-address")).map(({ ordinal }) => ordinal + 1);
   return Math.max(desiredReplicas(cluster.spec), ledger?.formedSize ?? 0, made, ...members);

@@ -2,6 +2,7 @@ import { classesPrefix, operatorNamePrefix } from "../../../../api/jetcluster/na
 import { explainTermination } from "../../messages/container-termination.ts";
 import { describeCommand, type PodRef } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/remedies.ts";
+import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation, PodFacts } from "../observation.ts";
 import { explainContainer } from "./other-containers.ts";
 import { missingPlacement, placementError } from "./placement.ts";
@@ -18,9 +19,9 @@ export interface UnreadyPod {
 }
 
 /** Explains why each expected pod is not ready, in order of ordinals. */
-export function unreadyPods(observation: Observation): UnreadyPod[] {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  return Array.from({ length: replicas }, (_, ordinal) => whyNotReady(observation, ordinal)).filter(
+export function unreadyPods(context: ClusterContext): UnreadyPod[] {
+  const { replicas } = context;
+  return Array.from({ length: replicas }, (_, ordinal) => whyNotReady(context, ordinal)).filter(
     (unready) => unready !== undefined,
   );
 }

@@ -1,5 +1,6 @@
 import { annotation } from "../../../../api/jetcluster/names.ts";
 import type { Observation } from "../observation.ts";
+import { observedLedger } from "../observed-ledger.ts";
 
 /**
  * The actions that the user can accept by annotation. An acceptance is valid once, for one generation of the spec.
@@ -37,8 +38,7 @@ export function acceptanceValue(
 
 /** Returns the annotation value that currently accepts the action. See `acceptanceValue`. */
 export function requiredAcceptValue(observation: Observation, action: AcceptedAction): string {
-  const reading = observation.statefulSet?.ledger;
-  const used = reading?.kind === "ledger" ? reading.ledger.accepted : undefined;
+  const used = observedLedger(observation)?.accepted;
   return acceptanceValue(observation.cluster.metadata, used, action);
 }
 
@@ -65,8 +65,7 @@ export function lossAcknowledgement(observation: Observation, isForStop = false)
  */
 export function ineffectiveAcceptance(observation: Observation): string | undefined {
   const given = observation.cluster.metadata.annotations?.[annotation.accept];
-  const reading = observation.statefulSet?.ledger;
-  const used = reading?.kind === "ledger" && reading.ledger.accepted === given;
+  const used = observedLedger(observation)?.accepted === given;
   return used || acceptableActions.some((action) => userAccepted(observation, action)) ? undefined : given;
 }
 

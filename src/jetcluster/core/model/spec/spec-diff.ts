@@ -2,17 +2,16 @@
  * Compares the spec with the running cluster to determine whether a stop, a rolling update or a full restart is needed.
  */
 
+import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
-import { noPodRuns } from "../pods/pod-slots.ts";
+import { noPodRuns } from "../pods/slot-queries.ts";
 import { desiredReplicas } from "./replicas.ts";
 
 /**
  * Returns whether the whole cluster must stop, because of `suspend`, `replicas: 0` or the deletion of the JetCluster.
  */
-export function isStopRequested({ cluster }: Observation): boolean {
-  return (
-    cluster.spec.suspend || desiredReplicas(cluster.spec) === 0 || cluster.metadata.deletionTimestamp !== undefined
-  );
+export function isStopRequested({ cluster, deleting }: ClusterContext): boolean {
+  return cluster.spec.suspend || desiredReplicas(cluster.spec) === 0 || deleting;
 }
 
 /**
@@ -29,14 +28,14 @@ export function podSpecChanged({ statefulSet, specHash }: Observation): boolean 
  * restarts nothing. For a single member, the pod's own template hash decides, because a scale-up that found no capacity
  * may have left another template in the StatefulSet.
  */
-export function needsFullRestart(observation: Observation): boolean {
-  const { statefulSet, templateHash, pods } = observation;
-  if (!statefulSet || !podSpecChanged(observation)) return false;
-  if (revertsSerializationChange(observation)) return false;
-  const mustRestartTogether = sharedSettingsChanged(observation) || usesCpSubsystem(observation);
+export function needsFullRestart(context: ClusterContext): boolean {
+  const { statefulSet, templateHash, pods } = context;
+  if (!statefulSet || !podSpecChanged(context)) return false;
+  if (revertsSerializationChange(context)) return false;
+  const mustRestartTogether = sharedSettingsChanged(context) || usesCpSubsystem(context);
   if (mustRestartTogether && statefulSet.templateHash !== templateHash) return true;
   const hasOutdatedPods = pods.some((pod) => pod.templateHash !== templateHash);
-  return statefulSet.replicas === 1 && hasOutdatedPods && !noPodRuns(observation);
+  return statefulSet.replicas === 1 && hasOutdatedPods && !noPodRuns(context);
 }
 
 /**
@@ -44,13 +43,13 @@ export function needsFullRestart(observation: Observation): boolean {
  * members can neither read older data nor start jobs, and nothing can be saved. Reverting it by another rolling update
  * repairs them, because data migrates between members in its serialized form (observed on real engines).
  */
-export function revertsSerializationChange(observation: Observation): boolean {
-  const { statefulSet, restartHash, sharedChanges } = observation;
+export function revertsSerializationChange(context: ClusterContext): boolean {
+  const { statefulSet, restartHash, sharedChanges } = context;
   const onlyRevertsSerialization = sharedChanges.every(
     ({ key, replaces }) => replaces && key.startsWith("hazelcast.serialization."),
   );
-  const canRollOut = statefulSet?.restartHash === restartHash && (statefulSet?.replicas ?? 0) > 1;
-  return cannotReadJobs(observation) && onlyRevertsSerialization && canRollOut && sharedChanges.length > 0;
+  const canRollOut = statefulSet?.restartHash === restartHash && context.replicas > 1;
+  return cannotReadJobs(context) && onlyRevertsSerialization && canRollOut && sharedChanges.length > 0;
 }
 
 export function cannotReadJobs({ jobs }: Observation): boolean {

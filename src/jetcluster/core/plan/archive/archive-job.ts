@@ -12,8 +12,9 @@ import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { remediesFor, remedyCommandFor } from "../../messages/remedies.ts";
 import { type ArchiveJobFacts, archiveRunId } from "../../model/archive/archive.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/views.ts";
-import type { KnownMember, Millis, Observation } from "../../model/observation.ts";
+import type { KnownMember, Millis } from "../../model/observation.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
 import { userAccepted } from "../../model/spec/acceptance.ts";
 import { runningClusterName } from "../../model/spec/spec-diff.ts";
@@ -32,7 +33,10 @@ export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): str
 }
 
 /** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
-export function findArchiveJob({ archive }: Observation, { does, nonce }: ArchiveAttempt): ArchiveJobFacts | undefined {
+export function findArchiveJob(
+  { archive }: ClusterContext,
+  { does, nonce }: ArchiveAttempt,
+): ArchiveJobFacts | undefined {
   const { work } = archive ?? {};
   return work && !work.deleting && work.run === archiveRunId(does, nonce) ? work : undefined;
 }
@@ -41,21 +45,21 @@ export function findArchiveJob({ archive }: Observation, { does, nonce }: Archiv
  * Creates the Job for this attempt. The Job of an earlier attempt and its pod are deleted first, because only one pod
  * may use the volume at a time.
  */
-export function startArchiveJob(observation: Observation, work: ArchiveAttempt, message: string): Step {
-  const backupDeletion = deleteBackupJob(observation);
+export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, message: string): Step {
+  const backupDeletion = deleteBackupJob(context);
   if (backupDeletion) return backupDeletion;
-  const existing = observation.archive?.work;
+  const existing = context.archive?.work;
   if (!existing) {
-    const members = observation.members.flatMap((member) => (member.known ? [ownHost(member)] : [])).sort();
-    const declared = observation.config?.running?.declared;
+    const members = context.members.flatMap((member) => (member.known ? [ownHost(member)] : [])).sort();
+    const declared = context.config?.running?.declared;
     const running = {
-      clusterName: runningClusterName(observation),
-      mapStores: observation.statefulSet?.mapStores ?? mapStoresFromSpec(observation.cluster.spec),
+      clusterName: runningClusterName(context),
+      mapStores: context.statefulSet?.mapStores ?? mapStoresFromSpec(context.cluster.spec),
       ...(work.does === "save" && declared && { declared }),
     };
-    return planEffect(observation, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, message);
+    return planEffect(context, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, message);
   }
-  return deleteArchiveJob(observation, "releasing the archive's volume") ?? waitFor(archiveJobStillExists(existing));
+  return deleteArchiveJob(context, "releasing the archive's volume") ?? waitFor(archiveJobStillExists(existing));
 }
 
 /**
@@ -66,24 +70,22 @@ function ownHost({ uuid, view }: KnownMember): string {
 }
 
 /** Deletes the archive Job. Returns undefined if there is none, or if it is already being deleted. */
-export function deleteArchiveJob(observation: Observation, message: string): Step | undefined {
-  const existing = observation.archive?.work;
+export function deleteArchiveJob(context: ClusterContext, message: string): Step | undefined {
+  const existing = context.archive?.work;
   if (!existing || existing.deleting) return undefined;
-  return planEffect(observation, { kind: "DeleteArchiveJob", name: existing.name, uid: existing.uid }, message);
+  return planEffect(context, { kind: "DeleteArchiveJob", name: existing.name, uid: existing.uid }, message);
 }
 
 /**
  * Deletes a backup Job that is using the volume. The pending task matters more than what the backup has copied so far.
  */
-function deleteBackupJob(observation: Observation): Step | undefined {
-  const [existing] = (observation.archive?.backups ?? []).filter(
-    ({ phase }) => phase === "Starting" || phase === "Ready",
-  );
+function deleteBackupJob(context: ClusterContext): Step | undefined {
+  const [existing] = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Starting" || phase === "Ready");
   if (!existing) return undefined;
   if (existing.deleting) return waitFor(archiveJobStillExists(existing));
   const { name, uid } = existing;
   const message = `cancelling backup ${name}: the archive's volume is needed`;
-  return planEffect(observation, { kind: "DeleteArchiveJob", name, uid }, message);
+  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message);
 }
 
 /**
@@ -91,38 +93,39 @@ function deleteBackupJob(observation: Observation): Step | undefined {
  * clients were admitted, and the Job would then overwrite their data with older entries. An archive check is valid only
  * as long as the user still wants to restore that archive.
  */
-export function deleteUnwantedArchiveJob(observation: Observation, { operation, stopped }: Ledger): Step | undefined {
-  const { run, phase } = observation.archive?.work ?? {};
+export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefined {
+  const { operation, stopped } = context.ledger;
+  const { run, phase } = context.archive?.work ?? {};
   // The user can start a backup at any time, even after the volume was freed for this Job.
-  const late = phase === "Starting" || phase === "Ready" ? deleteBackupJob(observation) : undefined;
+  const late = phase === "Starting" || phase === "Ready" ? deleteBackupJob(context) : undefined;
   if (late?.kind === "effect") return late;
-  const outdated = deleteOutdatedArchiveJob(observation);
+  const outdated = deleteOutdatedArchiveJob(context);
   if (outdated) return outdated;
-  if (isArchiveBeingChecked(observation)) {
-    const stillWanted = userAccepted(observation, "restore-archive");
+  if (isArchiveBeingChecked(context)) {
+    const stillWanted = userAccepted(context, "restore-archive");
     return stillWanted
       ? undefined
-      : deleteArchiveJob(observation, "cancelling the archive verification: it is no longer requested");
+      : deleteArchiveJob(context, "cancelling the archive verification: it is no longer requested");
   }
   // After an empty start no restore follows that would delete the download Job.
   if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {
-    return deleteArchiveJob(observation, "deleting the Job that looked for a backup in the bucket");
+    return deleteArchiveJob(context, "deleting the Job that looked for a backup in the bucket");
   }
   const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
   if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;
-  return deleteArchiveJob(observation, "cancelling a restore that the spec no longer requests");
+  return deleteArchiveJob(context, "cancelling a restore that the spec no longer requests");
 }
 
 /**
  * Deletes a Job whose pod has not started after the user changed the admission or scheduling settings, for example to
  * add a missing toleration. A Job's pod template is immutable, so only a new Job can pick up the correction.
  */
-export function deleteOutdatedArchiveJob(observation: Observation): Step | undefined {
-  const { phase, address, admissionHash } = observation.archive?.work ?? {};
+export function deleteOutdatedArchiveJob(context: ClusterContext): Step | undefined {
+  const { phase, address, admissionHash } = context.archive?.work ?? {};
   if (phase !== "Starting" || address !== undefined || admissionHash === undefined) return undefined;
-  if (admissionHash === podAdmissionHash(observation.cluster.spec)) return undefined;
+  if (admissionHash === podAdmissionHash(context.cluster.spec)) return undefined;
   return deleteArchiveJob(
-    observation,
+    context,
     "recreating the archive Job, because the pod settings changed before its pod started",
   );
 }
@@ -131,12 +134,12 @@ export function deleteOutdatedArchiveJob(observation: Observation): Step | undef
  * Whether the user has accepted restoring the archive, and the Job that first reads all of it is running or has
  * finished.
  */
-export function isArchiveBeingChecked({ archive }: Observation): boolean {
+export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
   return archive?.work?.run?.startsWith("check/") ?? false;
 }
 
 /** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */
-export function volumeFree({ archive }: Observation): Blocker | undefined {
+export function volumeFree({ archive }: ClusterContext): Blocker | undefined {
   return archive?.work ? archiveJobStillExists(archive.work) : undefined;
 }
 
@@ -155,12 +158,12 @@ const inspectPodRemedy = "check the pod's events and log: kubectl describe job, 
  * Reports that the archive Job is not ready yet, and why. A restore Job reads the whole archive before it becomes
  * ready.
  */
-export function archiveJobNotReady(observation: Observation): Blocker {
-  const { archive, archiveProgress } = observation;
+export function archiveJobNotReady(context: ClusterContext): Blocker {
+  const { archive, archiveProgress } = context;
   const { trouble, pod, name, uid } = archive?.work ?? {};
   const warning = pod
-    ? findWarningEvent(observation, `Pod/${pod.name}`, pod.uid)
-    : findWarningEvent(observation, `Job/${name}`, uid);
+    ? findWarningEvent(context, `Pod/${pod.name}`, pod.uid)
+    : findWarningEvent(context, `Job/${name}`, uid);
   const obstacle = trouble ?? warning;
   const reading = archiveProgress?.known ? formatProgress(archiveProgress) : undefined;
   if (!obstacle && reading) {
@@ -178,12 +181,12 @@ export function archiveJobNotReady(observation: Observation): Blocker {
     observed: obstacle ?? "the Job that saves or restores is being started",
     needed: "a Job pod that has mounted the volume, found enough free space and connected to every member",
     remedy: obstacle ? `${remedy}; the cluster has not been changed` : "wait: this resolves on its own",
-    command: obstacle && diagnosticCommand(observation, warning),
+    command: obstacle && diagnosticCommand(context, warning),
   };
 }
 
 /** @param warning the reason that Kubernetes reports for the pod not starting */
-function diagnosticCommand({ cluster, archive }: Observation, warning: string | undefined): string | undefined {
+function diagnosticCommand({ cluster, archive }: ClusterContext, warning: string | undefined): string | undefined {
   const { namespace, name } = cluster.metadata;
   const work = archive?.work;
   if (!work) return undefined;
@@ -198,6 +201,6 @@ function diagnosticCommand({ cluster, archive }: Observation, warning: string | 
  */
 const retryMillis: Millis = 60_000;
 
-export function mayRetry({ now }: Observation, { endedAt }: ArchiveJobFacts): boolean {
+export function mayRetry({ now }: ClusterContext, { endedAt }: ArchiveJobFacts): boolean {
   return endedAt === undefined || Math.abs(now - endedAt) > retryMillis;
 }

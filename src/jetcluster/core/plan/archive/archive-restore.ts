@@ -1,5 +1,5 @@
 import { formatCount } from "../../../../lib/format.ts";
-import type { Archive, Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import type { Archive, LedgerOperation } from "../../ledger/ledger.ts";
 import {
   abandonRestoreAsLost,
   beginReleasing,
@@ -12,8 +12,9 @@ import {
 import { finishOperation } from "../../ledger/transitions.ts";
 import { type ArchiveJobFacts, archivedJobs } from "../../model/archive/archive.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import type { Observation } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import {
   acceptCommand,
   consumeExistingAcceptance,
@@ -29,7 +30,7 @@ import { desiredProtectionMet } from "../checks/split-brain-protection.ts";
 import { lostSqlObjects } from "../checks/sql-catalog.ts";
 import { resumeJobs } from "../jobs/suspend-jobs.ts";
 import { currentIdentity } from "../loss/total-loss.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import {
   type ArchiveAttempt,
@@ -46,27 +47,27 @@ import { handleRejectedData } from "./unrestorable-data.ts";
  * Starts a stopped cluster whose state is in an archive. The members start empty, at any size that the jobs can run
  * with, and the archive is then restored into them.
  */
-export function startFromArchive(observation: Observation, ledger: Ledger, archive: Archive): Step {
-  const size = desiredReplicas(observation.cluster.spec);
-  const busy = deleteArchiveJob(observation, "releasing the archive's volume");
+export function startFromArchive(context: LedgerContext, archive: Archive): Step {
+  const size = desiredReplicas(context.cluster.spec);
+  const busy = deleteArchiveJob(context, "releasing the archive's volume");
   if (busy) return busy;
-  const asSnapshots = isOtherMinorVersion(observation, archive);
+  const asSnapshots = isOtherMinorVersion(context, archive);
   const fits = asSnapshots ? [] : [enoughMembersForArchive(archive, size)];
   // A cluster that could be saved at this size uses no data structure that needs more members.
-  const usable = size === ledger.formedSize ? [] : [desiredProtectionMet(size)];
-  const blocker = firstBlocker(observation, [archiveVolumeExists, volumeFree, ...fits, ...usable]);
+  const usable = size === context.ledger.formedSize ? [] : [desiredProtectionMet(size)];
+  const blocker = firstBlocker(context, [archiveVolumeExists, volumeFree, ...fits, ...usable]);
   if (blocker) return waitOrBlocked(blocker);
-  const lowered = asSnapshots ? undefined : loweredQuorum(observation, archive, size);
-  const accepted = asSnapshots ? { asSnapshots, accepted: resubmitAcceptance(observation) } : lowered;
+  const lowered = asSnapshots ? undefined : loweredQuorum(context, archive, size);
+  const accepted = asSnapshots ? { asSnapshots, accepted: resubmitAcceptance(context) } : lowered;
   // A recreated StatefulSet has the template of the spec, but its ledger has the version that is recorded on the PVC.
-  const { version } = observation.engine;
-  const known = { ...ledger, version, ...(asSnapshots && { submitAgain: version }) };
-  const next = beginRestore(known, size, { archive, ...accepted }, observationTime(observation));
+  const { version } = context.engine;
+  const known = { ...context.ledger, version, ...(asSnapshots && { submitAgain: version }) };
+  const next = beginRestore(known, size, { archive, ...accepted }, observationTime(context));
   const fewer = lowered ? `; the quorum of its jobs is lowered to at most ${lowered.mostQuorum}, as accepted` : "";
   const without =
     asSnapshots && archivedJobCount(archive) > 0 ? "; its jobs must be submitted again, each from its saved state" : "";
   const message = `starting ${size} members, to restore archive ${archive.generation} into them${fewer}${without}`;
-  return planEffect(observation, { kind: "Scale", from: 0, to: size, ledger: next }, message);
+  return planEffect(context, { kind: "Scale", from: 0, to: size, ledger: next }, message);
 }
 
 /** Returns `major.minor` of an engine version. Job records are bound to it. */
@@ -88,42 +89,39 @@ export function archiveVersionMatches({ version, generation }: Archive): Gate {
         };
 }
 
-export function isOtherMinorVersion({ engine }: Observation, { version }: Pick<Archive, "version">): boolean {
+export function isOtherMinorVersion({ engine }: ClusterContext, { version }: Pick<Archive, "version">): boolean {
   return minorVersion(engine.version) !== minorVersion(version);
 }
 
 const archivedJobCount = ({ jobs, live }: Archive) => live?.jobs ?? jobs.length;
 
-const resubmitAcceptance = (observation: Observation) =>
-  userAccepted(observation, "submit-again") ? requiredAcceptValue(observation, "submit-again") : undefined;
+const resubmitAcceptance = (context: ClusterContext) =>
+  userAccepted(context, "submit-again") ? requiredAcceptValue(context, "submit-again") : undefined;
 
 /**
  * Whether the user has accepted resubmitting the jobs, either in the current annotation or earlier, as recorded in the
  * ledger.
  */
-export function isResubmitAccepted(observation: Observation, { submitAgain: version }: Ledger): boolean {
-  return (
-    userAccepted(observation, "submit-again") ||
-    (version !== undefined && !isOtherMinorVersion(observation, { version }))
-  );
+export function isResubmitAccepted(context: LedgerContext): boolean {
+  const { submitAgain: version } = context.ledger;
+  return userAccepted(context, "submit-again") || (version !== undefined && !isOtherMinorVersion(context, { version }));
 }
 
 /**
  * Requires the minor version of the archive, unless the user has accepted resubmitting the jobs. Any version can
  * restore maps. For jobs, another version restores only their state, from which the user must submit them again.
  */
-export function versionAccepted(archive: Archive, ledger: Ledger): Gate {
-  return (observation) => {
-    const other = archiveVersionMatches(archive)(observation);
-    if (!canReadVersion(observation.engine, archive.version)) return other;
-    const catalog = lostSqlObjects(observation, archive.version, archive.sqlObjects);
-    if (!other || (archivedJobCount(archive) === 0 && !catalog) || isResubmitAccepted(observation, ledger))
-      return undefined;
+export function versionAccepted(archive: Archive): Gate<LedgerContext> {
+  return (context) => {
+    const other = archiveVersionMatches(archive)(context);
+    if (!canReadVersion(context.engine, archive.version)) return other;
+    const catalog = lostSqlObjects(context, archive.version, archive.sqlObjects);
+    if (!other || (archivedJobCount(archive) === 0 && !catalog) || isResubmitAccepted(context)) return undefined;
     return {
       ...other,
       observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
       needed: `an engine of minor version ${minorVersion(archive.version)}, which resumes the archive's jobs automatically, or your confirmation that you will submit them again`,
-      remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(observation, "submit-again")}`,
+      remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(context, "submit-again")}`,
       accepts: ["submit-again"],
     };
   };
@@ -145,54 +143,41 @@ const restoreTask = (
  * Plans the next step of a restore. The caller has checked that all members form one view.
  * @param archive the archive that the ledger names
  */
-export function continueRestore(
-  observation: Observation,
-  ledger: Ledger,
-  operation: LedgerOperation,
-  archive: Archive,
-): Step {
-  const blocker = firstBlocker(observation, [healthy, jobsKnown]);
+export function continueRestore(context: LedgerContext, operation: LedgerOperation, archive: Archive): Step {
+  const blocker = firstBlocker(context, [healthy, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   switch (operation.step) {
     case "Loading":
-      return runRestoreJob(observation, ledger, operation, archive);
+      return runRestoreJob(context, operation, archive);
     case "Loaded":
-      return beginResumingJobs(observation, ledger, operation, archive);
+      return beginResumingJobs(context, operation, archive);
     case "Releasing":
-      if (haveMembersChanged(observation, ledger) && noJobResumedYet(observation, ledger, operation))
-        return restoreIntoMembers(observation, ledger);
-      if (isAnotherCluster(observation, ledger)) return recordLossAfterRestore(observation, ledger, archive);
-      return resumeJobs(observation, ledger, () => finishRestore(observation, ledger, operation, archive));
+      if (haveMembersChanged(context) && noJobResumedYet(context, operation)) return restoreIntoMembers(context);
+      if (isAnotherCluster(context)) return recordLossAfterRestore(context, archive);
+      return resumeJobs(context, () => finishRestore(context, operation, archive));
     default:
-      return beginLoading(observation, ledger, archive);
+      return beginLoading(context, archive);
   }
 }
 
-function beginLoading(observation: Observation, ledger: Ledger, archive: Archive): Step {
-  const foreign = firstBlocker(observation, [noJobs]);
+function beginLoading(context: LedgerContext, archive: Archive): Step {
+  const foreign = firstBlocker(context, [noJobs]);
   if (foreign) return waitOrBlocked(foreign);
-  return restoreIntoMembers(
-    observation,
-    ledger,
-    `all members are connected and empty: restoring archive ${archive.generation}`,
-  );
+  return restoreIntoMembers(context, `all members are connected and empty: restoring archive ${archive.generation}`);
 }
 
 /**
  * Records the members that the archive is restored into. A member that joins later is empty, and it may replace one
  * that held the only copy of some data.
  */
-function restoreIntoMembers(
-  observation: Observation,
-  ledger: Ledger,
-  message = "restoring again: members were replaced",
-): Step {
-  const next = enterLoading(ledger, currentIdentity(observation), observationTime(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+function restoreIntoMembers(context: LedgerContext, message = "restoring again: members were replaced"): Step {
+  const next = enterLoading(context.ledger, currentIdentity(context), observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
-function haveMembersChanged(observation: Observation, { members = [] }: Ledger): boolean {
-  return currentIdentity(observation).members.join() !== [...members].sort().join();
+function haveMembersChanged(context: LedgerContext): boolean {
+  const { members = [] } = context.ledger;
+  return currentIdentity(context).members.join() !== [...members].sort().join();
 }
 
 /**
@@ -200,23 +185,24 @@ function haveMembersChanged(observation: Observation, { members = [] }: Ledger):
  * checking the first one is enough. A job without auto-scaling proves nothing, because the engine suspends it when
  * members are lost.
  */
-function noJobResumedYet(observation: Observation, ledger: Ledger, { jobs = [] }: LedgerOperation): boolean {
+function noJobResumedYet(context: LedgerContext, { jobs = [] }: LedgerOperation): boolean {
   const [first] = jobs;
   // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
-  if (!first) return unfinishedJobs(observation).length === 0;
-  const facts = jobById(observation, first.id);
+  if (!first) return unfinishedJobs(context).length === 0;
+  const facts = jobById(context, first.id);
   // The first job's record was lost with members. The restored state of the other jobs may be lost too, and none of
   // them was resumed before the first.
   if (!facts) {
     // If the cluster ID has changed, no trace of the earlier jobs is left to decide by.
-    if (isAnotherCluster(observation, ledger)) return false;
-    return jobs.every(({ id }) => (jobById(observation, id)?.status ?? "SUSPENDED") === "SUSPENDED");
+    if (isAnotherCluster(context)) return false;
+    return jobs.every(({ id }) => (jobById(context, id)?.status ?? "SUSPENDED") === "SUSPENDED");
   }
   return facts.status === "SUSPENDED" && !facts.suspension && facts.autoScaling === true;
 }
 
-function isAnotherCluster(observation: Observation, { clusterId: filled }: Ledger): boolean {
-  const { clusterId } = currentIdentity(observation);
+function isAnotherCluster(context: LedgerContext): boolean {
+  const { clusterId: filled } = context.ledger;
+  const { clusterId } = currentIdentity(context);
   return clusterId !== undefined && filled !== undefined && clusterId !== filled;
 }
 
@@ -224,19 +210,19 @@ function isAnotherCluster(observation: Observation, { clusterId: filled }: Ledge
  * Records the loss of all members. Restoring the archive again would repeat what the jobs have done since, so the user
  * must accept that.
  */
-function recordLossAfterRestore(observation: Observation, ledger: Ledger, { generation, jobs }: Archive): Step {
-  const loss = { ...currentIdentity(observation), jobs: jobs.map(nameAndId) };
+function recordLossAfterRestore(context: LedgerContext, { generation, jobs }: Archive): Step {
+  const loss = { ...currentIdentity(context), jobs: jobs.map(nameAndId) };
   const next = {
-    ...abandonRestoreAsLost(ledger, loss, observationTime(observation)),
-    ...consumeExistingAcceptance(observation),
+    ...abandonRestoreAsLost(context.ledger, loss, observationTime(context)),
+    ...consumeExistingAcceptance(context),
   };
   const message = `every member was replaced: the data restored from archive ${generation} is lost, and jobs may already have resumed from it`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
 /** Requires a cluster without jobs, because existing jobs would be confused with the restored ones. */
-export const noJobs: Gate = (observation) => {
-  const existingJobs = unfinishedJobs(observation).map(nameAndId);
+export const noJobs: Gate = (context) => {
+  const existingJobs = unfinishedJobs(context).map(nameAndId);
   if (existingJobs.length === 0) return undefined;
   return {
     check: "ForeignJobs",
@@ -250,32 +236,30 @@ export const noJobs: Gate = (observation) => {
  * Runs the restore Job. This is idempotent: after any crash the Job writes the same entries again, even if the cluster
  * has restarted in the meantime.
  */
-function runRestoreJob(observation: Observation, ledger: Ledger, operation: LedgerOperation, archive: Archive): Step {
-  if (haveMembersChanged(observation, ledger))
-    return (
-      deleteArchiveJob(observation, "restoring again: members were replaced") ?? restoreIntoMembers(observation, ledger)
-    );
+function runRestoreJob(context: LedgerContext, operation: LedgerOperation, archive: Archive): Step {
+  if (haveMembersChanged(context))
+    return deleteArchiveJob(context, "restoring again: members were replaced") ?? restoreIntoMembers(context);
   const task = restoreTask(archive, operation);
-  const work = findArchiveJob(observation, task);
-  if (!work) return startArchiveJob(observation, task, "starting the Job that restores the archive");
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, "starting the Job that restores the archive");
   if (work.phase === "Failed") {
-    if (work.refusal === "DataNotRestorable") return handleRejectedData(observation, ledger, { operation, work });
-    if (mayRetry(observation, work))
-      return deleteArchiveJob(observation, "retrying the restore") ?? waitFor(archiveJobNotReady(observation));
+    if (work.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
+    if (mayRetry(context, work))
+      return deleteArchiveJob(context, "retrying the restore") ?? waitFor(archiveJobNotReady(context));
     return waitOrBlocked(restoreFailed(work.trouble, archive));
   }
   if (work.phase !== "Succeeded")
-    return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(observation) : archiveJobNotReady(observation));
-  const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(observation, work, archive);
+    return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(context) : archiveJobNotReady(context));
+  const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(context, work, archive);
   // Only the Job's result lists what it skipped.
   const lacksResult = !work.result && (operation.asSnapshots || operation.skipsUnrestorable);
-  const mismatch = restored && !lacksResult ? checkRestoredJobs(observation, restored) : restoreResultLost;
-  if (mismatch) return deleteArchiveJob(observation, `restoring again: ${mismatch.observed}`) ?? waitFor(mismatch);
+  const mismatch = restored && !lacksResult ? checkRestoredJobs(context, restored) : restoreResultLost;
+  if (mismatch) return deleteArchiveJob(context, `restoring again: ${mismatch.observed}`) ?? waitFor(mismatch);
   const next = operation.asSnapshots
-    ? finishLoadingSnapshots(ledger, work.result?.withoutState ?? [], observationTime(observation))
-    : finishLoading(ledger, restored ?? archive, observationTime(observation));
+    ? finishLoadingSnapshots(context.ledger, work.result?.withoutState ?? [], observationTime(context))
+    : finishLoading(context.ledger, restored ?? archive, observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: withSkipped(next, work.result?.dropped) },
     `${work.result?.dropped ? "the archive is partially restored" : "the archive is fully restored"}; jobs are still suspended`,
   );
@@ -291,7 +275,7 @@ function withoutJobs({ live: _, ...archive }: Archive): Archive {
  * @returns undefined if the restore pod was lost with its node before it reported which jobs had been running. All jobs
  * would otherwise count as suspended by the user, and none would be resumed.
  */
-function withJobs(observation: Observation, { result }: ArchiveJobFacts, archive: Archive): Archive | undefined {
+function withJobs(context: ClusterContext, { result }: ArchiveJobFacts, archive: Archive): Archive | undefined {
   // After a rollback, an earlier operator release may have written the ledger without the fields that it does not know.
   const reported = result?.since === undefined ? undefined : { jobs: result.jobs, quorum: result.quorum ?? 0 };
   const live: Archive["live"] = archive.live ?? reported;
@@ -299,7 +283,7 @@ function withJobs(observation: Observation, { result }: ArchiveJobFacts, archive
   if (!result) return undefined;
   // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a job without auto-scaling
   // proves nothing.
-  const listed = unfinishedJobs(observation)
+  const listed = unfinishedJobs(context)
     .map((job) => ({ ...job, quorum: job.quorum ?? 0 }))
     .sort((a, b) => Number(b.autoScaling === true) - Number(a.autoScaling === true));
   const { rested } = result;
@@ -314,7 +298,7 @@ const restoreResultLost: Blocker = {
   remedy: "wait: the operator restores the archive again",
 };
 
-function restoreInProgress({ archiveProgress }: Observation): Blocker {
+function restoreInProgress({ archiveProgress }: ClusterContext): Blocker {
   const progress = formatProgress(archiveProgress);
   return {
     check: "Restoring",
@@ -339,10 +323,10 @@ function restoreFailed(message: string | undefined, archive: Archive): Blocker {
  * members would differ.
  */
 function checkRestoredJobs(
-  observation: Observation,
+  context: ClusterContext,
   { jobs, live }: Pick<Archive, "jobs" | "live">,
 ): Blocker | undefined {
-  const existingJobs = unfinishedJobs(observation);
+  const existingJobs = unfinishedJobs(context);
   const wrong = [
     ...(live && live.jobs !== existingJobs.length
       ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} found`]
@@ -366,40 +350,30 @@ function checkRestoredJobs(
  * Begins to resume the restored jobs. Jobs may be resumed only in a cluster that has more than half of its former
  * members.
  */
-function beginResumingJobs(
-  observation: Observation,
-  ledger: Ledger,
-  operation: LedgerOperation,
-  archive: Archive,
-): Step {
-  const jobDeletion = deleteArchiveJob(observation, "releasing the archive's volume");
+function beginResumingJobs(context: LedgerContext, operation: LedgerOperation, archive: Archive): Step {
+  const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
   if (jobDeletion) return jobDeletion;
-  const mismatch = checkRestoredJobs(observation, operation.asSnapshots ? withoutJobs(archive) : archive);
-  if (mismatch) return restoreIntoMembers(observation, ledger, `restoring again: ${mismatch.observed}`);
-  if (haveMembersChanged(observation, ledger)) return restoreIntoMembers(observation, ledger);
-  const busy = firstBlocker(observation, [volumeFree]);
+  const mismatch = checkRestoredJobs(context, operation.asSnapshots ? withoutJobs(archive) : archive);
+  if (mismatch) return restoreIntoMembers(context, `restoring again: ${mismatch.observed}`);
+  if (haveMembersChanged(context)) return restoreIntoMembers(context);
+  const busy = firstBlocker(context, [volumeFree]);
   if (busy) return waitFor(busy);
-  const next = beginReleasing(ledger, currentIdentity(observation), observationTime(observation));
+  const next = beginReleasing(context.ledger, currentIdentity(context), observationTime(context));
   const ran = operation.jobs?.length ?? 0;
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: next },
     `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
   );
 }
 
-function finishRestore(
-  observation: Observation,
-  ledger: Ledger,
-  { to, dropped: skipped }: LedgerOperation,
-  archive: Archive,
-): Step {
+function finishRestore(context: LedgerContext, { to, dropped: skipped }: LedgerOperation, archive: Archive): Step {
   const notRestored = skipped && `not restored, but still in archive ${archive.generation}: ${skipped.join(", ")}`;
   const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
   const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
-  const next = finishOperation(ledger, to, observationTime(observation), missing === "" ? undefined : missing);
+  const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);
   const effect = { kind: "WriteLedger", ledger: next } as const;
   if (notRestored)
-    return planEffect(observation, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
-  return planEffect(observation, effect, `started: ${to} members, fully restored from archive ${archive.generation}`);
+    return planEffect(context, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
+  return planEffect(context, effect, `started: ${to} members, fully restored from archive ${archive.generation}`);
 }

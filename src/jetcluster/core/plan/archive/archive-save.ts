@@ -24,6 +24,7 @@ import {
 } from "../../model/archive/archive.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
 import { droppedByStop } from "../../model/archive/unsaved-state.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import {
   hasDamagedSnapshot,
   jobById,
@@ -32,7 +33,7 @@ import {
   unfinishedJobs,
 } from "../../model/jobs/jobs.ts";
 import { majorityOf } from "../../model/membership/quorum.ts";
-import type { JobFacts, Millis, Observation } from "../../model/observation.ts";
+import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
 import {
   checkMajorityActive,
@@ -55,7 +56,7 @@ import { resumeNextJob } from "../jobs/suspend-jobs.ts";
 import { noJobLost, noLossSinceArchive } from "../loss/partial-loss.ts";
 import { readyToSave, readyToSaveQuiesced } from "../loss/save-checks.ts";
 import { noTotalLoss } from "../loss/total-loss-gate.ts";
-import { observationTime, observedLedger, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import {
   type ArchiveAttempt,
@@ -95,12 +96,12 @@ const retryMillis: Millis = 60_000;
 /**
  * Enforces a pause after an aborted stop, because jobs make no progress if they are suspended and resumed repeatedly.
  */
-const retryDelayElapsed: Gate = (observation) => {
-  const last = observedLedger(observation)?.lastOperation;
+const retryDelayElapsed: Gate = (context) => {
+  const last = context.ledger?.lastOperation;
   if (last?.kind !== "Stop" || last.result !== "Abandoned") return undefined;
   // A timestamp far in the future means that the clock has been reset since.
-  if (Math.abs(observation.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
-  const unreadable = runningProtectionMet(observation.statefulSet?.replicas ?? 0)(observation);
+  if (Math.abs(context.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
+  const unreadable = runningProtectionMet(context.replicas)(context);
   if (unreadable) return { ...unreadable, remedy: `set spec.suspend to false and ${unreadable.remedy}; then stop it` };
   return {
     check: "SaveFailed",
@@ -117,13 +118,13 @@ const jobStartupMillis: Millis = 60_000;
  * Waits for jobs to start, because the engine suspends only running jobs (`JobCoordinationService.terminateJob`, 4.5
  * and 5.7). The wait applies to jobs that were not just submitted, and it is limited by `isBusy`.
  */
-const jobsSuspendable: Gate = (observation) => {
-  const moving = unfinishedJobs(observation).filter(
+const jobsSuspendable: Gate = (context) => {
+  const moving = unfinishedJobs(context).filter(
     (job) =>
       job.status !== "RUNNING" &&
       job.status !== "SUSPENDED" &&
-      observation.now - job.submittedAt > jobStartupMillis &&
-      !isJobStuck(observation, job),
+      context.now - job.submittedAt > jobStartupMillis &&
+      !isJobStuck(context, job),
   );
   return moving.length > 0 ? notSuspended(moving) : undefined;
 };
@@ -132,18 +133,17 @@ const jobsSuspendable: Gate = (observation) => {
  * Prevents saving a cluster that has lost all its state. The new archive would displace the one that can restore that
  * state.
  */
-const noTotalLossSinceArchive: Gate = (observation) =>
-  observedLedger(observation)?.archive ? noTotalLoss(observation) : undefined;
+const noTotalLossSinceArchive: Gate = (context) => (context.ledger?.archive ? noTotalLoss(context) : undefined);
 
 /**
  * Whether a deletion should keep the existing archive instead of saving. The user can no longer choose between the two,
  * so the archive stays unless the cluster has something newer. Members that are partitioned or unresponsive may have
  * newer state.
  */
-function prefersExistingArchive(observation: Observation): boolean {
+function prefersExistingArchive(context: ClusterContext): boolean {
   return (
-    noTotalLossSinceArchive(observation) !== undefined &&
-    firstBlocker(observation, [readyToSaveQuiesced, jobsKnown, noJobs]) === undefined
+    noTotalLossSinceArchive(context) !== undefined &&
+    firstBlocker(context, [readyToSaveQuiesced, jobsKnown, noJobs]) === undefined
   );
 }
 
@@ -151,50 +151,50 @@ function prefersExistingArchive(observation: Observation): boolean {
  * Whether the archive PVC can never be bound, as the LosslessReady condition has reported all along. A deletion would
  * then save nothing, however long it waited.
  */
-function isArchiveClaimUnbindable({ archive }: Observation): boolean {
+function isArchiveClaimUnbindable({ archive }: ClusterContext): boolean {
   return archive?.claim?.withoutClass === true && !archive.claim.bound;
 }
 
-function stopWithoutSaving(observation: Observation, ledger: Ledger, size: number, why: string): Step {
-  const blocker = firstBlocker(observation, [evictionsBlocked]);
+function stopWithoutSaving(context: LedgerContext, size: number, why: string): Step {
+  const blocker = firstBlocker(context, [evictionsBlocked]);
   if (blocker) return waitOrBlocked(blocker);
-  const next = enterHalting(ledger, { size, lossless: false, because: "Remove" }, observationTime(observation));
+  const next = enterHalting(context.ledger, { size, lossless: false, because: "Remove" }, observationTime(context));
   const message = `stopping ${formatAllMembers(size)} without saving: ${why}`;
-  return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, message);
+  return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
 }
 
-export function stopToArchive(observation: Observation, ledger: Ledger, because: StopReason): Step {
-  const size = observation.statefulSet?.replicas ?? 0;
+export function stopToArchive(context: LedgerContext, because: StopReason): Step {
+  const size = context.replicas;
   const reliance = { size, snapshots: "OneByOne", archived: true } as const;
-  if (because === "Remove" && prefersExistingArchive(observation)) {
-    return stopWithoutSaving(observation, ledger, size, "they have lost all state, and the earlier archive is kept");
+  if (because === "Remove" && prefersExistingArchive(context)) {
+    return stopWithoutSaving(context, size, "they have lost all state, and the earlier archive is kept");
   }
-  if (because === "Remove" && isArchiveClaimUnbindable(observation)) {
-    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to provision the archive's volume");
+  if (because === "Remove" && isArchiveClaimUnbindable(context)) {
+    return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
   // A deletion has a deadline, so an archive that lacks some entries is better than none.
   const kept =
     because === "Remove"
       ? []
       : [noTotalLossSinceArchive, noLossSinceArchive, quorumsKnown, noUnacceptedSnapshotLoss(reliance)];
-  const unwrittenAcceptance = because === "Remove" ? undefined : unwrittenEntriesAcceptance(observation);
+  const unwrittenAcceptance = because === "Remove" ? undefined : unwrittenEntriesAcceptance(context);
   const retry =
     because === "Remove" ? [retryDelayElapsed] : [entriesWritten, ...(unwrittenAcceptance ? [] : [retryDelayElapsed])];
-  const blocker = firstBlocker(observation, [...readyToArchive(because), ...kept, ...retry, jobsSuspendable]);
+  const blocker = firstBlocker(context, [...readyToArchive(because), ...kept, ...retry, jobsSuspendable]);
   if (blocker) return waitOrBlocked(blocker);
   const accepted =
-    because === "Remove" ? undefined : (unwrittenAcceptance ?? snapshotLossAcceptance(observation, reliance));
+    because === "Remove" ? undefined : (unwrittenAcceptance ?? snapshotLossAcceptance(context, reliance));
   // For the other stuck jobs, the engine is queried for their target state after the stop has been recorded.
-  const busy = stuckJobs(observation).filter((job) => isMeantToRun(observation, ledger, job));
-  const begun = { size, because, nonce: attemptNonce(ledger), accepted, busy: busy.map(toStuckJobRecord) };
+  const busy = stuckJobs(context).filter((job) => isMeantToRun(context, job));
+  const begun = { size, because, nonce: attemptNonce(context.ledger), accepted, busy: busy.map(toStuckJobRecord) };
   const next = beginArchiveStop(
-    ledger,
+    context.ledger,
     { ...begun, dropsUnwritten: unwrittenAcceptance !== undefined },
-    observationTime(observation),
+    observationTime(context),
   );
   const left = describeSkippedJobs(begun.busy);
   const message = `stopping ${formatAllMembers(size)} with an archive${left === undefined ? "" : `: ${left}`}`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message, left ? "JobLeftBehind" : undefined);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message, left ? "JobLeftBehind" : undefined);
 }
 
 const saveTask = ({ archive = "", from }: LedgerOperation): ArchiveAttempt => ({
@@ -204,22 +204,23 @@ const saveTask = ({ archive = "", from }: LedgerOperation): ArchiveAttempt => ({
 });
 
 /** Returns the save Job of this attempt, or undefined if it does not exist yet. */
-export function findSaveJob(observation: Observation, operation: LedgerOperation): ArchiveJobFacts | undefined {
-  return findArchiveJob(observation, saveTask(operation));
+export function findSaveJob(context: ClusterContext, operation: LedgerOperation): ArchiveJobFacts | undefined {
+  return findArchiveJob(context, saveTask(operation));
 }
 
-export function startSaveJob(observation: Observation, { archive }: Ledger, operation: LedgerOperation): Step {
+export function startSaveJob(context: LedgerContext, operation: LedgerOperation): Step {
+  const { archive } = context.ledger;
   // The Job receives the list of members, and it cannot begin unless that list is complete.
-  const blocker = readyToSave(observation);
+  const blocker = readyToSave(context);
   if (blocker) return waitOrBlocked(blocker);
   const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
   // The Job must keep the recorded archive. The user can go back to it until the stop has finished, and a deletion
   // saves what is left after a loss next to it.
   const task = { ...saveTask(operation), ...(archive && { noted: archive.nonce }), ...(busy && { busy }) };
-  const dropsUnwritten = operation.dropsUnwritten === true || isBeingDeleted(observation);
+  const dropsUnwritten = operation.dropsUnwritten === true || context.deleting;
   return startArchiveJob(
-    observation,
-    { ...task, ...deletionWaivers(observation, Boolean(busy)), ...(dropsUnwritten && { dropsUnwritten }) },
+    context,
+    { ...task, ...deletionWaivers(context, Boolean(busy)), ...(dropsUnwritten && { dropsUnwritten }) },
     "starting the Job that saves the archive; jobs and members keep running until it is ready",
   );
 }
@@ -228,10 +229,10 @@ export function startSaveJob(observation: Observation, { archive }: Ledger, oper
  * Returns the checks that a deletion waives, because otherwise nothing would be saved. Each waiver is requested only if
  * it is needed.
  */
-function deletionWaivers(observation: Observation, isBusy: boolean): Pick<ArchiveTask, "clients" | "snapshots"> {
-  if (!isBeingDeleted(observation)) return {};
-  const { partLost, lastOperation } = observedLedger(observation) ?? {};
-  const isLossReported = partLost !== undefined || unfinishedJobs(observation).some(hasDamagedSnapshot);
+function deletionWaivers(context: ClusterContext, isBusy: boolean): Pick<ArchiveTask, "clients" | "snapshots"> {
+  if (!context.deleting) return {};
+  const { partLost, lastOperation } = context.ledger ?? {};
+  const isLossReported = partLost !== undefined || unfinishedJobs(context).some(hasDamagedSnapshot);
   // Earlier releases stored the refusal reason only at the beginning of the message.
   const refusal = lastOperation?.refusal ?? readRefusal(lastOperation?.message).refusal;
   const damaged = isLossReported || refusal === "SnapshotIncomplete";
@@ -243,47 +244,47 @@ function deletionWaivers(observation: Observation, isBusy: boolean): Pick<Archiv
  * before that. If the Job fails, the status reports its error and the cluster keeps running as if no stop had been
  * requested.
  */
-export function prepareArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+export function prepareArchive(context: LedgerContext, operation: LedgerOperation): Step {
   const size = operation.from;
-  if (isBeingDeleted(observation) && isArchiveClaimUnbindable(observation)) {
-    return stopWithoutSaving(observation, ledger, size, "there is no StorageClass to provision the archive's volume");
+  if (context.deleting && isArchiveClaimUnbindable(context)) {
+    return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
-  const work = findSaveJob(observation, operation);
-  if (!work) return startSaveJob(observation, ledger, operation);
+  const work = findSaveJob(context, operation);
+  if (!work) return startSaveJob(context, operation);
   if (work.phase === "Failed" || work.phase === "Succeeded") {
-    return abortStop(observation, ledger, work.trouble ?? "the Job that saves ended before it was asked to");
+    return abortStop(context, work.trouble ?? "the Job that saves ended before it was asked to");
   }
-  if (work.phase !== "Ready") return waitOrBlocked(archiveJobNotReady(observation));
-  const blocker = firstBlocker(observation, [...readyToArchive(operation.because), jobsSuspendable]);
+  if (work.phase !== "Ready") return waitOrBlocked(archiveJobNotReady(context));
+  const blocker = firstBlocker(context, [...readyToArchive(operation.because), jobsSuspendable]);
   if (blocker) return waitOrBlocked(blocker);
-  const lost = checkLossDuringStop(observation);
-  if (lost) return abortStop(observation, ledger, lost.observed);
-  const left = updateStuckJobs(observation, ledger, operation);
+  const lost = checkLossDuringStop(context);
+  if (lost) return abortStop(context, lost.observed);
+  const left = updateStuckJobs(context, operation);
   if (left) return left;
-  const jobs = unfinishedJobs(observation).filter(
+  const jobs = unfinishedJobs(context).filter(
     (job) => job.status === "RUNNING" || (isSkippedAsStuck(job, operation) && !staysSuspended(job, operation)),
   );
   const next = suspendForArchive(
-    ledger,
+    context.ledger,
     jobs.map(({ id }) => ({ id, refresh: false })),
-    observationTime(observation),
+    observationTime(context),
   );
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: next },
     "the Job that saves the archive is ready: suspending jobs",
   );
 }
 
 /** Aborts a stop during which the cluster has stayed ACTIVE. Its jobs are resumed and clients are admitted. */
-export function abortStop(observation: Observation, ledger: Ledger, failure: string): Step {
-  const { refusal, refusedJob } = observation.archive?.work ?? {};
+export function abortStop(context: LedgerContext, failure: string): Step {
+  const { refusal, refusedJob } = context.archive?.work ?? {};
   const next = beginStopAbort(
-    ledger,
+    context.ledger,
     { step: "ResumingJobs", failure, refusal, refusedJob },
-    observationTime(observation),
+    observationTime(context),
   );
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `stop aborted: ${failure}`);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, `stop aborted: ${failure}`);
 }
 
 /**
@@ -291,17 +292,13 @@ export function abortStop(observation: Observation, ledger: Ledger, failure: str
  * cannot be recovered. However, the new archive would be the only state left, and it would eventually displace an older
  * archive that may still contain them.
  */
-export function abortOnSnapshotLoss(
-  observation: Observation,
-  ledger: Ledger,
-  step: "Reactivating" | "ResumingJobs",
-): Step | undefined {
-  const failure = isBeingDeleted(observation) ? undefined : lostBySuspension(observation, ledger);
+export function abortOnSnapshotLoss(context: LedgerContext, step: "Reactivating" | "ResumingJobs"): Step | undefined {
+  const failure = context.deleting ? undefined : lostBySuspension(context);
   if (failure === undefined) return undefined;
-  const accepted = recordSnapshotLossAcceptance(observation, ledger);
+  const accepted = recordSnapshotLossAcceptance(context);
   if (accepted) return accepted;
-  const next = beginStopAbort(ledger, { step, failure, lacking: true }, observationTime(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, `stop aborted: ${failure}`);
+  const next = beginStopAbort(context.ledger, { step, failure, lacking: true }, observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, `stop aborted: ${failure}`);
 }
 
 export function notSuspended(jobs: readonly JobFacts[]): Blocker {
@@ -317,23 +314,23 @@ export function notSuspended(jobs: readonly JobFacts[]): Blocker {
  * Checks that the jobs are quiesced. A job that is missing or not suspended at this point invalidates the save, unless
  * it was skipped as stuck.
  */
-export function checkJobsQuiesced(observation: Observation, operation: LedgerOperation): Blocker | undefined {
-  const blocker = firstBlocker(observation, [jobsKnown]);
+export function checkJobsQuiesced(context: ClusterContext, operation: LedgerOperation): Blocker | undefined {
+  const blocker = firstBlocker(context, [jobsKnown]);
   if (blocker) return blocker;
-  const running = unfinishedJobs(observation).filter(
+  const running = unfinishedJobs(context).filter(
     (job) => job.status !== "SUSPENDED" && !isSkippedAsStuck(job, operation),
   );
   if (running.length > 0) return notSuspended(running);
-  return checkLossDuringStop(observation) ?? checkLateSuspension(observation, operation);
+  return checkLossDuringStop(context) ?? checkLateSuspension(context, operation);
 }
 
 /**
  * Fails the attempt if a skipped job was suspended after all. The next attempt saves its latest snapshot, so the job
  * need not repeat its work since the copied one. A deletion has no next attempt.
  */
-function checkLateSuspension(observation: Observation, { busy = [] }: LedgerOperation): Blocker | undefined {
-  const suspendedLate = busy.filter(({ id }) => jobById(observation, id)?.status === "SUSPENDED");
-  if (suspendedLate.length === 0 || isBeingDeleted(observation)) return undefined;
+function checkLateSuspension(context: ClusterContext, { busy = [] }: LedgerOperation): Blocker | undefined {
+  const suspendedLate = busy.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
+  if (suspendedLate.length === 0 || context.deleting) return undefined;
   return {
     check: "SaveFailed",
     observed: `${suspendedLate.map(nameAndId).join(", ")} could be suspended only after an older snapshot had been copied`,
@@ -342,22 +339,14 @@ function checkLateSuspension(observation: Observation, { busy = [] }: LedgerOper
   };
 }
 
-function checkLossDuringStop(observation: Observation): Blocker | undefined {
-  return isBeingDeleted(observation) ? undefined : noJobLost(observation);
+function checkLossDuringStop(context: ClusterContext): Blocker | undefined {
+  return context.deleting ? undefined : noJobLost(context);
 }
 
-/**
- * A deletion has a deadline, even if it arrives in the middle of a stop. It saves whatever there is, which is better
- * than nothing.
- */
-function isBeingDeleted({ cluster }: Observation): boolean {
-  return cluster.metadata.deletionTimestamp !== undefined;
-}
-
-export function startSaving(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  const next = beginSaving(ledger, jobsToSave(observation, ledger, operation), observationTime(observation));
+export function startSaving(context: LedgerContext, operation: LedgerOperation): Step {
+  const next = beginSaving(context.ledger, jobsToSave(context, operation), observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: next },
     "the cluster accepts no more changes: writing the archive",
   );
@@ -367,26 +356,27 @@ export function startSaving(observation: Observation, ledger: Ledger, operation:
  * Waits until the archive has been written and verified, then scales to zero and records the archive in the same write.
  * Returns "failed" if this attempt will never produce an archive.
  */
-export function awaitArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step | "failed" {
-  const work = findArchiveJob(observation, saveTask(operation));
+export function awaitArchive(context: LedgerContext, operation: LedgerOperation): Step | "failed" {
+  const { ledger } = context;
+  const work = findArchiveJob(context, saveTask(operation));
   if (!work || work.phase === "Failed") return "failed";
-  if (work.phase !== "Succeeded") return waitFor(saveInProgress(observation, operation));
+  if (work.phase !== "Succeeded") return waitFor(saveInProgress(context, operation));
   const saved = verifiedResult(work, ledger, operation);
   if (!saved) return "failed";
   // During a deletion, an unknown job quorum is derived from the former size of the cluster.
-  const unread = firstBlocker(observation, [quorumsKnown]);
-  if (unread && !isBeingDeleted(observation)) return waitFor(unread);
-  const at = observationTime(observation);
-  const dropped = droppedByStop(observation, saved.dropped);
+  const unread = firstBlocker(context, [quorumsKnown]);
+  if (unread && !context.deleting) return waitFor(unread);
+  const at = observationTime(context);
+  const dropped = droppedByStop(context, saved.dropped);
   const archive = {
-    ...toArchiveRecord(saved, observation, { at, jobs: jobsToSave(observation, ledger, operation) }),
+    ...toArchiveRecord(saved, context, { at, jobs: jobsToSave(context, operation) }),
     ...(dropped.length > 0 && { dropped }),
   };
   const jobs = ledger.jobs && withoutMemberRecords(ledger.jobs);
   const because = operation.because ?? "Suspend";
   const stop = { size: operation.from, lossless: true, because, jobs, archive };
   return planEffect(
-    observation,
+    context,
     {
       kind: "Scale",
       from: operation.from,
@@ -402,12 +392,12 @@ export function awaitArchive(observation: Observation, ledger: Ledger, operation
  * Detects that the save Job, which was ready when the suspension of jobs began, has failed or disappeared. The jobs
  * would then be suspended for nothing.
  */
-export function checkSaveJobAlive(observation: Observation, operation: LedgerOperation): Blocker | undefined {
-  const work = findArchiveJob(observation, saveTask(operation));
-  return !work || work.phase === "Failed" ? saveFailed(observation) : undefined;
+export function checkSaveJobAlive(context: ClusterContext, operation: LedgerOperation): Blocker | undefined {
+  const work = findArchiveJob(context, saveTask(operation));
+  return !work || work.phase === "Failed" ? saveFailed(context) : undefined;
 }
 
-export function saveFailed({ archive }: Observation): Blocker {
+export function saveFailed({ archive }: ClusterContext): Blocker {
   return {
     check: "SaveFailed",
     observed: archive?.work?.trouble ?? "the Job that saves is gone, or it saved another cluster",
@@ -422,26 +412,25 @@ function verifiedResult({ result }: ArchiveJobFacts, { clusterId }: Ledger, { ar
   return result?.nonce === archive && result?.clusterId === clusterId ? result : undefined;
 }
 
-function jobsToSave(observation: Observation, ledger: Ledger, operation: LedgerOperation): Archive["jobs"] {
+function jobsToSave(context: LedgerContext, operation: LedgerOperation): Archive["jobs"] {
   const ran = operation.jobs?.map(({ id }) => id) ?? [];
   // A job that is suspended after it was copied is archived in its earlier state.
   const skippedIds = operation.archived?.flatMap(({ id, busy }) => (busy ? [id] : [])) ?? [];
-  const left = unfinishedJobs(observation).filter(
-    (job) => isSkippedAsStuck(job, operation) || skippedIds.includes(job.id),
-  );
-  const known = { ran, waiting: ledger.jobs?.waiting, busy: left.map(toStuckJobRecord) };
-  return archivedJobs(withQuorums(observation, ledger), known);
+  const left = unfinishedJobs(context).filter((job) => isSkippedAsStuck(job, operation) || skippedIds.includes(job.id));
+  const known = { ran, waiting: context.ledger.jobs?.waiting, busy: left.map(toStuckJobRecord) };
+  return archivedJobs(withQuorums(context), known);
 }
 
-function withQuorums(observation: Observation, { quorumBase }: Ledger): ArchivedJobFacts[] {
-  const unread = jobsWithUnknownQuorum(observation);
-  return unfinishedJobs(observation).map((job) => ({
+function withQuorums(context: LedgerContext): ArchivedJobFacts[] {
+  const { quorumBase } = context.ledger;
+  const unread = jobsWithUnknownQuorum(context);
+  return unfinishedJobs(context).map((job) => ({
     ...job,
     quorum: unread.includes(job) ? majorityOf(quorumBase) : (job.quorum ?? 0),
   }));
 }
 
-function saveInProgress({ archiveProgress }: Observation, { busy }: LedgerOperation): Blocker {
+function saveInProgress({ archiveProgress }: ClusterContext, { busy }: LedgerOperation): Blocker {
   const progress = formatProgress(archiveProgress);
   const observed = `saving jobs and maps${progress === undefined ? "" : `: ${progress}`}`;
   const left = describeSkippedJobs(busy);
@@ -457,24 +446,17 @@ function saveInProgress({ archiveProgress }: Observation, { busy }: LedgerOperat
  * Undoes an aborted stop once the cluster is ACTIVE again. It resumes the jobs that the stop suspended, deletes the
  * save Job, and ends the operation.
  */
-export function undoArchive(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  const blocker = checkMajorityActive(observation, ledger);
+export function undoArchive(context: LedgerContext, operation: LedgerOperation): Step {
+  const blocker = checkMajorityActive(context);
   if (blocker) return waitOrBlocked(blocker);
-  return (
-    resumeNextJob(observation, ledger, (job) => isJobStuck(observation, job)) ??
-    finishAbortedStop(observation, ledger, operation)
-  );
+  return resumeNextJob(context, (job) => isJobStuck(context, job)) ?? finishAbortedStop(context, operation);
 }
 
-export function finishAbortedStop(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  const jobDeletion = deleteArchiveJob(observation, "deleting the save Job of the aborted stop");
+export function finishAbortedStop(context: LedgerContext, operation: LedgerOperation): Step {
+  const jobDeletion = deleteArchiveJob(context, "deleting the save Job of the aborted stop");
   if (jobDeletion) return jobDeletion;
-  const next = finishOperation(
-    recordPendingSuspensions(observation, ledger, operation),
-    operation.from,
-    observationTime(observation),
-  );
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "stop aborted: the cluster keeps running");
+  const next = finishOperation(recordPendingSuspensions(context, operation), operation.from, observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "stop aborted: the cluster keeps running");
 }
 
 /**
@@ -484,28 +466,21 @@ export function finishAbortedStop(observation: Observation, ledger: Ledger, oper
  * This comes before all other steps, because only the save Job has the result and the Job may have to be deleted. Later
  * losses are also reported relative to this archive.
  */
-export function recordVerifiedArchive(
-  observation: Observation,
-  ledger: Ledger,
-  operation: LedgerOperation,
-): Step | undefined {
+export function recordVerifiedArchive(context: LedgerContext, operation: LedgerOperation): Step | undefined {
+  const { ledger } = context;
   const { archived, lacking, step } = operation;
   if (step !== "Reactivating" && step !== "ResumingJobs") return undefined;
-  const work = findArchiveJob(observation, saveTask(operation));
+  const work = findArchiveJob(context, saveTask(operation));
   const saved = work?.phase === "Succeeded" ? verifiedResult(work, ledger, operation) : undefined;
   if (!saved || saved.nonce === ledger.archive?.nonce || saved.jobs !== archived?.length) return undefined;
-  if (lacking || ledger.partLost?.certain || isBeingDeleted(observation)) return undefined;
-  const at = new Date(work?.endedAt ?? observation.now).toISOString();
-  const next = recordArchive(ledger, toArchiveRecord(saved, observation, { at, jobs: archived }));
+  if (lacking || ledger.partLost?.certain || context.deleting) return undefined;
+  const at = new Date(work?.endedAt ?? context.now).toISOString();
+  const next = recordArchive(ledger, toArchiveRecord(saved, context, { at, jobs: archived }));
   const message = `archive ${saved.generation} was verified before the stop was aborted: it is kept for a restore`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
-export function resumeAfterAbort(observation: Observation, ledger: Ledger): Step {
-  const next = enterStep(ledger, "ResumingJobs", observationTime(observation));
-  return planEffect(
-    observation,
-    { kind: "WriteLedger", ledger: next },
-    "resuming the jobs that the stop had suspended",
-  );
+export function resumeAfterAbort(context: LedgerContext): Step {
+  const next = enterStep(context.ledger, "ResumingJobs", observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "resuming the jobs that the stop had suspended");
 }

@@ -3,6 +3,7 @@ import { bucketName } from "../../desired/archive/object-storage.ts";
 import type { Archive } from "../../ledger/ledger.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/transitions.ts";
 import { toArchiveRecord } from "../../model/archive/archive.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { archiveImageKnown } from "../checks/archive-volume.ts";
@@ -26,21 +27,21 @@ import {
  * @returns undefined if the spec requests no backup, or if it allows an empty start and the bucket has no backup
  */
 export function bootstrapFromBackup(
-  observation: Observation,
+  context: ClusterContext,
   other: Archive | undefined,
   start: ReopenOptions,
 ): Step | undefined {
-  const { spec } = observation.cluster;
+  const { spec } = context.cluster;
   if (!spec.restoreFrom) return undefined;
-  const blocker = archiveImageKnown(observation) ?? (other && conflictingRestoreSources(observation, other));
+  const blocker = archiveImageKnown(context) ?? (other && conflictingRestoreSources(context, other));
   if (blocker) return blocked(blocker);
-  if (startsWithoutBackup(observation)) return undefined;
-  const task = downloadTask(observation);
+  if (startsWithoutBackup(context)) return undefined;
+  const task = downloadTask(context);
   const { size } = task;
-  const work = findArchiveJob(observation, task);
-  if (!work) return startArchiveJob(observation, task, `downloading the backup from ${bucketUrl(spec.restoreFrom)}`);
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, `downloading the backup from ${bucketUrl(spec.restoreFrom)}`);
   if (work.phase === "Failed") {
-    if (mayRetry(observation, work)) return deleteArchiveJob(observation, "retrying the backup download");
+    if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the backup download");
     return blocked({
       check: "RestoreFailed",
       observed: `the backup cannot be downloaded from ${bucketUrl(spec.restoreFrom)}: ${work.trouble ?? "the download Job failed"}`,
@@ -49,31 +50,29 @@ export function bootstrapFromBackup(
         "the operator retries every minute: fix the reported cause; or delete this JetCluster, which holds no data yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
     });
   }
-  if (work.phase !== "Succeeded")
-    return deleteOutdatedArchiveJob(observation) ?? waitFor(archiveJobNotReady(observation));
+  if (work.phase !== "Succeeded") return deleteOutdatedArchiveJob(context) ?? waitFor(archiveJobNotReady(context));
   const { result } = work;
   // The pod was lost with its node before it reported which backup it downloaded. The retry skips files that are
   // already on the volume.
-  if (!result)
-    return deleteArchiveJob(observation, "retrying the backup download") ?? waitFor(archiveJobNotReady(observation));
+  if (!result) return deleteArchiveJob(context, "retrying the backup download") ?? waitFor(archiveJobNotReady(context));
   const archive = {
-    ...toArchiveRecord(result, observation, { at: result.since ?? result.savedAt ?? start.at, jobs: [] }),
+    ...toArchiveRecord(result, context, { at: result.since ?? result.savedAt ?? start.at, jobs: [] }),
     live: { jobs: result.jobs, quorum: result.quorum ?? 0, ...(result.names && { names: result.names }) },
   };
   const version = spec.version ?? result.version;
   const ledger = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
   const message = `backup ${result.generation} is on the volume: the cluster is being created and will start from it`;
-  return planEffect(observation, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
+  return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
 }
 
 /** Only an explicit answer from the download Job counts. A Job that failed, or whose result was lost, proves nothing about the bucket. */
-export function startsWithoutBackup(observation: Observation): boolean {
-  if (observation.cluster.spec.restoreFrom?.ifNoBackup !== "StartEmpty") return false;
-  const work = findArchiveJob(observation, downloadTask(observation));
+export function startsWithoutBackup(context: ClusterContext): boolean {
+  if (context.cluster.spec.restoreFrom?.ifNoBackup !== "StartEmpty") return false;
+  const work = findArchiveJob(context, downloadTask(context));
   return work?.phase === "Succeeded" && work.noBackup === true;
 }
 
-function downloadTask({ cluster: { metadata, spec } }: Observation): ArchiveAttempt {
+function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveAttempt {
   return { does: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) };
 }
 
@@ -81,7 +80,7 @@ function downloadTask({ cluster: { metadata, spec } }: Observation): ArchiveAtte
  * Only the user knows whether the archive on the volume or the backup is wanted. Later saves would displace the archive
  * on the volume.
  */
-function conflictingRestoreSources({ cluster }: Observation, { generation, at }: Archive): Blocker {
+function conflictingRestoreSources({ cluster }: ClusterContext, { generation, at }: Archive): Blocker {
   const { namespace, name } = cluster.metadata;
   const claim = childNames(name).archiveClaim;
   return {

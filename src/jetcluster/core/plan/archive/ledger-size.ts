@@ -2,7 +2,6 @@ import { unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { recordedStatements } from "../../model/jobs/sql-statement.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import type { Gate } from "../checks/gates.ts";
-import { observedLedger } from "../step/effect.ts";
 import { isOtherMinorVersion } from "./archive-restore.ts";
 
 /** Kubernetes rejects an object with more than 256 KiB of annotations. The other annotations are small. */
@@ -23,18 +22,18 @@ const jsonBytes = (list: readonly object[] = []) => Buffer.byteLength(JSON.strin
  * A stop records every job in the ledger. This gate checks the size in advance, so that the write is not rejected when
  * the cluster is already quiesced.
  */
-export const ledgerFitsAnnotation: Gate = (observation) => {
-  const jobs = unfinishedJobs(observation);
-  const { jobs: memory, operation, version = observation.engine.version } = observedLedger(observation) ?? {};
+export const ledgerFitsAnnotation: Gate = (context) => {
+  const jobs = unfinishedJobs(context);
+  const { jobs: memory, operation, version = context.engine.version } = context.ledger ?? {};
   // The next start lists the names of the jobs that must be resubmitted.
-  const timesNamed = isOtherMinorVersion(observation, { version }) ? 2 : 1;
+  const timesNamed = isOtherMinorVersion(context, { version }) ? 2 : 1;
   const listed = jobs.reduce((sum, job) => {
     const name = Buffer.byteLength(JSON.stringify(job.name ?? ""));
     return sum + timesListed(job) * (bytesPerJob + timesNamed * name);
   }, 0);
   // The job list of the archive repeats why some jobs are waiting.
   const reasons = jsonBytes(memory?.waiting);
-  const others = Buffer.byteLength(observation.statefulSet?.ledgerText ?? "") - jsonBytes(operation?.busy);
+  const others = Buffer.byteLength(context.statefulSet?.ledgerText ?? "") - jsonBytes(operation?.busy);
   // The job list of the archive contains the statements of SQL jobs, and so does the record of the next start.
   const statements = timesNamed * Buffer.byteLength(JSON.stringify([...recordedStatements(jobs).values()]));
   const bytes = others + reasons + listed + statements;

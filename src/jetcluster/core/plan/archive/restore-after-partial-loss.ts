@@ -1,13 +1,14 @@
 import { formatAllMembers } from "../../../../lib/format.ts";
-import type { Archive, Ledger } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/ledger.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
 import { evictionsBlocked, firstBlocker } from "../checks/gates.ts";
 import { partialLossSinceArchive } from "../loss/partial-loss.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import {
   type ArchiveAttempt,
@@ -26,33 +27,33 @@ import { archiveVersionMatches } from "./archive-restore.ts";
  * therefore stop without saving, and a normal start follows. A single write begins the operation, so it survives a
  * restart of the operator.
  */
-export function restoreAfterPartialLoss(observation: Observation, ledger: Ledger): Step | undefined {
-  const { archive } = ledger;
-  if (!archive || !userAccepted(observation, "restore-archive")) return undefined;
-  if (!partialLossSinceArchive(observation, ledger)) return consumeObsoleteAcceptance(observation, ledger);
+export function restoreAfterPartialLoss(context: LedgerContext): Step | undefined {
+  const { archive } = context.ledger;
+  if (!archive || !userAccepted(context, "restore-archive")) return undefined;
+  if (!partialLossSinceArchive(context)) return consumeObsoleteAcceptance(context);
   // Check everything that could prevent the restore while the remaining state still exists.
-  const blocker = firstBlocker(observation, [archiveVolumeExists, archiveVersionMatches(archive)]);
+  const blocker = firstBlocker(context, [archiveVolumeExists, archiveVersionMatches(archive)]);
   if (blocker) return waitOrBlocked(blocker);
-  const verification = verifyArchiveReadable(observation, archive);
+  const verification = verifyArchiveReadable(context, archive);
   if (verification) return verification;
-  const budgetBlocker = firstBlocker(observation, [evictionsBlocked]);
+  const budgetBlocker = firstBlocker(context, [evictionsBlocked]);
   if (budgetBlocker) return waitOrBlocked(budgetBlocker);
-  const size = observation.statefulSet?.replicas ?? 0;
-  const accepted = requiredAcceptValue(observation, "restore-archive");
-  const next = returnToArchive(ledger, { size, accepted }, observationTime(observation));
+  const size = context.replicas;
+  const accepted = requiredAcceptValue(context, "restore-archive");
+  const next = returnToArchive(context.ledger, { size, accepted }, observationTime(context));
   const message = `stopping ${formatAllMembers(size)}, to roll back to archive ${archive.generation}, as accepted`;
-  return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, message);
+  return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
 }
 
 /**
  * Consumes the acceptance if the loss was resolved, automatically or by the user, while the archive was being checked.
  * Otherwise the acceptance would apply to the next loss.
  */
-function consumeObsoleteAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
-  if (!isArchiveBeingChecked(observation) || !observation.jobs?.known || ledger.stateLost) return undefined;
-  const next = markAcceptanceUsed(ledger, requiredAcceptValue(observation, "restore-archive"));
+function consumeObsoleteAcceptance(context: LedgerContext): Step | undefined {
+  if (!isArchiveBeingChecked(context) || !context.jobs?.known || context.ledger.stateLost) return undefined;
+  const next = markAcceptanceUsed(context.ledger, requiredAcceptValue(context, "restore-archive"));
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: next },
     "nothing is lost any more: the cluster stays as it is",
   );
@@ -63,25 +64,25 @@ function consumeObsoleteAcceptance(observation: Observation, ledger: Ledger): St
  * it. The existence of a PVC proves neither what its volume contains nor that any node can mount it.
  * @returns undefined once the check has succeeded
  */
-function verifyArchiveReadable(observation: Observation, archive: Archive): Step | undefined {
+function verifyArchiveReadable(context: ClusterContext, archive: Archive): Step | undefined {
   const { generation, nonce, digest } = archive;
   const task: ArchiveAttempt = {
     does: "check",
-    size: observation.statefulSet?.replicas ?? 0,
+    size: context.replicas,
     generation,
     nonce,
     digest,
   };
-  const work = findArchiveJob(observation, task);
-  if (!work) return startArchiveJob(observation, task, `checking archive ${generation} before any member is stopped`);
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, `checking archive ${generation} before any member is stopped`);
   if (work.phase === "Succeeded") return undefined;
-  if (work.phase !== "Failed") return waitOrBlocked(archiveJobNotReady(observation));
-  if (mayRetry(observation, work)) return deleteArchiveJob(observation, "retrying the archive verification");
+  if (work.phase !== "Failed") return waitOrBlocked(archiveJobNotReady(context));
+  if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the archive verification");
   return waitOrBlocked({
     check: "RestoreFailed",
     observed: `archive ${generation} cannot be read: ${work.trouble ?? "the Job that reads it failed"}`,
     needed: "a complete archive, before the remaining members are stopped",
-    remedy: `nothing was stopped, and the operator retries every minute: fix the reported cause; or, to keep the members' current data and confirm the loss: ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `nothing was stopped, and the operator retries every minute: fix the reported cause; or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   });
 }

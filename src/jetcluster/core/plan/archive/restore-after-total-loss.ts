@@ -1,14 +1,14 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatAllMembers } from "../../../../lib/format.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { enoughMembersForArchive, loweredQuorum } from "../checks/archive-quorum.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
 import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { deleteArchiveJob, volumeFree } from "./archive-job.ts";
 import { archiveVersionMatches, noJobs } from "./archive-restore.ts";
@@ -22,22 +22,22 @@ import { archiveVersionMatches, noJobs } from "./archive-restore.ts";
  * follows.
  * @returns undefined if the user has not accepted the restore
  */
-export function restoreAfterTotalLoss(observation: Observation, ledger: Ledger): Step | undefined {
-  const { archive, stateLost } = ledger;
-  if (!stateLost || !archive || !usesArchive(observation)) return undefined;
-  const size = observation.statefulSet?.replicas ?? 0;
-  const desiredSize = desiredReplicas(observation.cluster.spec) || size;
-  const lowered = loweredQuorum(observation, archive, desiredSize);
-  if (!lowered && !userAccepted(observation, "restore-archive")) return undefined;
-  const jobDeletion = deleteArchiveJob(observation, "releasing the archive's volume");
+export function restoreAfterTotalLoss(context: LedgerContext): Step | undefined {
+  const { archive, stateLost } = context.ledger;
+  if (!stateLost || !archive || !usesArchive(context)) return undefined;
+  const size = context.replicas;
+  const desiredSize = desiredReplicas(context.cluster.spec) || size;
+  const lowered = loweredQuorum(context, archive, desiredSize);
+  if (!lowered && !userAccepted(context, "restore-archive")) return undefined;
+  const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
   if (jobDeletion) return jobDeletion;
   const readinessGates = [healthy, jobsKnown, archiveVolumeExists, volumeFree];
   const compatibilityGates = [archiveVersionMatches(archive), enoughMembersForArchive(archive, desiredSize), noJobs];
-  const blocker = firstBlocker(observation, [...readinessGates, ...compatibilityGates]);
+  const blocker = firstBlocker(context, [...readinessGates, ...compatibilityGates]);
   if (blocker) return waitOrBlocked(blocker);
   // The acceptance of a lower quorum is consumed by the start.
-  const accepted = lowered ? undefined : requiredAcceptValue(observation, "restore-archive");
-  const next = returnToArchive(ledger, { size, accepted }, observationTime(observation));
+  const accepted = lowered ? undefined : requiredAcceptValue(context, "restore-archive");
+  const next = returnToArchive(context.ledger, { size, accepted }, observationTime(context));
   const message = `stopping ${formatAllMembers(size)}, to restore archive ${archive.generation}, as accepted`;
-  return planEffect(observation, { kind: "Scale", from: size, to: 0, ledger: next }, message);
+  return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
 }

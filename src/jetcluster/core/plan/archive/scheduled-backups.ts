@@ -4,7 +4,7 @@ import type { BackupSource } from "../../desired/context.ts";
 import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { recordArchive } from "../../ledger/stop-transitions.ts";
 import { type ArchiveJobFacts, type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { runningClusterName } from "../../model/spec/spec-diff.ts";
 import { archiveImageKnown, noForeignArchive } from "../checks/archive-volume.ts";
 import { firstBlocker } from "../checks/gates.ts";
@@ -17,42 +17,43 @@ import type { Blocker, Step } from "../step/step.ts";
  * Returns why no backup can be made. As with a stop, backups would eventually displace the archive of another
  * JetCluster from the volume.
  */
-export function backupBlocker(observation: Observation): Blocker | undefined {
-  return firstBlocker(observation, [archiveImageKnown, noForeignArchive]);
+export function backupBlocker(context: ClusterContext): Blocker | undefined {
+  return firstBlocker(context, [archiveImageKnown, noForeignArchive]);
 }
 
 /** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
-export function backupSource(observation: Observation, ledger: Ledger | undefined): BackupSource | undefined {
-  const { cluster, statefulSet } = observation;
-  if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(observation)) return undefined;
-  const isLost = ledger.stateLost !== undefined || partialLossSinceArchive(observation, ledger) !== undefined;
+export function backupSource(context: ClusterContext): BackupSource | undefined {
+  const { ledger, cluster, statefulSet } = context;
+  if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(context)) return undefined;
+  const isLost = ledger.stateLost !== undefined || partialLossSinceArchive(context) !== undefined;
   // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
   const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   return {
-    clusterName: runningClusterName(observation),
+    clusterName: runningClusterName(context),
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
-    ...(observation.config?.running && { declared: observation.config.running.declared }),
+    ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId: isRunningNormally && !isLost ? ledger.clusterId : undefined,
     noted: ledger.archive?.nonce,
   };
 }
 
 /** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */
-export function recordNewestBackup(observation: Observation, ledger: Ledger): Step | undefined {
-  if (backupBlocker(observation)) return undefined;
-  const [newest] = (observation.archive?.backups ?? [])
+export function recordNewestBackup(context: LedgerContext): Step | undefined {
+  const { ledger } = context;
+  if (backupBlocker(context)) return undefined;
+  const [newest] = (context.archive?.backups ?? [])
     .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))
-    .filter((result) => holdsIntactState(observation, ledger, result.clusterId) && !overlapsOperation(ledger, result))
+    .filter((result) => holdsIntactState(context, result.clusterId) && !overlapsOperation(ledger, result))
     .sort((a, b) => beganAt(b) - beganAt(a));
   if (!newest || beganAt(newest) <= Date.parse(ledger.archive?.at ?? "1970-01-01")) return undefined;
   const at = new Date(beganAt(newest)).toISOString();
   const { jobs, quorum = 0, names } = newest;
-  const copied = toArchiveRecord(newest, observation, { at, jobs: [] });
+  const copied = toArchiveRecord(newest, context, { at, jobs: [] });
   const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
   const live = { jobs, quorum, ...(names && { names }), ...(waiting?.length && { waiting }) };
   const next = recordArchive(ledger, { ...copied, live });
   const message = `backup ${newest.generation} of ${at} is written and verified (${newest.entries} entries, ${formatCount(jobs, "job")})`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
 /** A Failed Job with a result could not upload the backup to the bucket, but the copy on the volume is good. */
@@ -74,8 +75,9 @@ function overlapsOperation({ lastOperation }: Ledger, backup: ArchiveResult): bo
  * partial loss, it is unknown whether the backup still has the lost data. The same applies while a job is missing but
  * not yet recorded as lost.
  */
-function holdsIntactState(observation: Observation, ledger: Ledger, clusterId: string): boolean {
+function holdsIntactState(context: LedgerContext, clusterId: string): boolean {
+  const { ledger } = context;
   if (ledger.stateLost) return clusterId === ledger.stateLost.clusterId;
-  if (clusterId !== ledger.clusterId || partialLossSinceArchive(observation, ledger)) return false;
-  return observation.jobs?.known === true && missingJobs(observation, ledger).length === 0;
+  if (clusterId !== ledger.clusterId || partialLossSinceArchive(context)) return false;
+  return context.jobs?.known === true && missingJobs(context).length === 0;
 }

@@ -12,9 +12,10 @@ import {
   restoreValue,
   restoreValueFormat,
 } from "../../model/archive/restore-request.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import {
   type ArchiveAttempt,
@@ -31,44 +32,43 @@ import {
  *
  * The ledger's `accepted` field records the annotation's value, which tells this rule and the plugin that the request is fulfilled.
  */
-export function selectBackup(observation: Observation, ledger: Ledger): Step | undefined {
-  const { metadata, spec } = observation.cluster;
+export function selectBackup(context: LedgerContext): Step | undefined {
+  const { metadata, spec } = context.cluster;
   const value = metadata.annotations?.[annotation.restore];
-  const applies = ledger.stopped && spec.suspend && usesArchive(observation) && !metadata.deletionTimestamp;
-  if (!applies || value === undefined || value === ledger.accepted) return deleteSelectionJob(observation);
+  const applies = context.ledger.stopped && spec.suspend && usesArchive(context) && !context.deleting;
+  if (!applies || value === undefined || value === context.ledger.accepted) return deleteSelectionJob(context);
   const request = currentRestoreRequest(metadata);
-  if (request) return fulfillRequest(observation, ledger, request);
-  return deleteSelectionJob(observation) ?? (parseRestoreValue(value) ? undefined : blocked(malformedRequest(value)));
+  if (request) return fulfillRequest(context, request);
+  return deleteSelectionJob(context) ?? (parseRestoreValue(value) ? undefined : blocked(malformedRequest(value)));
 }
 
-function deleteSelectionJob(observation: Observation): Step | undefined {
-  if (!observation.archive?.work?.run?.startsWith("select/")) return undefined;
-  return deleteArchiveJob(observation, "deleting the Job that verified a requested backup");
+function deleteSelectionJob(context: ClusterContext): Step | undefined {
+  if (!context.archive?.work?.run?.startsWith("select/")) return undefined;
+  return deleteArchiveJob(context, "deleting the Job that verified a requested backup");
 }
 
-function fulfillRequest(observation: Observation, ledger: Ledger, request: RestoreRequest): Step {
-  const { metadata, spec } = observation.cluster;
-  const blocker = archiveVolumeExists(observation);
+function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
+  const { metadata, spec } = context.cluster;
+  const blocker = archiveVolumeExists(context);
   if (blocker) return waitOrBlocked(blocker);
   if (request.source === "bucket" && !spec.backup?.to)
     return blocked(restoreFailed(request, "spec.backup.to is not set"));
   const value = restoreValue(metadata, request);
   const task: ArchiveAttempt = { does: "select", size: 0, nonce: contentHash(value), requested: request };
-  const work = findArchiveJob(observation, task);
-  if (!work) return startArchiveJob(observation, task, `verifying ${describeRequest(request)} before it is restored`);
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, `verifying ${describeRequest(request)} before it is restored`);
   if (work.phase === "Ready" && request.source === "bucket") return waitFor(downloading(request));
-  if (work.phase === "Starting" || work.phase === "Ready") return waitFor(archiveJobNotReady(observation));
+  if (work.phase === "Starting" || work.phase === "Ready") return waitFor(archiveJobNotReady(context));
   const { result, phase, trouble } = work;
   if (result?.digest === request.digest) {
-    const next = startingFrom(ledger, archiveFrom(observation, result), value, observationTime(observation));
+    const next = startingFrom(context.ledger, archiveFrom(context, result), value, observationTime(context));
     const message = `${describeRequest(request)} is verified, and the next start restores it`;
-    return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+    return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
   }
   const isResultLost = phase === "Succeeded" && !result;
-  if (isResultLost || mayRetry(observation, work)) {
+  if (isResultLost || mayRetry(context, work)) {
     return (
-      deleteArchiveJob(observation, `verifying ${describeRequest(request)} again`) ??
-      waitFor(archiveJobNotReady(observation))
+      deleteArchiveJob(context, `verifying ${describeRequest(request)} again`) ?? waitFor(archiveJobNotReady(context))
     );
   }
   const cause = result ? `its digest is ${result.digest}, not ${request.digest}` : (trouble ?? "the Job failed");
@@ -79,10 +79,10 @@ function fulfillRequest(observation: Observation, ledger: Ledger, request: Resto
  * The ledger no longer knows the jobs of an older copy, nor the serialization settings that it was saved with. `live` makes the restore
  * take the jobs from the manifest, which works for stop archives too.
  */
-function archiveFrom(observation: Observation, result: ArchiveResult): Archive {
+function archiveFrom(context: ClusterContext, result: ArchiveResult): Archive {
   const { since, savedAt, jobs, quorum = 0, names } = result;
-  const at = since ?? savedAt ?? observationTime(observation);
-  const { savedWith: _, millis: __, ...archive } = toArchiveRecord(result, observation, { at, jobs: [] });
+  const at = since ?? savedAt ?? observationTime(context);
+  const { savedWith: _, millis: __, ...archive } = toArchiveRecord(result, context, { at, jobs: [] });
   return { ...archive, live: { jobs, quorum, ...(names && { names }) } };
 }
 

@@ -1,10 +1,11 @@
 import type { BusyJob, Ledger, LedgerOperation, WaitingJob } from "../../ledger/ledger.ts";
 import { recordBusyJobs } from "../../ledger/stop-transitions.ts";
 import { deletePodCommand } from "../../messages/kubectl-commands.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { wasSuspensionRequestedByStop } from "../../model/jobs/suspension.ts";
-import type { JobFacts, Millis, Observation } from "../../model/observation.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { attemptNonce } from "./archive-job.ts";
 
@@ -29,24 +30,24 @@ const snapshotDurationFactor = 5;
 const minJobTimeoutMillis: Millis = 10_000;
 
 /** Whether the job is neither running nor suspended, and its timeout has expired. */
-export function isJobStuck(observation: Observation, { moving, snapshot }: JobFacts): boolean {
+export function isJobStuck(context: ClusterContext, { moving, snapshot }: JobFacts): boolean {
   if (!moving) return false;
-  const { cluster } = observation;
-  if (isDeletionTimeoutHalfSpent(observation)) return moving.forMillis > minJobTimeoutMillis;
+  const { cluster } = context;
+  if (isDeletionTimeoutHalfSpent(context)) return moving.forMillis > minJobTimeoutMillis;
   const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
   const lastSnapshotMillis = snapshot ? snapshot.endedAt - snapshot.startedAt : 0;
   return moving.idleMillis > Math.max(jobTimeoutSeconds * 1_000, snapshotDurationFactor * lastSnapshotMillis);
 }
 
 /** The second half of the deletion timeout is reserved for the copy, because nothing is saved after the deadline. */
-function isDeletionTimeoutHalfSpent({ now, cluster, deletionSeenAt }: Observation): boolean {
+function isDeletionTimeoutHalfSpent({ now, cluster, deletionSeenAt }: ClusterContext): boolean {
   const { timeoutSeconds } = cluster.spec.deletion;
   return deletionSeenAt !== undefined && now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
 }
 
 /** Returns the jobs that a stop would not wait for if it began now. */
-export function stuckJobs(observation: Observation): JobFacts[] {
-  return unfinishedJobs(observation).filter((job) => isJobStuck(observation, job));
+export function stuckJobs(context: ClusterContext): JobFacts[] {
+  return unfinishedJobs(context).filter((job) => isJobStuck(context, job));
 }
 
 /**
@@ -84,11 +85,12 @@ export function quiescedState({ busy = [] }: Pick<LedgerOperation, "busy">): "PA
  * which only in the error with which it rejects a suspension.
  * @returns undefined if the engine has not been queried yet
  */
-export function isMeantToRun(observation: Observation, ledger: Ledger, { id, status }: JobFacts): boolean | undefined {
+export function isMeantToRun(context: LedgerContext, { id, status }: JobFacts): boolean | undefined {
   if (status !== "COMPLETING") return status !== "SUSPENDED";
-  const isOurs = ledger.operation?.jobs?.some((job) => job.id === id);
-  if (isOurs || ledger.jobs?.waiting.some((job) => job.id === id && wasSuspensionRequestedByStop(job))) return true;
-  const refusal = observation.refused.find(({ effect: what, says }) => what === "SuspendJob" && says.includes(id));
+  const isOurs = context.ledger.operation?.jobs?.some((job) => job.id === id);
+  if (isOurs || context.ledger.jobs?.waiting.some((job) => job.id === id && wasSuspensionRequestedByStop(job)))
+    return true;
+  const refusal = context.refused.find(({ effect: what, says }) => what === "SuspendJob" && says.includes(id));
   return refusal && / in mode: ?RESTART/.test(refusal.says);
 }
 
@@ -96,43 +98,41 @@ export function isMeantToRun(observation: Observation, ledger: Ledger, { id, sta
  * Updates the ledger if a job has become stuck since the save Job started, or if a stuck job was suspended after all. A
  * new save Job with the updated list then replaces the current one.
  */
-export function updateStuckJobs(
-  observation: Observation,
-  ledger: Ledger,
-  operation: LedgerOperation,
-): Step | undefined {
-  if (!observation.jobs?.known) return undefined;
+export function updateStuckJobs(context: LedgerContext, operation: LedgerOperation): Step | undefined {
+  if (!context.jobs?.known) return undefined;
   const before = operation.busy ?? [];
-  const now = unfinishedJobs(observation).filter(
-    (job) => isSkippedAsStuck(job, operation) || isJobStuck(observation, job),
-  );
+  const now = unfinishedJobs(context).filter((job) => isSkippedAsStuck(job, operation) || isJobStuck(context, job));
   const busy = now.flatMap((job): BusyJob[] => {
     const known = before.find(({ id }) => id === job.id);
-    const runs = known ? !known.stays : isMeantToRun(observation, ledger, job);
+    const runs = known ? !known.stays : isMeantToRun(context, job);
     return runs === undefined ? [] : [{ ...toStuckJobRecord(job), ...(!runs && { stays: true }) }];
   });
   const fresh = busy.filter(({ id }) => !before.some((job) => job.id === id));
   if (fresh.length === 0 && busy.length === before.length) {
     const undetermined = now.find(({ id }) => !busy.some((job) => job.id === id));
-    return undetermined && probeTargetState(observation, undetermined);
+    return undetermined && probeTargetState(context, undetermined);
   }
   const jobs = fresh
     .filter(({ id, stays }) => !stays && !operation.jobs?.some((job) => job.id === id))
     .map(({ id }) => ({ id, refresh: false }));
-  const next = recordBusyJobs(ledger, { busy, jobs, nonce: attemptNonce(ledger) }, observationTime(observation));
+  const next = recordBusyJobs(
+    context.ledger,
+    { busy, jobs, nonce: attemptNonce(context.ledger) },
+    observationTime(context),
+  );
   const write = { kind: "WriteLedger", ledger: next } as const;
   const says = describeSkippedJobs(next.operation?.busy);
-  if (!says) return planEffect(observation, write, "all jobs are suspended after all: saving their latest state");
-  return planEffect(observation, write, `saving the cluster without waiting any longer: ${says}`, "JobLeftBehind");
+  if (!says) return planEffect(context, write, "all jobs are suspended after all: saving their latest state");
+  return planEffect(context, write, `saving the cluster without waiting any longer: ${says}`, "JobLeftBehind");
 }
 
 /**
  * Requests a suspension, because the engine's rejection names the target state of the job. If the job is running by
  * now, it is suspended like all others.
  */
-function probeTargetState(observation: Observation, job: JobFacts): Step {
+function probeTargetState(context: ClusterContext, job: JobFacts): Step {
   const says = `asking the engine whether ${nameAndId(job)} is being restarted, or was suspended or cancelled`;
-  return planEffect(observation, { kind: "SuspendJob", job: job.id }, says);
+  return planEffect(context, { kind: "SuspendJob", job: job.id }, says);
 }
 
 /** Describes the skipped jobs, which will repeat the work that they have done since their last snapshot. */
@@ -153,14 +153,14 @@ function describeRecovery({ asOf, stays }: BusyJob): string {
 const suspectedStuckMillis: Millis = 60_000;
 
 /** Whether any job has been idle for so long that its transition may never finish. */
-export function mayBeStuck(observation: Observation): boolean {
-  return unfinishedJobs(observation).some(({ moving }) => moving && moving.idleMillis > suspectedStuckMillis);
+export function mayBeStuck(context: ClusterContext): boolean {
+  return unfinishedJobs(context).some(({ moving }) => moving && moving.idleMillis > suspectedStuckMillis);
 }
 
 /** Adds a remedy to a wait step if the job that it waits for may be stuck. */
-export function withRemedy(observation: Observation, step: Step): Step {
-  const { pods, cluster } = observation;
-  if (step.kind !== "wait" || !mayBeStuck(observation)) return step;
+export function withRemedy(context: ClusterContext, step: Step): Step {
+  const { pods, cluster } = context;
+  if (step.kind !== "wait" || !mayBeStuck(context)) return step;
   const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
   const waitRemedy = `wait: clients can connect meanwhile; after ${jobTimeoutSeconds} s without progress the operator saves the cluster anyway, and the job will resume from its last complete snapshot`;
   const [first] = pods;
@@ -175,14 +175,11 @@ export function withRemedy(observation: Observation, step: Step): Step {
  * Records the jobs whose suspension is still in progress when the stop is aborted. They are resumed once they are
  * suspended, whatever operation is in progress by then.
  */
-export function recordPendingSuspensions(
-  observation: Observation,
-  ledger: Ledger,
-  { jobs = [], from }: LedgerOperation,
-): Ledger {
+export function recordPendingSuspensions(context: LedgerContext, { jobs = [], from }: LedgerOperation): Ledger {
+  const { ledger } = context;
   const before = ledger.jobs ?? { waiting: [], vanished: [] };
   const asked = jobs.flatMap(({ id }): WaitingJob[] => {
-    const job = jobById(observation, id);
+    const job = jobById(context, id);
     if (job?.status !== "COMPLETING" || before.waiting.some((each) => each.id === id)) return [];
     const name = job.name === undefined ? {} : { name: job.name };
     return [{ id, ...name, by: "Stop", size: from, snapshots: [], asked: [ledger.uid] }];

@@ -1,7 +1,7 @@
-import type { Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import type { LedgerOperation } from "../../ledger/ledger.ts";
 import { skipUnrestorable } from "../../ledger/stop-transitions.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { planEffect } from "../step/effect.ts";
 import { blocked, type Step, waitFor } from "../step/step.ts";
@@ -12,29 +12,23 @@ import { archiveJobNotReady, deleteArchiveJob } from "./archive-job.ts";
  * or the user's decision to start without them changes the result.
  */
 export function handleRejectedData(
-  observation: Observation,
-  ledger: Ledger,
+  context: LedgerContext,
   { operation, work }: { readonly operation: LedgerOperation; readonly work: ArchiveJobFacts },
 ): Step {
   if (operation.skipsUnrestorable) {
     return (
-      deleteArchiveJob(observation, "restoring again without the rejected data") ??
-      waitFor(archiveJobNotReady(observation))
+      deleteArchiveJob(context, "restoring again without the rejected data") ?? waitFor(archiveJobNotReady(context))
     );
   }
-  if (userAccepted(observation, "lose-data")) {
-    const next = skipUnrestorable(ledger, requiredAcceptValue(observation, "lose-data"));
-    return planEffect(
-      observation,
-      { kind: "WriteLedger", ledger: next },
-      "accepted: starting without the rejected data",
-    );
+  if (userAccepted(context, "lose-data")) {
+    const next = skipUnrestorable(context.ledger, requiredAcceptValue(context, "lose-data"));
+    return planEffect(context, { kind: "WriteLedger", ledger: next }, "accepted: starting without the rejected data");
   }
   return blocked({
     check: "RestoreFailed",
     observed: work.trouble ?? "the members rejected a part of the archive",
     needed: "members that accept all data of the archive",
-    remedy: `correct the spec, and the operator starts again with it. To start without this data, which is lost for good once later stops have replaced archive ${ledger.archive?.generation}: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `correct the spec, and the operator starts again with it. To start without this data, which is lost for good once later stops have replaced archive ${context.ledger.archive?.generation}: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   });
 }

@@ -1,8 +1,8 @@
 import { formatCount } from "../../../../lib/format.ts";
 import type { Archive } from "../../ledger/ledger.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
-import type { Observation } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import type { Gate } from "./gates.ts";
 
@@ -19,15 +19,15 @@ export interface LoweredQuorum {
  * user has accepted that.
  */
 export function enoughMembersForArchive(archive: Archive, size: number): Gate {
-  return (observation) => {
+  return (context) => {
     const unsatisfied = quorumsAboveSize(archive, size);
-    if (unsatisfied.length === 0 || userAccepted(observation, "lower-job-quorum")) return undefined;
+    if (unsatisfied.length === 0 || userAccepted(context, "lower-job-quorum")) return undefined;
     const least = roundUpToOdd(Math.max(...unsatisfied.map((job) => job.quorum)));
     return {
       check: "TooFewForJobs",
       observed: `${unsatisfied.map(({ who, quorum }) => `${who} needs ${formatCount(quorum, "member")}`).join(", ")}; the cluster would have ${formatCount(size, "member")}`,
       needed: `at least ${formatCount(least, "member")}`,
-      remedy: `set spec.replicas to ${least} or more. Or, to let these jobs run with ${formatCount(majorityOf(size), "member")} or more from now on: ${acceptCommand(observation, "lower-job-quorum")}`,
+      remedy: `set spec.replicas to ${least} or more. Or, to let these jobs run with ${formatCount(majorityOf(size), "member")} or more from now on: ${acceptCommand(context, "lower-job-quorum")}`,
       accepts: ["lower-job-quorum"],
     };
   };
@@ -37,9 +37,9 @@ export function enoughMembersForArchive(archive: Archive, size: number): Gate {
  * Returns the quorum that jobs would get if they were submitted to a cluster of this size. Returns undefined if no job
  * needs a lower quorum, or if the user has not accepted it.
  */
-export function loweredQuorum(observation: Observation, archive: Archive, size: number): LoweredQuorum | undefined {
-  if (quorumsAboveSize(archive, size).length === 0 || !userAccepted(observation, "lower-job-quorum")) return undefined;
-  return { accepted: requiredAcceptValue(observation, "lower-job-quorum"), mostQuorum: majorityOf(size) };
+export function loweredQuorum(context: ClusterContext, archive: Archive, size: number): LoweredQuorum | undefined {
+  if (quorumsAboveSize(archive, size).length === 0 || !userAccepted(context, "lower-job-quorum")) return undefined;
+  return { accepted: requiredAcceptValue(context, "lower-job-quorum"), mostQuorum: majorityOf(size) };
 }
 
 interface QuorumRequirement {

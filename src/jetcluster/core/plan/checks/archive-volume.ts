@@ -7,13 +7,13 @@ import type { Gate } from "./gates.ts";
  * Requires the PVC that holds the archives, and an image that can use it. The PVC need not be bound until a pod mounts
  * it. A recreated PVC would be empty.
  */
-export const archiveVolumeExists: Gate = (observation) => {
-  const { archive, cluster } = observation;
-  if (archive?.withoutImage) return archiveImageKnown(observation);
+export const archiveVolumeExists: Gate = (context) => {
+  const { archive, cluster } = context;
+  if (archive?.withoutImage) return archiveImageKnown(context);
   const { claim } = archive ?? {};
-  if (claim && !claim.deleting) return noForeignArchive(observation);
+  if (claim && !claim.deleting) return noForeignArchive(context);
   const name = childNames(cluster.metadata.name).archiveClaim;
-  const hasNoPods = observation.pods.length === 0;
+  const hasNoPods = context.pods.length === 0;
   return {
     check: "ArchiveVolumeMissing",
     observed: `the PVC ${name} is ${claim ? "being deleted" : "missing"}`,
@@ -41,14 +41,14 @@ export const lostArchiveRemedy =
  * Protects the archive of another JetCluster. Nothing else keeps a record of it, so it must not be overwritten or
  * displaced by newer archives.
  */
-export const noForeignArchive: Gate = (observation) => {
-  const { name, stamp } = observation.archive?.claim ?? {};
-  if (!stamp?.archive || !keepsStateWhenStopped(observation) || !isForeignArchive(observation)) return undefined;
+export const noForeignArchive: Gate = (context) => {
+  const { name, stamp } = context.archive?.claim ?? {};
+  if (!stamp?.archive || !keepsStateWhenStopped(context) || !isForeignArchive(context)) return undefined;
   return {
     check: "ForeignVolumes",
     observed: `${name} has archive ${stamp.archive.generation}, saved ${stamp.archive.at}, of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
     needed: "a PVC without an archive, or with an archive of this cluster",
     remedy: `kubectl delete pvc ${name}, if that archive is not needed any more; to start from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; to keep both, choose another name for this JetCluster`,
-    command: `kubectl delete pvc -n ${observation.cluster.metadata.namespace} ${name}`,
+    command: `kubectl delete pvc -n ${context.cluster.metadata.namespace} ${name}`,
   };
 };

@@ -1,16 +1,15 @@
 import { formatCount } from "../../../../lib/format.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
-import { memoize } from "../../../../lib/memoize.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
 import { setActiveCommand, setActiveExecCommand } from "../../messages/cluster-state-commands.ts";
 import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobsWithUnknownQuorum, nameAndId, startingJobs } from "../../model/jobs/jobs.ts";
 import { isStateSetByOperator } from "../../model/membership/cluster-state.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { majorityOf } from "../../model/membership/quorum.ts";
-import { formatViews, memberIp, membershipViews, undividedView, type Views } from "../../model/membership/views.ts";
-import type { JobFacts, Millis, Observation, PodFacts, PreviousPod } from "../../model/observation.ts";
-import { expectedPodSlots, nonMembers } from "../../model/pods/pod-slots.ts";
+import { formatViews, memberIp, undividedView, type Views } from "../../model/membership/views.ts";
+import type { JobFacts, Millis, PodFacts, PreviousPod } from "../../model/observation.ts";
+import { expectedPodSlots, nonMembers } from "../../model/pods/slot-queries.ts";
 import { type UnreadyPod, unreadyPods } from "../../model/pods/unready-pods.ts";
 import { cannotReadJobs } from "../../model/spec/spec-diff.ts";
 import type { Blocker } from "../step/step.ts";
@@ -21,15 +20,18 @@ import { isSidecarExcused } from "./sidecars.ts";
  * A named precondition of a step. It returns undefined if it passes. Otherwise it returns what it observed, what it
  * needs and the remedy.
  */
-export type Gate = (observation: Observation) => Blocker | undefined;
+export type Gate<Context = ClusterContext> = (context: Context) => Blocker | undefined;
 
 /**
  * Returns the blocker of the first gate that fails. The order matters, because the user should see the most basic
  * reason.
  */
-export function firstBlocker(observation: Observation, gates: readonly Gate[]): Blocker | undefined {
+export function firstBlocker<Context extends ClusterContext>(
+  context: Context,
+  gates: readonly Gate<NoInfer<Context>>[],
+): Blocker | undefined {
   for (const gate of gates) {
-    const blocker = gate(observation);
+    const blocker = gate(context);
     if (blocker) return blocker;
   }
   return undefined;
@@ -38,17 +40,17 @@ export function firstBlocker(observation: Observation, gates: readonly Gate[]): 
 const noActionNeeded = "no action needed: this resolves on its own";
 
 /** Every expected pod exists, is running and is ready. */
-export const podsReady: Gate = (observation) => {
-  const unreachable = checkExpectedNodesReachable(observation);
+export const podsReady: Gate = (context) => {
+  const unreachable = checkExpectedNodesReachable(context);
   if (unreachable) return unreachable;
-  const excused = observation.pods.filter((pod) => isSidecarExcused(observation, pod)).map(({ name }) => name);
-  const unready = unreadyPods(observation).filter(({ pod }) => !excused.includes(pod));
+  const excused = context.pods.filter((pod) => isSidecarExcused(context, pod)).map(({ name }) => name);
+  const unready = unreadyPods(context).filter(({ pod }) => !excused.includes(pod));
   if (unready.length === 0) return undefined;
   const remedies = new Set(unready.flatMap(({ remedy }) => remedy ?? []));
   return {
     check: "PodsNotReady",
     observed: describeUnreadyPods(unready),
-    needed: `${formatCount(observation.statefulSet?.replicas ?? 0, "pod")} ready`,
+    needed: `${formatCount(context.replicas, "pod")} ready`,
     remedy: remedies.size > 0 ? [...remedies].join("; ") : noActionNeeded,
     command: unready.find(({ remedy }) => remedy !== undefined)?.command,
   };
@@ -64,13 +66,13 @@ function describeUnreadyPods(unready: readonly UnreadyPod[]): string {
  * Every expected member has responded within the last few seconds. An unresponsive member is not assumed to be down, so
  * the operator waits.
  */
-const allMembersRespond: Gate = (observation) => allMembersRespondExcept([])(observation);
+const allMembersRespond: Gate = (context) => allMembersRespondExcept([])(context);
 
 /** @param excused pods that need not respond */
 function allMembersRespondExcept(excused: readonly PodFacts[]): Gate {
-  return (observation) => {
-    const unresponsive = expectedPods(observation, excused).flatMap((pod) => {
-      const member = memberOfPod(observation, pod);
+  return (context) => {
+    const unresponsive = expectedPods(context, excused).flatMap((pod) => {
+      const member = memberOfPod(context, pod);
       if (member?.known) return [];
       return [`${pod.name}: ${member ? member.reason : "not queried yet"}`];
     });
@@ -88,15 +90,15 @@ function allMembersRespondExcept(excused: readonly PodFacts[]): Gate {
 /**
  * The members form one view of exactly the expected pods, with one master. No member is joining, missing or foreign.
  */
-const oneCompleteView: Gate = (observation) => oneViewExcept([])(observation);
+const oneCompleteView: Gate = (context) => oneViewExcept([])(context);
 
 /** @param excused pods that must not be in the view */
 function oneViewExcept(excused: readonly PodFacts[]): Gate {
-  return (observation) => {
-    const views = membershipViews(observation);
-    const expected = expectedPods(observation, excused);
+  return (context) => {
+    const { views } = context;
+    const expected = expectedPods(context, excused);
     const only = undividedView(views);
-    if (views.views.length > 1) return checkPassiveSide(observation) ?? viewsDiffer(views);
+    if (views.views.length > 1) return checkPassiveSide(context) ?? viewsDiffer(views);
     const hosts = new Set(only?.members.map((m) => memberIp(m.address)));
     const missing = expected.filter((pod) => !hosts.has(pod.address ?? "")).map((pod) => pod.name);
     if (views.joining.length > 0 || missing.length > 0) {
@@ -133,30 +135,29 @@ function viewsDiffer(views: Views): Blocker {
 }
 
 /** All pods respond, except those that are not members. */
-export const remainingMembersRespond: Gate = (observation) =>
-  allMembersRespondExcept(nonMembers(observation))(observation);
+export const remainingMembersRespond: Gate = (context) => allMembersRespondExcept(nonMembers(context))(context);
 
 /** All pods except those that are not members respond, form one view and are safe. */
-export const remainingMembersSafe: Gate = (observation) =>
-  firstBlocker(observation, [remainingMembersRespond, oneViewExcept(nonMembers(observation)), allPartitionsSafe]);
+export const remainingMembersSafe: Gate = (context) =>
+  firstBlocker(context, [remainingMembersRespond, oneViewExcept(nonMembers(context)), allPartitionsSafe]);
 
 /**
  * The cluster state is ACTIVE. Any other state was set either by the user with the engine's tools or by the operator
  * for a stop.
  */
-export const clusterActive: Gate = (observation) => {
-  const states = new Set(observation.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
+export const clusterActive: Gate = (context) => {
+  const states = new Set(context.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
   if (states.size === 1 && states.has("ACTIVE")) return undefined;
   const observed = `the cluster state is ${[...states].sort().join(" and ") || "unknown"}`;
-  if (isStateSetByOperator(observation)) return clusterStateChanging(`${observed}, set by the operator`);
+  if (isStateSetByOperator(context)) return clusterStateChanging(`${observed}, set by the operator`);
   if (states.has("IN_TRANSITION"))
     return clusterStateChanging(`${observed}: jobs may be taking a last snapshot for it`);
   return {
     check: "ForeignClusterState",
     observed,
     needed: "cluster state ACTIVE, in which members accept new data and start jobs",
-    remedy: `the operator did not set this state: set it back in one of the pods with ${setActiveCommand(observation)}`,
-    command: setActiveExecCommand(observation),
+    remedy: `the operator did not set this state: set it back in one of the pods with ${setActiveCommand(context)}`,
+    command: setActiveExecCommand(context),
   };
 };
 
@@ -168,8 +169,8 @@ function clusterStateChanging(observed: string): Blocker {
  * No member is shutting down. A member reports its shutdown before anything else shows it, and the pod cache may lag
  * behind.
  */
-export const noMemberLeaving: Gate = (observation) => {
-  const leaving = observation.members.filter((m) => m.known && m.nodeState !== "ACTIVE").map((m) => m.pod);
+export const noMemberLeaving: Gate = (context) => {
+  const leaving = context.members.filter((m) => m.known && m.nodeState !== "ACTIVE").map((m) => m.pod);
   if (leaving.length === 0) return undefined;
   return {
     check: "MembersLeaving",
@@ -183,8 +184,8 @@ export const noMemberLeaving: Gate = (observation) => {
  * All partition backups are in place. Every member must confirm this, because the engine's response covers only the
  * queried member.
  */
-export const allPartitionsSafe: Gate = (observation) => {
-  const unsafe = observation.members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
+export const allPartitionsSafe: Gate = (context) => {
+  const unsafe = context.members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length === 0) return undefined;
   return {
     check: "PartitionsNotSafe",
@@ -195,12 +196,12 @@ export const allPartitionsSafe: Gate = (observation) => {
 };
 
 /** The pods that a scale-down removed no longer exist. */
-export const surplusPodsGone: Gate = (observation) => {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  const surplus = observation.pods.filter((pod) => pod.ordinal >= replicas).map((pod) => pod.name);
+export const surplusPodsGone: Gate = (context) => {
+  const { replicas } = context;
+  const surplus = context.pods.filter((pod) => pod.ordinal >= replicas).map((pod) => pod.name);
   if (surplus.length === 0) return undefined;
-  const lost = observation.pods.filter((pod) => pod.ordinal >= replicas && isOnUnreachableNode(pod, observation));
-  if (lost.length > 0) return nodeUnreachable(lost, observation);
+  const lost = context.pods.filter((pod) => pod.ordinal >= replicas && isOnUnreachableNode(pod, context));
+  if (lost.length > 0) return nodeUnreachable(lost, context);
   return {
     check: "PodsLeaving",
     observed: `pods that are still terminating: ${surplus.join(", ")}`,
@@ -213,11 +214,11 @@ export const surplusPodsGone: Gate = (observation) => {
  * Every expected pod exists and is not terminating. Readiness is not required, because a PASSIVE member may not be
  * ready.
  */
-const podsPresent: Gate = (observation) => {
-  const expected = observation.statefulSet?.replicas ?? 0;
-  const unreachable = checkExpectedNodesReachable(observation);
+const podsPresent: Gate = (context) => {
+  const expected = context.replicas;
+  const unreachable = checkExpectedNodesReachable(context);
   if (unreachable) return unreachable;
-  const present = expectedPods(observation).filter((pod) => !pod.terminating);
+  const present = expectedPods(context).filter((pod) => !pod.terminating);
   if (present.length === expected) return undefined;
   return {
     check: "PodsNotReady",
@@ -239,10 +240,10 @@ export const membershipCompleteGates: readonly Gate[] = [
  * Fails if the whole cluster is in a state other than ACTIVE. This gate comes first, because starting members wait for
  * ACTIVE before they join, and the state is what the user can change.
  */
-const notPassive: Gate = (observation) => {
-  const states = new Set(observation.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
+const notPassive: Gate = (context) => {
+  const states = new Set(context.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
   const changed = states.size === 1 && !states.has("ACTIVE") && !states.has("IN_TRANSITION");
-  return changed && membershipViews(observation).views.length === 1 ? clusterActive(observation) : undefined;
+  return changed && context.views.views.length === 1 ? clusterActive(context) : undefined;
 };
 
 export const steadyStateGates: readonly Gate[] = [
@@ -259,50 +260,47 @@ export const steadyStateGates: readonly Gate[] = [
  * Every member is present, agrees with the others, is active, and can be lost without data loss. Most steps require
  * this, and the Ready condition reports it.
  */
-export const healthy: Gate = memoize((observation: Observation) =>
-  firstBlocker(observation, [...steadyStateGates, allPartitionsSafe]),
-);
+export const healthy: Gate = (context) => firstBlocker(context, [...steadyStateGates, allPartitionsSafe]);
 
-export function isHealthy(observation: Observation): boolean {
-  return healthy(observation) === undefined;
+export function isHealthy(context: ClusterContext): boolean {
+  return healthy(context) === undefined;
 }
 
 /**
  * Passes if the cluster is healthy, or if one undivided view holds more than half of the former members. Lost members
  * may not come back soon, and jobs that the operator suspended need not wait for them.
  */
-export function checkMajorityActive(observation: Observation, { quorumBase }: Ledger): Blocker | undefined {
-  const blocker = healthy(observation);
-  if (!blocker || firstBlocker(observation, [surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving]))
+export function checkMajorityActive(context: LedgerContext): Blocker | undefined {
+  const { quorumBase } = context.ledger;
+  const blocker = healthy(context);
+  if (!blocker || firstBlocker(context, [surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving]))
     return blocker;
-  const present = undividedView(membershipViews(observation))?.members.length ?? 0;
+  const present = undividedView(context.views)?.members.length ?? 0;
   return present >= majorityOf(quorumBase) ? undefined : blocker;
 }
 
 /** No pod is on an unresponsive node. A member on such a node may still be running. */
-export const allNodesReachable: Gate = (observation) => checkNodesReachable(observation.pods, observation);
+export const allNodesReachable: Gate = (context) => checkNodesReachable(context.pods, context);
 
 /**
  * Like `allNodesReachable`, but also covers pods of a previous StatefulSet that block the creation of expected pods.
  */
-function checkExpectedNodesReachable(observation: Observation): Blocker | undefined {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  const blockingPods = observation.earlierPods.filter((pod) => pod.ordinal < replicas);
-  return checkNodesReachable([...observation.pods, ...blockingPods], observation);
+function checkExpectedNodesReachable(context: ClusterContext): Blocker | undefined {
+  const { replicas } = context;
+  const blockingPods = context.earlierPods.filter((pod) => pod.ordinal < replicas);
+  return checkNodesReachable([...context.pods, ...blockingPods], context);
 }
 
-export function checkNodesReachable(pods: readonly PreviousPod[], observation: Observation): Blocker | undefined {
-  const lost = pods.filter((pod) => isOnUnreachableNode(pod, observation));
-  return lost.length > 0 ? nodeUnreachable(lost, observation) : undefined;
+export function checkNodesReachable(pods: readonly PreviousPod[], context: ClusterContext): Blocker | undefined {
+  const lost = pods.filter((pod) => isOnUnreachableNode(pod, context));
+  return lost.length > 0 ? nodeUnreachable(lost, context) : undefined;
 }
 
 /** A replacement pod may still join, so wait for it before removing another member. */
-export const noMemberJoining: Gate = (observation) => {
-  const starting = expectedPodSlots(observation).filter(
-    (seat) => seat.phase === "Starting" && seat.membership === "None",
-  );
+export const noMemberJoining: Gate = (context) => {
+  const starting = expectedPodSlots(context).filter((seat) => seat.phase === "Starting" && seat.membership === "None");
   if (starting.length === 0) return undefined;
-  const { name } = observation.cluster.metadata;
+  const { name } = context.cluster.metadata;
   return {
     check: "PodsNotReady",
     observed: starting.map(({ ordinal }) => `${name}-${ordinal}: about to start`).join("; "),
@@ -315,14 +313,13 @@ export const noMemberJoining: Gate = (observation) => {
  * All actual members are active, form one view and are safe. Pods that are not members are ignored, because they hold
  * no data.
  */
-export const remainingMembersHealthy: Gate = memoize((observation: Observation) =>
-  firstBlocker(observation, [allNodesReachable, surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving]),
-);
+export const remainingMembersHealthy: Gate = (context) =>
+  firstBlocker(context, [allNodesReachable, surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving]);
 
 /** Pods with an ordinal below the StatefulSet's replicas. */
-function expectedPods(observation: Observation, excused: readonly PodFacts[] = []): PodFacts[] {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  return observation.pods.filter((pod) => pod.ordinal < replicas && !excused.includes(pod));
+function expectedPods(context: ClusterContext, excused: readonly PodFacts[] = []): PodFacts[] {
+  const { replicas } = context;
+  return context.pods.filter((pod) => pod.ordinal < replicas && !excused.includes(pod));
 }
 
 /**
@@ -330,11 +327,11 @@ function expectedPods(observation: Observation, excused: readonly PodFacts[] = [
  */
 const unreachableAfterMillis: Millis = 60_000;
 
-export function isOnUnreachableNode(pod: PreviousPod, { now }: Observation): boolean {
+export function isOnUnreachableNode(pod: PreviousPod, { now }: ClusterContext): boolean {
   return pod.nodeLost || (pod.goneBy !== undefined && now > pod.goneBy + unreachableAfterMillis);
 }
 
-function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: Observation): Blocker {
+function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterContext): Blocker {
   const first = lost[0];
   return {
     check: "NodeUnreachable",
@@ -366,8 +363,8 @@ export const evictionsBlocked: Gate = ({ budget }) => {
  * terminal snapshot as soon as it runs, and hangs forever (observed on 4.5.4; `MasterJobContext` has the same code in
  * 5.5.0).
  */
-export const jobsStarted: Gate = (observation) => {
-  const starting = startingJobs(observation);
+export const jobsStarted: Gate = (context) => {
+  const starting = startingJobs(context);
   if (starting.length === 0) return undefined;
   return {
     check: "JobsStarting",
@@ -378,26 +375,26 @@ export const jobsStarted: Gate = (observation) => {
 };
 
 /** Two reads of the job list from the same cluster agree. */
-export const jobsKnown: Gate = (observation) => {
-  const { jobs } = observation;
+export const jobsKnown: Gate = (context) => {
+  const { jobs } = context;
   if (jobs?.known) return undefined;
   return {
     check: "JobsUnknown",
     observed: jobs ? jobs.reason : "the list of jobs was not read yet",
     needed: "two reads of the job list with the same result",
-    remedy: cannotReadJobs(observation)
+    remedy: cannotReadJobs(context)
       ? "set config.hazelcast.serialization to what it was when the jobs were submitted: members restart one by one, and jobs resume"
       : "wait; if this persists, check the members' logs",
   };
 };
 
 /** The number of members that each job needs to restart is known. */
-export const quorumsKnown: Gate = (observation) => quorumsKnownExcept([])(observation);
+export const quorumsKnown: Gate = (context) => quorumsKnownExcept([])(context);
 
 /** @param excused IDs of the jobs whose quorum is being refreshed */
 export function quorumsKnownExcept(excused: readonly string[]): Gate {
-  return (observation) => {
-    const unread = jobsWithUnknownQuorum(observation).filter((job) => !excused.includes(job.id));
+  return (context) => {
+    const unread = jobsWithUnknownQuorum(context).filter((job) => !excused.includes(job.id));
     if (unread.length === 0) return undefined;
     return quorumUnknown(unread);
   };

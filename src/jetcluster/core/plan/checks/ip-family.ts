@@ -3,10 +3,10 @@ import { runningFamily } from "../../model/pods/ip-families.ts";
 import type { Gate } from "./gates.ts";
 
 /** Prevents stopping the members for an IP family with which they could not start again. */
-export const ipFamilyAvailable: Gate = (observation) => {
-  const { cluster, pods, serviceFamilies } = observation;
+export const ipFamilyAvailable: Gate = (context) => {
+  const { cluster, pods, serviceFamilies } = context;
   const wanted = cluster.spec.network.ipFamily ?? "IPv4";
-  const running = runningFamily(observation);
+  const running = runningFamily(context);
   if (running === undefined || running === wanted) return undefined;
   const lacking = [
     ...(serviceFamilies?.includes(wanted) === false ? [`Service ${cluster.metadata.name}`] : []),

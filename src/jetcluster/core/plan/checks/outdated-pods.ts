@@ -1,9 +1,10 @@
-import { findMasterPod } from "../../model/membership/views.ts";
-import type { Observation, PodFacts } from "../../model/observation.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { findMasterPod } from "../../model/membership/member-of-pod.ts";
+import type { PodFacts } from "../../model/observation.ts";
 import { placementInUse } from "../../model/pods/placement.ts";
 
 /** Returns the pods whose template differs from the current template of the StatefulSet, highest ordinal first. */
-export function outdatedPods({ pods, statefulSet }: Observation): PodFacts[] {
+export function outdatedPods({ pods, statefulSet }: ClusterContext): PodFacts[] {
   return pods
     .filter((pod) => pod.templateHash !== statefulSet?.templateHash && !pod.terminating)
     .sort((a, b) => b.ordinal - a.ordinal);
@@ -14,8 +15,8 @@ export function outdatedPods({ pods, statefulSet }: Observation): PodFacts[] {
  * bad template shows while all other zones still have the old one. The master and its zone come last, because every
  * change of master restarts the jobs.
  */
-export function nextToReplace(observation: Observation, outdated: readonly PodFacts[]): PodFacts | undefined {
-  const master = findMasterPod(observation);
+export function nextToReplace(context: ClusterContext, outdated: readonly PodFacts[]): PodFacts | undefined {
+  const master = findMasterPod(context);
   const podZone = (pod: PodFacts | undefined) => (pod && placementInUse(pod, "zone")) ?? "";
   const rank = (pod: PodFacts) =>
     (pod.readyButForSidecar ? 0 : 4) + Number(pod === master) + Number(podZone(pod) === podZone(master));

@@ -1,5 +1,5 @@
 import { requiredPlacements } from "../../desired/pod/placement.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import { explainMissingAddress, missingPlacement, placementError, reachedAt } from "../../model/pods/placement.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
@@ -8,22 +8,19 @@ import type { Gate } from "./gates.ts";
  * Prevents replacing, stopping or adding a member if the new pod would wait for its placement information, possibly
  * forever. A forecast cannot know the placement and skips this check.
  */
-export function placementKnown(
-  observation: Observation,
-  size = observation.statefulSet?.replicas ?? 0,
-): Blocker | undefined {
-  return observation.placement && (externalAddressesAssigned(observation, size) ?? placementResolvable(observation));
+export function placementKnown(context: ClusterContext, size = context.replicas): Blocker | undefined {
+  return context.placement && (externalAddressesAssigned(context, size) ?? placementResolvable(context));
 }
 
-export function externalAddressesAssigned(observation: Observation, size: number): Blocker | undefined {
-  if (!observation.cluster.spec.externalAccess) return undefined;
+export function externalAddressesAssigned(context: ClusterContext, size: number): Blocker | undefined {
+  if (!context.cluster.spec.externalAccess) return undefined;
   const ordinals = Array.from({ length: size }, (_, ordinal) => ordinal);
-  const lacking = ordinals.filter((ordinal) => !reachedAt(observation, ordinal));
+  const lacking = ordinals.filter((ordinal) => !reachedAt(context, ordinal));
   if (lacking.length === 0) return undefined;
   return {
     check: "AddressPending",
     needed: "an address for each member",
-    ...explainMissingAddress(observation, lacking),
+    ...explainMissingAddress(context, lacking),
   };
 }
 
@@ -31,12 +28,12 @@ export function externalAddressesAssigned(observation: Observation, size: number
  * Checks that the placement can be determined for the running members, even though they do not use it. Pods that are
  * already waiting are ignored, because they may need this very change.
  */
-const placementResolvable: Gate = (observation) => {
-  const wanted = requiredPlacements(observation.cluster.spec);
-  const all = observation.pods
+const placementResolvable: Gate = (context) => {
+  const wanted = requiredPlacements(context.cluster.spec);
+  const all = context.pods
     .filter(({ ready, terminating }) => ready && !terminating)
     .flatMap((pod) =>
-      missingPlacement(pod.place, wanted).map((what) => ({ pod, ...placementError(observation, pod, what) })),
+      missingPlacement(pod.place, wanted).map((what) => ({ pod, ...placementError(context, pod, what) })),
     );
   const first = all.find(({ remedy }) => remedy !== undefined) ?? all[0];
   if (!first) return undefined;

@@ -1,5 +1,5 @@
 import { annotation } from "../../../../api/jetcluster/names.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
@@ -25,11 +25,11 @@ export const notPaused: Gate = ({ cluster }) => {
 /** A name conflict of the backup CronJob is checked separately, because the cluster works without backups. */
 const isBackupObject = (name: string) => name.startsWith("CronJob/");
 
-export const namesFree: Gate = (observation) => checkNamesFree(observation, (name) => !isBackupObject(name));
-export const backupNameFree: Gate = (observation) => checkNamesFree(observation, isBackupObject);
+export const namesFree: Gate = (context) => checkNamesFree(context, (name) => !isBackupObject(name));
+export const backupNameFree: Gate = (context) => checkNamesFree(context, isBackupObject);
 
 function checkNamesFree(
-  { namesTaken, cluster }: Observation,
+  { namesTaken, cluster }: ClusterContext,
   isRelevant: (name: string) => boolean,
 ): Blocker | undefined {
   const taken = namesTaken.filter(isRelevant);

@@ -3,13 +3,14 @@
 import { formatCount } from "../../../../lib/format.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { acceptSnapshotLoss } from "../../ledger/transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
 import { roundUpToOdd } from "../../model/membership/quorum.ts";
 import { partitionShareCount } from "../../model/membership/zones.ts";
-import type { JobFacts, Observation } from "../../model/observation.ts";
+import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import { observationTime, observedLedger, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
 import { firstBlocker, type Gate, jobsKnown } from "./gates.ts";
 
@@ -27,7 +28,7 @@ interface SnapshotReliance {
 }
 
 /** Returns how a membership change relies on snapshots, according to `jobs.duringDisruption`. */
-export function membershipChangeReliance({ cluster }: Observation, size: number): SnapshotReliance {
+export function membershipChangeReliance({ cluster }: ClusterContext, size: number): SnapshotReliance {
   return { size, snapshots: cluster.spec.jobs.duringDisruption === "Suspend" ? "OneByOne" : "Together" };
 }
 
@@ -37,33 +38,27 @@ export function membershipChangeReliance({ cluster }: Observation, size: number)
  * failure loses state.
  */
 function checkSnapshotLoss(
-  observation: Observation,
+  context: ClusterContext,
   { size, snapshots, archived }: SnapshotReliance,
 ): Blocker | undefined {
   const combinedSizeGates = snapshots === "Together" ? [snapshotsFitTogether] : [];
   const retryGates = archived ? [nothingLostByLastStop] : [];
-  return firstBlocker(observation, [
-    jobsKnown,
-    ...retryGates,
-    snapshotsComplete,
-    snapshotsFit(size),
-    ...combinedSizeGates,
-  ]);
+  return firstBlocker(context, [jobsKnown, ...retryGates, snapshotsComplete, snapshotsFit(size), ...combinedSizeGates]);
 }
 
 /**
  * Every active job has complete snapshots. A suspended job has already taken its last snapshot and cannot lose anything
  * more.
  */
-export const snapshotsComplete: Gate = (observation) => {
-  const jobs = unfinishedJobs(observation).filter(isRunningOrStarting);
+export const snapshotsComplete: Gate = (context) => {
+  const jobs = unfinishedJobs(context).filter(isRunningOrStarting);
   const incomplete = jobs.filter((job) => job.completeness.kind === "Incomplete");
   if (incomplete.length > 0) {
     return {
       check: "SnapshotIncomplete",
       observed: `snapshots are incomplete: ${incomplete.map((job) => `${nameAndId(job)}: ${describeSnapshotLoss(job)}`).join("; ")}`,
       needed: "complete snapshots, because jobs restart from them",
-      remedy: `${incompleteSnapshotRemedy}; or, to proceed this once and lose the missing entries: ${acceptCommand(observation, "lose-data")}`,
+      remedy: `${incompleteSnapshotRemedy}; or, to proceed this once and lose the missing entries: ${acceptCommand(context, "lose-data")}`,
       accepts: ["lose-data"],
     };
   }
@@ -77,7 +72,7 @@ export const snapshotsComplete: Gate = (observation) => {
       .map(({ job, why }) => `${nameAndId(job)}: ${why}`)
       .join("; ")}`,
     needed: "complete snapshots, because jobs restart from them",
-    remedy: `wait: the operator checks a few snapshots; if this persists, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; or, to skip the check this once, at the risk of losing state: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `wait: the operator checks a few snapshots; if this persists, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; or, to skip the check this once, at the risk of losing state: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -86,12 +81,11 @@ export const snapshotsComplete: Gate = (observation) => {
  * With fewer members, each member holds more of a snapshot. Beyond the engine's limit, the snapshot would lose entries.
  */
 function snapshotsFit(size: number): Gate {
-  return (observation) => {
-    if (size >= (observation.statefulSet?.replicas ?? 0)) return undefined;
-    const large = unfinishedJobs(observation).filter(
+  return (context) => {
+    if (size >= context.replicas) return undefined;
+    const large = unfinishedJobs(context).filter(
       (job) =>
-        isRunningOrStarting(job) &&
-        job.completeness.chunks > engineInFlightLimit * partitionShareCount(observation, size),
+        isRunningOrStarting(job) && job.completeness.chunks > engineInFlightLimit * partitionShareCount(context, size),
     );
     if (large.length === 0) return undefined;
     const needed = Math.max(size + 1, ...large.map((job) => Math.ceil(job.completeness.chunks / engineInFlightLimit)));
@@ -104,7 +98,7 @@ function snapshotsFit(size: number): Gate {
         )
         .join("; "),
       needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
-      remedy: `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; or, to proceed this once and lose any entries that go missing: ${acceptCommand(observation, "lose-data")}`,
+      remedy: `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; or, to proceed this once and lose any entries that go missing: ${acceptCommand(context, "lose-data")}`,
       accepts: ["lose-data"],
     };
   };
@@ -117,9 +111,9 @@ const negligibleFraction = 0.1;
  * Checks the combined size of all snapshots. Each job's snapshots were verified on the job's own schedule, but
  * snapshots that are taken at the same moment share the engine's limit on in-flight chunks.
  */
-const snapshotsFitTogether: Gate = (observation) => {
-  const jobs = unfinishedJobs(observation).filter((job) => isRunningOrStarting(job) && job.completeness.chunks > 0);
-  const limit = engineInFlightLimit * partitionShareCount(observation, observation.statefulSet?.replicas ?? 0);
+const snapshotsFitTogether: Gate = (context) => {
+  const jobs = unfinishedJobs(context).filter((job) => isRunningOrStarting(job) && job.completeness.chunks > 0);
+  const limit = engineInFlightLimit * partitionShareCount(context, context.replicas);
   const chunks = jobs.map((job) => job.completeness.chunks);
   const sum = chunks.reduce((total, each) => total + each, 0);
   if (sum <= limit || sum - Math.max(...chunks) <= limit * negligibleFraction) return undefined;
@@ -127,7 +121,7 @@ const snapshotsFitTogether: Gate = (observation) => {
     check: "SnapshotsTogether",
     observed: `${jobs.map((job) => `${nameAndId(job)}: ${job.completeness.chunks}`).join("; ")}; together ${sum} chunks, as all jobs take their last snapshots at the same moment`,
     needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
-    remedy: `set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before members leave; before a stop suspend them yourself, one after the other; or add members; or, to proceed this once and lose any entries that go missing: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before members leave; before a stop suspend them yourself, one after the other; or add members; or, to proceed this once and lose any entries that go missing: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -137,9 +131,10 @@ const snapshotsFitTogether: Gate = (observation) => {
  * gone, because a job's memory is released with its execution and the engine has removed the previous snapshot. A
  * snapshot that was never verified blocks nothing, because it can no longer be verified.
  */
-export function lostBySuspension(observation: Observation, { operation }: Ledger): string | undefined {
+export function lostBySuspension(context: LedgerContext): string | undefined {
+  const { operation } = context.ledger;
   const ours = operation?.jobs?.map(({ id }) => id) ?? [];
-  const lacking = unfinishedJobs(observation).filter(
+  const lacking = unfinishedJobs(context).filter(
     ({ id, status, completeness }) => status === "SUSPENDED" && completeness.kind === "Incomplete" && ours.includes(id),
   );
   if (operation?.lossAccepted || lacking.length === 0) return undefined;
@@ -152,9 +147,9 @@ export function lostBySuspension(observation: Observation, { operation }: Ledger
  * complete until then and may be complete again, but another attempt can lose more. The gate passes if no job is that
  * large anymore, or after a scale-up or any other operation.
  */
-const nothingLostByLastStop: Gate = (observation) => {
-  const last = observedLedger(observation)?.lastOperation;
-  const large = unfinishedJobs(observation).some(
+const nothingLostByLastStop: Gate = (context) => {
+  const last = context.ledger?.lastOperation;
+  const large = unfinishedJobs(context).some(
     ({ status, completeness }) => status !== "SUSPENDED" && completeness.kind !== "Small",
   );
   if (!last?.lacking || !large) return undefined;
@@ -162,7 +157,7 @@ const nothingLostByLastStop: Gate = (observation) => {
     check: "SnapshotIncomplete",
     observed: `a job lost entries of its state when it was suspended for a stop, which was then aborted${last.message === undefined ? "" : `: ${last.message}`}`,
     needed: "your decision before jobs are suspended again: another suspension may lose more entries",
-    remedy: `keep the cluster running (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; or, to stop it anyway and lose what the last snapshot lacks (nothing, if the job's state had only become smaller): ${acceptCommand(observation, "lose-data")}`,
+    remedy: `keep the cluster running (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; or, to stop it anyway and lose what the last snapshot lacks (nothing, if the job's state had only become smaller): ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -178,19 +173,19 @@ export function describeSnapshotLoss({ completeness }: JobFacts): string {
 }
 
 /** Returns the acceptance that a step consumes if it loses state, or undefined if the step needs none. */
-export function snapshotLossAcceptance(observation: Observation, reliance: SnapshotReliance): string | undefined {
-  const accepted = userAccepted(observation, "lose-data") && checkSnapshotLoss(observation, reliance) !== undefined;
-  return accepted ? requiredAcceptValue(observation, "lose-data") : undefined;
+export function snapshotLossAcceptance(context: ClusterContext, reliance: SnapshotReliance): string | undefined {
+  const accepted = userAccepted(context, "lose-data") && checkSnapshotLoss(context, reliance) !== undefined;
+  return accepted ? requiredAcceptValue(context, "lose-data") : undefined;
 }
 
 /** Blocks the start of an operation that may lose state, unless the user has accepted the loss. */
 export function noUnacceptedSnapshotLoss(reliance: SnapshotReliance): Gate {
-  return (observation) => {
-    const unknown = firstBlocker(observation, [jobsKnown]);
+  return (context) => {
+    const unknown = firstBlocker(context, [jobsKnown]);
     if (unknown) return unknown;
-    const ledger = observedLedger(observation);
-    const isAccepted = userAccepted(observation, "lose-data") || (ledger && isAcceptedFor(ledger, reliance));
-    return isAccepted ? undefined : checkSnapshotLoss(observation, reliance);
+    const { ledger } = context;
+    const isAccepted = userAccepted(context, "lose-data") || (ledger && isAcceptedFor(ledger, reliance));
+    return isAccepted ? undefined : checkSnapshotLoss(context, reliance);
   };
 }
 
@@ -204,23 +199,18 @@ function isAcceptedFor({ changing }: Ledger, { size }: SnapshotReliance): boolea
  * members since the last step. An acceptance is recorded first, so that it applies to the rest of this operation and to
  * no other.
  */
-export function holdForSnapshots(
-  observation: Observation,
-  ledger: Ledger,
-  reliance: SnapshotReliance,
-): Step | undefined {
-  if (ledger.operation?.lossAccepted || isAcceptedFor(ledger, reliance)) return undefined;
-  const blocker = checkSnapshotLoss(observation, reliance);
+export function holdForSnapshots(context: LedgerContext, reliance: SnapshotReliance): Step | undefined {
+  if (context.ledger.operation?.lossAccepted || isAcceptedFor(context.ledger, reliance)) return undefined;
+  const blocker = checkSnapshotLoss(context, reliance);
   if (!blocker) return undefined;
   return (
-    (blocker.check === "JobsUnknown" ? undefined : recordSnapshotLossAcceptance(observation, ledger)) ??
-    waitOrBlocked(blocker)
+    (blocker.check === "JobsUnknown" ? undefined : recordSnapshotLossAcceptance(context)) ?? waitOrBlocked(blocker)
   );
 }
 
 /** Records the user's acceptance of a snapshot loss. Returns undefined if there is none. */
-export function recordSnapshotLossAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
-  if (!userAccepted(observation, "lose-data")) return undefined;
-  const next = acceptSnapshotLoss(ledger, requiredAcceptValue(observation, "lose-data"), observationTime(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "incomplete snapshots are accepted");
+export function recordSnapshotLossAcceptance(context: LedgerContext): Step | undefined {
+  if (!userAccepted(context, "lose-data")) return undefined;
+  const next = acceptSnapshotLoss(context.ledger, requiredAcceptValue(context, "lose-data"), observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "incomplete snapshots are accepted");
 }

@@ -1,6 +1,7 @@
 import { formatCount } from "../../../../lib/format.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import { roundUpToOdd } from "../../model/membership/quorum.ts";
-import type { Observation, StructureProtection } from "../../model/observation.ts";
+import type { StructureProtection } from "../../model/observation.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
@@ -15,8 +16,8 @@ export function desiredProtectionMet(size: number): Gate {
 }
 
 /** Refuses an edit that raises the minimum above the size of the cluster. An edit that does not raise it is harmless. */
-export function protectionNotRaisedAbove(observation: Observation, size: number): Blocker | undefined {
-  const { running, wanted } = observation.config ?? {};
+export function protectionNotRaisedAbove(context: ClusterContext, size: number): Blocker | undefined {
+  const { running, wanted } = context.config ?? {};
   const isRaised = (wanted?.protection?.minimum ?? 0) > (running?.protection?.minimum ?? 0);
   return isRaised ? belowMinimum(wanted?.protection, size) : undefined;
 }

@@ -1,7 +1,7 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatAllMembers } from "../../../../lib/format.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import { isStampedByThisCluster } from "../../model/membership/recovered-state.ts";
-import type { Observation } from "../../model/observation.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
 import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
@@ -13,15 +13,15 @@ import type { Gate } from "./gates.ts";
  * snapshot may bind only once its pod exists (`WaitForFirstConsumer`), so it is not waited for.
  */
 export function memberVolumesExist(size: number): Gate {
-  return (observation) => {
-    if (!keepsStateOnMemberVolumes(observation)) return undefined;
-    const { name } = observation.cluster.metadata;
+  return (context) => {
+    if (!keepsStateOnMemberVolumes(context)) return undefined;
+    const { name } = context.cluster.metadata;
     const lacking = Array.from({ length: size }, (_, ordinal) => {
-      const claim = observation.claims.find((c) => c.ordinal === ordinal);
+      const claim = context.claims.find((c) => c.ordinal === ordinal);
       if (!claim) return `data-${name}-${ordinal} does not exist`;
       if (claim.deleting) return `data-${name}-${ordinal} is being deleted`;
       if (claim.bound || claim.restored) return undefined;
-      const why = findWarningEvent(observation, `PersistentVolumeClaim/${claim.name}`);
+      const why = findWarningEvent(context, `PersistentVolumeClaim/${claim.name}`);
       return `${claim.name} is not bound${why ? ` (${why})` : ""}`;
     }).filter((lack) => lack !== undefined);
     if (lacking.length === 0) return undefined;
@@ -40,17 +40,15 @@ export function memberVolumesExist(size: number): Gate {
  * stop, whatever the replica count, because the cluster returns to its recorded size. In a mode without member volumes,
  * the PVCs belong to an earlier cluster.
  */
-export function deleteSurplusClaim(observation: Observation): Step | undefined {
-  const size = observation.statefulSet?.replicas ?? 0;
-  const { persistentVolumeClaimRetentionPolicy: policy } = observation.cluster.spec;
-  if (policy.whenScaled !== "Delete" || !keepsStateOnMemberVolumes(observation)) return undefined;
-  const surplus = observation.claims.filter(
-    (c) => c.ordinal >= size && !c.deleting && isStampedByThisCluster(c, observation),
-  );
+export function deleteSurplusClaim(context: ClusterContext): Step | undefined {
+  const size = context.replicas;
+  const { persistentVolumeClaimRetentionPolicy: policy } = context.cluster.spec;
+  if (policy.whenScaled !== "Delete" || !keepsStateOnMemberVolumes(context)) return undefined;
+  const surplus = context.claims.filter((c) => c.ordinal >= size && !c.deleting && isStampedByThisCluster(c, context));
   const last = surplus[surplus.length - 1];
   if (!last) return undefined;
   return planEffect(
-    observation,
+    context,
     { kind: "DeleteClaim", name: last.name, uid: last.uid },
     `deleting ${last.name}: its member left, and whenScaled is Delete`,
   );

@@ -1,5 +1,6 @@
-import { type Ledger, type LedgerJobRecords, suspendedJobs, type WaitingJob } from "../../ledger/ledger.ts";
+import { type LedgerJobRecords, suspendedJobs, type WaitingJob } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId } from "../../model/jobs/jobs.ts";
 import {
   hasNoSnapshotSinceActive,
@@ -7,13 +8,13 @@ import {
   lastSnapshotKey,
   wasSuspendedByMemberLoss,
 } from "../../model/jobs/suspension.ts";
-import { membershipViews, membersMissingFrom, undividedView, type View } from "../../model/membership/views.ts";
-import type { JobFacts, Millis, Observation } from "../../model/observation.ts";
+import { membersMissingFrom, undividedView, type View } from "../../model/membership/views.ts";
+import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
 import { isHealthy } from "../checks/gates.ts";
 import { currentVanishedJobs, isJobListFromRecordedCluster, jobsExpectedAfterStart } from "../loss/lost-jobs.ts";
 import { consumeEarlierAcceptance } from "../loss/partial-loss.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 
 export const emptyJobRecords: LedgerJobRecords = { waiting: [], vanished: [] };
@@ -22,19 +23,19 @@ export const emptyJobRecords: LedgerJobRecords = { waiting: [], vanished: [] };
  * Keeps the job records in the ledger up to date, with one write whenever the observation differs from them. It never
  * blocks an operation, and it decides only which records can be dropped.
  */
-export function syncJobRecords(observation: Observation, ledger: Ledger): Step | undefined {
-  const before = ledger.jobs ?? emptyJobRecords;
-  const now = currentJobRecords(observation, ledger, before);
+export function syncJobRecords(context: LedgerContext): Step | undefined {
+  const before = context.ledger.jobs ?? emptyJobRecords;
+  const now = currentJobRecords(context, before);
   if (JSON.stringify(normalizeRecords(now)) === JSON.stringify(normalizeRecords(before))) return undefined;
   const jobs = isEmpty(now) ? undefined : normalizeRecords(now);
-  const stops = isStopRequested(observation) || needsFullRestart(observation);
+  const stops = isStopRequested(context) || needsFullRestart(context);
   const hasNewLoss = unacknowledgedJobIds(now).some((id) => !unacknowledgedJobIds(before).includes(id));
   // An acceptance that was given together with a stop request belongs to the stop.
   const next = {
-    ...withJobRecords(ledger, jobs),
-    ...(hasNewLoss && !stops && consumeEarlierAcceptance(observation, ledger)),
+    ...withJobRecords(context.ledger, jobs),
+    ...(hasNewLoss && !stops && consumeEarlierAcceptance(context)),
   };
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, describeChange(before, now));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, describeChange(before, now));
 }
 
 /** Returns the IDs of the jobs that the user must acknowledge. `acknowledgeLostJobs` removes these records. */
@@ -42,31 +43,33 @@ function unacknowledgedJobIds({ waiting, vanished }: LedgerJobRecords): string[]
   return [...waiting.filter(({ snapshots }) => snapshots.length === 0), ...vanished].map(({ id }) => id);
 }
 
-function currentJobRecords(observation: Observation, ledger: Ledger, before: LedgerJobRecords): LedgerJobRecords {
-  const views = membershipViews(observation);
+function currentJobRecords(context: LedgerContext, before: LedgerJobRecords): LedgerJobRecords {
+  const { views } = context;
   const view = undividedView(views);
   // A split cluster is not settled, whatever was observed before. The job lists of its sides do not describe the whole
   // cluster.
   if (!view) return views.views.length > 1 ? withSettled(before, undefined) : before;
-  if (!isJobListFromRecordedCluster(observation, ledger)) return before;
-  const isClusterHealthy = isHealthy(observation);
+  if (!isJobListFromRecordedCluster(context)) return before;
+  const isClusterHealthy = isHealthy(context);
   const known = [...before.waiting, ...before.vanished.flatMap(({ waited }) => waited ?? [])];
-  const again = known.map((job) => suspendedAgain(job, observation, isAnyMemberMissing(ledger.members ?? [], view)));
+  const again = known.map((job) =>
+    suspendedAgain(job, context, isAnyMemberMissing(context.ledger.members ?? [], view)),
+  );
   const stillWaiting = isClusterHealthy
-    ? again.filter((job) => isStillWaiting(job, observation))
+    ? again.filter((job) => isStillWaiting(job, context))
     : again.slice(0, before.waiting.length);
-  const waiting = [...stillWaiting, ...suspendedByLoss(observation, ledger, { ...before, waiting: known }, view)];
-  const moved = interruptedByLoss(observation, ledger.members ?? [], view);
-  const unscaled = currentUnscaledJobs(observation, before.unscaled ?? moved, view, isClusterHealthy);
+  const waiting = [...stillWaiting, ...suspendedByLoss(context, { ...before, waiting: known }, view)];
+  const moved = interruptedByLoss(context, context.ledger.members ?? [], view);
+  const unscaled = currentUnscaledJobs(context, before.unscaled ?? moved, view, isClusterHealthy);
   const next: LedgerJobRecords = {
     waiting,
     ...(unscaled && { unscaled }),
     ...(before.stopped && !isClusterHealthy && { stopped: before.stopped }),
-    vanished: isClusterHealthy ? currentVanishedJobs(observation, ledger, before) : before.vanished,
+    vanished: isClusterHealthy ? currentVanishedJobs(context, before) : before.vanished,
   };
   return withSettled(
     next,
-    waiting.length === 0 ? undefined : currentSettledView(observation, before.settled, view, isClusterHealthy),
+    waiting.length === 0 ? undefined : currentSettledView(context, before.settled, view, isClusterHealthy),
   );
 }
 
@@ -74,8 +77,8 @@ function currentJobRecords(observation: Observation, ledger: Ledger, before: Led
  * Handles a job that resumed, took a snapshot, and lost another member before all members were observed together. The
  * job keeps waiting. If it is unclear whether the user suspended it, it waits for the user's decision.
  */
-function suspendedAgain(waiting: WaitingJob, observation: Observation, missing: boolean): WaitingJob {
-  const job = jobById(observation, waiting.id);
+function suspendedAgain(waiting: WaitingJob, context: ClusterContext, missing: boolean): WaitingJob {
+  const job = jobById(context, waiting.id);
   if (!missing || waiting.asked || job?.status !== "SUSPENDED" || isAtRecordedSnapshot(job, waiting)) return waiting;
   if (job.suspension || job.autoScaling !== false) return waiting;
   return { ...waiting, snapshots: wasSuspendedByMemberLoss(job) ? [lastSnapshotKey(job) ?? "none"] : [] };
@@ -86,8 +89,8 @@ function suspendedAgain(waiting: WaitingJob, observation: Observation, missing: 
  * unresponsive part of the cluster may have a copy of the job. A record is dropped if the job is running, has ended, is
  * gone or is damaged, or if it has run since and the user suspended it.
  */
-function isStillWaiting(waiting: WaitingJob, observation: Observation): boolean {
-  const job = jobById(observation, waiting.id);
+function isStillWaiting(waiting: WaitingJob, context: ClusterContext): boolean {
+  const job = jobById(context, waiting.id);
   if (!job || job.status === "RUNNING" || hasEnded(job)) return false;
   if (job.status !== "SUSPENDED") return true;
   if (job.suspension) return false;
@@ -100,14 +103,14 @@ function isStillWaiting(waiting: WaitingJob, observation: Observation): boolean 
  * Returns the jobs that the engine suspended because of a member loss. Such a job has no auto-scaling, a member that it
  * ran on is missing, and the operator did not suspend it.
  */
-function suspendedByLoss(observation: Observation, ledger: Ledger, before: LedgerJobRecords, view: View): WaitingJob[] {
-  const others = [...before.waiting, ...suspendedJobs(ledger)].map((job) => job.id);
-  const jobs = observation.jobs?.known ? observation.jobs.jobs : [];
+function suspendedByLoss(context: LedgerContext, before: LedgerJobRecords, view: View): WaitingJob[] {
+  const others = [...before.waiting, ...suspendedJobs(context.ledger)].map((job) => job.id);
+  const jobs = context.jobs?.known ? context.jobs.jobs : [];
   return jobs.flatMap((job) => {
     if (job.status !== "SUSPENDED" || job.suspension || job.autoScaling !== false || others.includes(job.id)) return [];
     const listed = before.unscaled?.jobs.includes(job.id) ?? false;
-    const ranOn = (listed ? before.unscaled?.members : ledger.members) ?? [];
-    if (!isAnyMemberMissing(ranOn, view) || !(listed || isRecentLoss(job, observation))) return [];
+    const ranOn = (listed ? before.unscaled?.members : context.ledger.members) ?? [];
+    if (!isAnyMemberMissing(ranOn, view) || !(listed || isRecentLoss(job, context))) return [];
     const certain = listed ? wasSuspendedByMemberLoss(job) : hasNoSnapshotSinceActive(job);
     const snapshots = certain ? [lastSnapshotKey(job) ?? "none"] : [];
     const name = job.name === undefined ? {} : { name: job.name };
@@ -120,17 +123,17 @@ function suspendedByLoss(observation: Observation, ledger: Ledger, before: Ledge
  * also list the running jobs without auto-scaling, because the engine leaves those suspended after the restart
  * (observed on real engines). The snapshot taken for the stop later proves that the user did not suspend them.
  */
-export function jobsAfterStop(observation: Observation, ledger: Ledger): LedgerJobRecords | undefined {
-  const before = ledger.jobs ?? emptyJobRecords;
+export function jobsAfterStop(context: LedgerContext): LedgerJobRecords | undefined {
+  const before = context.ledger.jobs ?? emptyJobRecords;
   const { unscaled = { members: [], jobs: [] } } = before;
   const waiting = unscaled.jobs.flatMap((id): WaitingJob[] => {
-    const job = jobById(observation, id);
+    const job = jobById(context, id);
     if (job && (job.status === "SUSPENDED" || hasEnded(job))) return [];
     const name = job?.name === undefined ? {} : { name: job.name };
     const stamp = job?.status === "NOT_RUNNING" ? lastSnapshotKey(job) : undefined;
     return [{ id, ...name, by: "Stop", size: unscaled.members.length, snapshots: stamp === undefined ? [] : [stamp] }];
   });
-  const stopped = jobsExpectedAfterStart(observation, ledger);
+  const stopped = jobsExpectedAfterStart(context);
   const after = { ...withoutMemberRecords(before), waiting: [...before.waiting, ...waiting], stopped };
   return isEmpty(after) ? undefined : normalizeRecords(after);
 }
@@ -149,7 +152,7 @@ export function withoutMemberRecords({ unscaled: _, settled: __, ...memory }: Le
  */
 const recentLossMillis: Millis = 300_000;
 
-function isRecentLoss(job: JobFacts, { now }: Observation): boolean {
+function isRecentLoss(job: JobFacts, { now }: ClusterContext): boolean {
   return wasSuspendedByMemberLoss(job) && now - (job.recordedAt ?? 0) < recentLossMillis;
 }
 
@@ -158,11 +161,11 @@ function isRecentLoss(job: JobFacts, { now }: Observation): boolean {
  * record yet.
  */
 function interruptedByLoss(
-  observation: Observation,
+  context: ClusterContext,
   members: readonly string[],
   view: View,
 ): LedgerJobRecords["unscaled"] {
-  const jobs = observation.jobs?.known ? observation.jobs.jobs : [];
+  const jobs = context.jobs?.known ? context.jobs.jobs : [];
   const moving = jobs.filter(
     (job) => job.autoScaling === false && job.keepsState === true && job.status === "NOT_RUNNING",
   );
@@ -176,16 +179,16 @@ function interruptedByLoss(
  * a while ago, with all of these members present, was suspended by the user.
  */
 function currentUnscaledJobs(
-  observation: Observation,
+  context: ClusterContext,
   before: LedgerJobRecords["unscaled"],
   view: View,
   isClusterHealthy: boolean,
 ): LedgerJobRecords["unscaled"] {
-  const jobs = observation.jobs?.known ? observation.jobs.jobs : [];
+  const jobs = context.jobs?.known ? context.jobs.jobs : [];
   const withoutAutoScaling = jobs.filter((job) => job.autoScaling === false && job.keepsState === true);
   const hasLostMember = before && isAnyMemberMissing(before.members, view);
   const decided = (job: JobFacts) =>
-    hasEnded(job) || (job.status === "SUSPENDED" && (hasLostMember || isSuspensionFinal(job, observation)));
+    hasEnded(job) || (job.status === "SUSPENDED" && (hasLostMember || isSuspensionFinal(job, context)));
   const kept = withoutAutoScaling.filter((job) => before?.jobs.includes(job.id) && !decided(job));
   if (!isClusterHealthy || kept.some((job) => job.status !== "RUNNING")) {
     return before && kept.length > 0 ? { members: before.members, jobs: sortedIds(kept) } : undefined;
@@ -201,12 +204,12 @@ function currentUnscaledJobs(
  */
 const lossDetectionMillis: Millis = 60_000;
 
-function isSuspensionFinal({ recordedAt, suspension }: JobFacts, { now }: Observation): boolean {
+function isSuspensionFinal({ recordedAt, suspension }: JobFacts, { now }: ClusterContext): boolean {
   return suspension !== "" || (recordedAt !== undefined && now - recordedAt > lossDetectionMillis);
 }
 
 function currentSettledView(
-  observation: Observation,
+  context: ClusterContext,
   before: LedgerJobRecords["settled"],
   view: View,
   isClusterHealthy: boolean,
@@ -216,8 +219,8 @@ function currentSettledView(
   const members = view.members.map((member) => member.uuid);
   const same = before !== undefined && before.members.join() === members.join();
   // A timestamp in the future means that the clock has been set back since.
-  if (same && Date.parse(before.since) <= observation.now) return before;
-  return isClusterHealthy ? { since: observationTime(observation), members } : undefined;
+  if (same && Date.parse(before.since) <= context.now) return before;
+  return isClusterHealthy ? { since: observationTime(context), members } : undefined;
 }
 
 function withSettled({ settled: _, ...memory }: LedgerJobRecords, now: LedgerJobRecords["settled"]): LedgerJobRecords {

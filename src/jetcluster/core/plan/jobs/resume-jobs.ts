@@ -1,9 +1,9 @@
-import type { Ledger, WaitingJob } from "../../ledger/ledger.ts";
+import type { WaitingJob } from "../../ledger/ledger.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId } from "../../model/jobs/jobs.ts";
 import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/suspension.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
-import { membershipViews, undividedView } from "../../model/membership/views.ts";
-import type { Observation } from "../../model/observation.ts";
+import { undividedView } from "../../model/membership/views.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
 import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
 import { planEffect } from "../step/effect.ts";
@@ -14,40 +14,40 @@ import type { Blocker, Step } from "../step/step.ts";
  * is resumed only if the cluster has more than half of its former members, and never if the user suspended it.
  * @returns undefined while no job may be resumed. That blocks nothing else, and the status reports what is missing.
  */
-export function resumeNextWaitingJob(observation: Observation, ledger: Ledger): Step | undefined {
-  const next = ledger.jobs?.waiting.find(
-    (job) => jobById(observation, job.id)?.status === "SUSPENDED" && !resumeBlocker(observation, ledger, job),
+export function resumeNextWaitingJob(context: LedgerContext): Step | undefined {
+  const next = context.ledger.jobs?.waiting.find(
+    (job) => jobById(context, job.id)?.status === "SUSPENDED" && !resumeBlocker(context, job),
   );
   if (!next) return undefined;
-  return planEffect(observation, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
+  return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
 }
 
 /** Returns what prevents the job from being resumed, or undefined if nothing does. */
-export function resumeBlocker(observation: Observation, ledger: Ledger, job: WaitingJob): Blocker | undefined {
+export function resumeBlocker(context: LedgerContext, job: WaitingJob): Blocker | undefined {
   return (
-    checkSuspensionCauseKnown(observation, job) ??
-    checkAutomaticResume(observation) ??
-    firstBlocker(observation, [healthy, jobsKnown]) ??
-    checkMajorityPresent(observation, ledger, job) ??
-    checkViewStable(observation, ledger)
+    checkSuspensionCauseKnown(context, job) ??
+    checkAutomaticResume(context) ??
+    firstBlocker(context, [healthy, jobsKnown]) ??
+    checkMajorityPresent(context, job) ??
+    checkViewStable(context)
   );
 }
 
-function checkSuspensionCauseKnown(observation: Observation, job: WaitingJob): Blocker | undefined {
+function checkSuspensionCauseKnown(context: ClusterContext, job: WaitingJob): Blocker | undefined {
   if (wasSuspensionRequestedByStop(job)) return undefined;
-  const facts = jobById(observation, job.id);
+  const facts = jobById(context, job.id);
   if (facts ? isAtRecordedSnapshot(facts, job) : job.snapshots.length > 0) return undefined;
   return {
     check: "SuspendedByWhom",
     observed:
       "the operator cannot tell whether a user suspended it, or the engine did when members were lost, disconnected or stopped",
     needed: "your decision",
-    remedy: `resume or cancel it with the engine's own tools; or, to leave it suspended and clear this message: ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `resume or cancel it with the engine's own tools; or, to leave it suspended and clear this message: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };
 }
 
-function checkAutomaticResume({ cluster }: Observation): Blocker | undefined {
+function checkAutomaticResume({ cluster }: ClusterContext): Blocker | undefined {
   if (cluster.spec.jobs.resume === "Automatic") return undefined;
   return {
     check: "ResumeManual",
@@ -61,9 +61,9 @@ function checkAutomaticResume({ cluster }: Observation): Blocker | undefined {
  * A scale-down may have lowered `quorumBase` since, so the size of the cluster in which the job was suspended counts
  * too.
  */
-function checkMajorityPresent(observation: Observation, ledger: Ledger, job: WaitingJob): Blocker | undefined {
-  const base = Math.max(ledger.quorumBase, job.size);
-  const live = undividedView(membershipViews(observation))?.members.length ?? 0;
+function checkMajorityPresent(context: LedgerContext, job: WaitingJob): Blocker | undefined {
+  const base = Math.max(context.ledger.quorumBase, job.size);
+  const live = undividedView(context.views)?.members.length ?? 0;
   if (live >= majorityOf(base)) return undefined;
   return {
     check: "TooFewMembers",
@@ -73,7 +73,7 @@ function checkMajorityPresent(observation: Observation, ledger: Ledger, job: Wai
   };
 }
 
-function checkViewStable({ cluster, now }: Observation, ledger: Ledger): Blocker | undefined {
+function checkViewStable({ cluster, now, ledger }: LedgerContext): Blocker | undefined {
   const { settleSeconds } = cluster.spec.splitBrain;
   const since = ledger.jobs?.settled?.since;
   if (since !== undefined && now - Date.parse(since) >= settleSeconds * 1_000) return undefined;

@@ -1,8 +1,9 @@
 import { type Ledger, remainingMemberCount, type WaitingJob } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { lastSnapshotKey } from "../../model/jobs/suspension.ts";
-import type { JobFacts, Observation, SplitSideFacts } from "../../model/observation.ts";
+import type { JobFacts, SplitSideFacts } from "../../model/observation.ts";
 import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 import { emptyJobRecords } from "./job-records.ts";
@@ -13,18 +14,18 @@ import { emptyJobRecords } from "./job-records.ts";
  * when the sides merge. The request goes through a member of the minority side. The jobs are recorded in the ledger
  * first, so that a copy that outlives the split is resumed afterward.
  */
-export function suspendMinorityJobs(observation: Observation, ledger: Ledger): Step | undefined {
-  for (const side of observation.sides) {
-    const step = suspendJobsOnSide(side, observation, ledger);
+export function suspendMinorityJobs(context: LedgerContext): Step | undefined {
+  for (const side of context.sides) {
+    const step = suspendJobsOnSide(side, context);
     if (step) return step;
   }
   return undefined;
 }
 
-function suspendJobsOnSide(side: SplitSideFacts, observation: Observation, ledger: Ledger): Step | undefined {
+function suspendJobsOnSide(side: SplitSideFacts, context: LedgerContext): Step | undefined {
   const [master] = side.members;
   if (master === undefined) return undefined;
-  const { waiting } = ledger.jobs ?? emptyJobRecords;
+  const { waiting } = context.ledger.jobs ?? emptyJobRecords;
   const asked = (job: JobFacts) => waiting.find((each) => each.id === job.id && each.asked?.includes(master));
   const unprotected = unfinishedJobs(side).filter((job) => job.protected === false);
   const running = unprotected.filter((job) => job.status === "RUNNING");
@@ -32,33 +33,28 @@ function suspendJobsOnSide(side: SplitSideFacts, observation: Observation, ledge
   if (fresh.length > 0) {
     const names = fresh.map(nameAndId).sort().join(", ");
     return recordWaitingJobs(
-      observation,
-      ledger,
-      (all) => fresh.reduce<WaitingJob[]>((sum, job) => withSuspensionRequest(sum, job, master, ledger), [...all]),
+      context,
+      (all) =>
+        fresh.reduce<WaitingJob[]>((sum, job) => withSuspensionRequest(sum, job, master, context.ledger), [...all]),
       names,
     );
   }
   const suspended = unprotected.find((job) => job.status === "SUSPENDED" && hasUnrecordedSnapshot(job, asked(job)));
   if (suspended)
-    return recordWaitingJobs(
-      observation,
-      ledger,
-      (all) => withSuspensionSnapshot(all, suspended),
-      nameAndId(suspended),
-    );
+    return recordWaitingJobs(context, (all) => withSuspensionSnapshot(all, suspended), nameAndId(suspended));
   const [next] = running;
   if (!next) return undefined;
   const message = `suspending job ${nameAndId(next)} on the smaller side of the split`;
-  return planEffect(observation, { kind: "SuspendJob", job: next.id, through: master }, message);
+  return planEffect(context, { kind: "SuspendJob", job: next.id, through: master }, message);
 }
 
 type WaitingJobsUpdate = (waiting: readonly WaitingJob[]) => WaitingJob[];
 
-function recordWaitingJobs(observation: Observation, ledger: Ledger, change: WaitingJobsUpdate, names: string): Step {
-  const before = ledger.jobs ?? emptyJobRecords;
-  const next = withJobRecords(ledger, { ...before, waiting: change(before.waiting) });
+function recordWaitingJobs(context: LedgerContext, change: WaitingJobsUpdate, names: string): Step {
+  const before = context.ledger.jobs ?? emptyJobRecords;
+  const next = withJobRecords(context.ledger, { ...before, waiting: change(before.waiting) });
   const message = `these jobs are to be suspended on the smaller side of the split: ${names}`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { formatCount } from "../../../../lib/format.ts";
-import { type Ledger, type SuspendedJob, suspendedJobs } from "../../ledger/ledger.ts";
+import { type SuspendedJob, suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import {
   jobById,
   jobsNeedingMoreThanMajority,
@@ -9,10 +10,11 @@ import {
   unfinishedJobs,
 } from "../../model/jobs/jobs.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
-import type { JobFacts, Observation } from "../../model/observation.ts";
+import { type JobFacts, observationTime } from "../../model/observation.ts";
+import { runningEngine } from "../../model/observed-ledger.ts";
 import { firstBlocker, type Gate, healthy, jobsKnown, quorumsKnownExcept, quorumUnknown } from "../checks/gates.ts";
 import { holdForSnapshots } from "../checks/snapshots.ts";
-import { observationTime, observedLedger, planEffect, runningEngine } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 
 /**
@@ -23,14 +25,14 @@ import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts
  * The result includes jobs that are already suspended for this change, but never a job that the user suspended.
  * @param target the number of members after the change, or undefined if the size stays and no quorum needs a refresh
  */
-export function jobsToSuspend(observation: Observation, target: number | undefined): SuspendedJob[] {
-  const { jobs } = observation.cluster.spec;
-  const ledger = observedLedger(observation);
+export function jobsToSuspend(context: ClusterContext, target: number | undefined): SuspendedJob[] {
+  const { jobs } = context.cluster.spec;
+  const { ledger } = context;
   const listed = ledger ? suspendedJobs(ledger) : [];
-  const refreshable = jobs.quorumRefresh === "Automatic" && runningEngine(observation).jobConfigUpdate;
-  const strict = refreshable && target !== undefined ? jobsNeedingMoreThanMajority(observation, target) : [];
+  const refreshable = jobs.quorumRefresh === "Automatic" && runningEngine(context).jobConfigUpdate;
+  const strict = refreshable && target !== undefined ? jobsNeedingMoreThanMajority(context, target) : [];
   const refreshed = new Set(strict.map((job) => job.id));
-  const others = unfinishedJobs(observation)
+  const others = unfinishedJobs(context)
     .filter((job) => job.status === "RUNNING" && !listed.some(({ id }) => id === job.id))
     .filter((job) => {
       const isRequestedBySpec = jobs.duringDisruption === "Suspend" && job.keepsState !== false;
@@ -47,14 +49,14 @@ export function jobsToSuspend(observation: Observation, target: number | undefin
  * @param listed the jobs that the operation suspends, if it has begun
  */
 export function jobsWouldStrand(
-  observation: Observation,
+  context: ClusterContext,
   target: number,
-  listed: readonly SuspendedJob[] = jobsToSuspend(observation, target),
+  listed: readonly SuspendedJob[] = jobsToSuspend(context, target),
 ): Blocker | undefined {
   const saved = new Set(listed.flatMap((job) => (job.refresh ? [job.id] : [])));
-  const stranded = jobsStrandedAtSize(observation, target).filter((job) => !saved.has(job.id));
-  if (stranded.length === 0) return firstBlocker(observation, [quorumsKnownExcept([...saved])]);
-  const canRefresh = runningEngine(observation).jobConfigUpdate;
+  const stranded = jobsStrandedAtSize(context, target).filter((job) => !saved.has(job.id));
+  if (stranded.length === 0) return firstBlocker(context, [quorumsKnownExcept([...saved])]);
+  const canRefresh = runningEngine(context).jobConfigUpdate;
   return {
     check: "JobsWouldStrand",
     observed: stranded
@@ -75,8 +77,7 @@ export function jobsWouldStrand(
  * @returns undefined when every listed job is suspended or restarting. The caller waits for the restarting ones.
  */
 export function suspendBeforeMemberLeaves(
-  observation: Observation,
-  ledger: Ledger,
+  context: LedgerContext,
   {
     jobs,
     size,
@@ -84,41 +85,45 @@ export function suspendBeforeMemberLeaves(
   }: { readonly jobs: SuspendedJob[]; readonly size: number; readonly accepted?: string | undefined },
 ): Step | undefined {
   if (jobs.length === 0) return undefined;
-  const listed = suspendedJobs(ledger);
+  const listed = suspendedJobs(context.ledger);
   if (jobs.every((job) => listed.some(({ id, refresh }) => id === job.id && refresh === job.refresh))) {
-    return suspendListedJobs(observation, ledger, size, {
+    return suspendListedJobs(context, size, {
       gates: [],
       isLeft: ({ status }) => status === "NOT_RUNNING",
     });
   }
-  const next = recordMembershipChange(ledger, { to: size, suspended: jobs }, observationTime(observation), accepted);
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "jobs are suspended before members leave");
+  const next = recordMembershipChange(
+    context.ledger,
+    { to: size, suspended: jobs },
+    observationTime(context),
+    accepted,
+  );
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "jobs are suspended before members leave");
 }
 
 /** @returns undefined when every job in the ledger's list is suspended, has ended or is skipped */
 export function suspendListedJobs(
-  observation: Observation,
-  ledger: Ledger,
+  context: LedgerContext,
   size: number,
   { gates, isLeft = () => false }: { readonly gates: readonly Gate[]; readonly isLeft?: (job: JobFacts) => boolean },
 ): Step | undefined {
-  const blocker = firstBlocker(observation, [...gates, jobsKnown]);
+  const blocker = firstBlocker(context, [...gates, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
-  const jobs = listed(observation, ledger).flatMap(({ facts }) => (facts && !isLeft(facts) ? [facts] : []));
+  const jobs = listed(context).flatMap(({ facts }) => (facts && !isLeft(facts) ? [facts] : []));
   // Check jobs that are being suspended first, because a job that the user resumed may precede them in the list.
   for (const job of [...jobs.filter(isBeingSuspended), ...jobs]) {
-    const step = suspendOneJob(observation, ledger, job, size);
+    const step = suspendOneJob(context, job, size);
     if (step) return step;
   }
   return undefined;
 }
 
 /** @returns undefined if the job is suspended or needs no action */
-function suspendOneJob(observation: Observation, ledger: Ledger, job: JobFacts, size: number): Step | undefined {
+function suspendOneJob(context: LedgerContext, job: JobFacts, size: number): Step | undefined {
   if (isInTransition(job)) return waitFor(jobInTransition(job, "SUSPENDED"));
   if (job.status !== "RUNNING") return undefined;
-  const held = holdForSnapshots(observation, ledger, { size, snapshots: "OneByOne" });
-  return held ?? planEffect(observation, { kind: "SuspendJob", job: job.id }, `suspending job ${nameAndId(job)}`);
+  const held = holdForSnapshots(context, { size, snapshots: "OneByOne" });
+  return held ?? planEffect(context, { kind: "SuspendJob", job: job.id }, `suspending job ${nameAndId(job)}`);
 }
 
 /**
@@ -127,14 +132,14 @@ function suspendOneJob(observation: Observation, ledger: Ledger, job: JobFacts, 
  * the operator, so it is suspended again.
  * @returns undefined when all quorums match the size
  */
-export function refreshNextQuorum(observation: Observation, ledger: Ledger, size: number): Step | undefined {
-  const blocker = firstBlocker(observation, [healthy, jobsKnown]);
+export function refreshNextQuorum(context: LedgerContext, size: number): Step | undefined {
+  const blocker = firstBlocker(context, [healthy, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
-  for (const { job, facts } of listed(observation, ledger)) {
+  for (const { job, facts } of listed(context)) {
     if (!job.refresh || !facts) continue;
     const isPending =
       facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
-    const suspension = isPending ? suspendOneJob(observation, ledger, facts, size) : undefined;
+    const suspension = isPending ? suspendOneJob(context, facts, size) : undefined;
     if (suspension) return suspension;
     if (facts.status !== "SUSPENDED") continue;
     const unread = facts.protected !== false && facts.quorum === undefined;
@@ -142,7 +147,7 @@ export function refreshNextQuorum(observation: Observation, ledger: Ledger, size
     const protection = facts.protected === false ? "On" : "Off";
     if (protection === "On" || (facts.quorum ?? 0) > majorityOf(size)) {
       return planEffect(
-        observation,
+        context,
         { kind: "SetJobProtection", job: job.id, protection },
         `refreshing the quorum of job ${nameAndId(facts)}: protection ${protection.toLowerCase()}`,
       );
@@ -160,15 +165,14 @@ export function refreshNextQuorum(observation: Observation, ledger: Ledger, size
  * @param isLeft selects jobs that are being suspended but are not waited for. The caller records them.
  */
 export function resumeNextJob(
-  observation: Observation,
-  ledger: Ledger,
+  context: LedgerContext,
   isLeft: (job: JobFacts) => boolean = () => false,
 ): Step | undefined {
-  const blocker = firstBlocker(observation, [jobsKnown]);
+  const blocker = firstBlocker(context, [jobsKnown]);
   if (blocker) return waitFor(blocker);
-  const jobs = listed(observation, ledger).flatMap(({ facts }) => facts ?? []);
+  const jobs = listed(context).flatMap(({ facts }) => facts ?? []);
   const next = jobs.find((job) => job.status === "SUSPENDED" && !job.suspension);
-  if (next) return planEffect(observation, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
+  if (next) return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
   const moving = jobs.find((job) => isBeingSuspended(job) && !isLeft(job));
   return moving && waitFor(jobInTransition(moving, "SUSPENDED"));
 }
@@ -177,14 +181,14 @@ export function resumeNextJob(
  * The last step of an operation that suspended jobs. It resumes them once all members form one safe view, and then
  * calls `end`.
  */
-export function resumeJobs(observation: Observation, ledger: Ledger, end: () => Step): Step {
-  const blocker = healthy(observation);
+export function resumeJobs(context: LedgerContext, end: () => Step): Step {
+  const blocker = healthy(context);
   if (blocker) return waitOrBlocked(blocker);
-  return resumeNextJob(observation, ledger) ?? end();
+  return resumeNextJob(context) ?? end();
 }
 
-function listed(observation: Observation, ledger: Ledger) {
-  return suspendedJobs(ledger).map((job) => ({ job, facts: jobById(observation, job.id) }));
+function listed(context: LedgerContext) {
+  return suspendedJobs(context.ledger).map((job) => ({ job, facts: jobById(context, job.id) }));
 }
 
 /** In these states, the engine acknowledges a resume request but ignores it (observed on real engines). */

@@ -1,31 +1,31 @@
 import { finalizer } from "../../../../api/jetcluster/names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { toClaimRecord } from "../../ledger/claim-record.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
 import { recordUnsaved } from "../../ledger/transitions.ts";
+import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import type { Observation } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { type AnyPvc, ownedPvcs } from "../../model/pods/owned-pvcs.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, done, type Step, waitFor } from "../step/step.ts";
 
 /**
  * Adds or removes the finalizer. A cluster has it only if a deletion can preserve its state. Any other cluster is
  * deleted immediately.
  */
-export function syncFinalizer(observation: Observation): Step | undefined {
-  const { cluster } = observation;
-  const wanted = keepsStateWhenStopped(observation) && cluster.spec.deletion.graceful;
+export function syncFinalizer(context: ClusterContext): Step | undefined {
+  const { cluster } = context;
+  const wanted = keepsStateWhenStopped(context) && cluster.spec.deletion.graceful;
   const hasFinalizer = cluster.metadata.finalizers?.includes(finalizer) ?? false;
-  if (wanted === hasFinalizer || cluster.metadata.deletionTimestamp !== undefined) return undefined;
+  if (wanted === hasFinalizer || context.deleting) return undefined;
   return wanted
     ? planEffect(
-        observation,
+        context,
         { kind: "AddFinalizer" },
         "adding the finalizer: a deletion will stop the cluster gracefully first",
       )
     : planEffect(
-        observation,
+        context,
         { kind: "RemoveFinalizer" },
         "removing the finalizer: a deletion need not wait for a graceful stop",
       );
@@ -36,32 +36,32 @@ export function syncFinalizer(observation: Observation): Step | undefined {
  * `deletion.timeoutSeconds` whatever the engine does. If its namespace is being deleted too, it is deleted immediately.
  * @param stopFirst plans the graceful stop
  */
-export function planDeletion(observation: Observation, ledger: Ledger | undefined, stopFirst: () => Step): Step {
-  const { statefulSet, pods } = observation;
-  const { metadata, spec } = observation.cluster;
+export function planDeletion(context: ClusterContext, stopFirst: () => Step): Step {
+  const { ledger, statefulSet, pods } = context;
+  const { metadata, spec } = context.cluster;
   const hasNoMembers = !statefulSet || (statefulSet.replicas === 0 && pods.length === 0);
   if (!metadata.finalizers?.includes(finalizer)) return done;
   // The timeout starts when the operator first sees the deletion, because an operator that was down has not tried to
   // save anything yet.
-  const since = observation.deletionSeenAt ?? Date.parse(metadata.deletionTimestamp ?? "");
-  const isOverdue = observation.now - since > spec.deletion.timeoutSeconds * 1_000;
+  const since = context.deletionSeenAt ?? Date.parse(metadata.deletionTimestamp ?? "");
+  const isOverdue = context.now - since > spec.deletion.timeoutSeconds * 1_000;
   const saved = ledger?.operation?.step === "Halting" ? ledger.archive : undefined;
   if (!isOverdue && saved) return stopFirst();
-  const why = finalizerRemovalReason(observation, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
+  const why = finalizerRemovalReason(context, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
   // A member that runs a stuck job terminates only when the grace period of its pod expires.
   const isKept = isOverdue && saved && ledger?.operation?.lossless;
   const message =
     why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
   if (message === undefined) return stopFirst();
-  const unsaved = isOverdue && ledger ? recordUnsavedState(observation, ledger) : undefined;
+  const unsaved = isOverdue && hasLedger(context) ? recordUnsavedState(context) : undefined;
   if (unsaved) return unsaved;
-  const claimBlocker = observation.namespaceTerminating ? undefined : claimsReady(observation, ledger, isOverdue);
+  const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
   if (claimBlocker) return waitFor(claimBlocker);
-  const unseen = !statefulSet && finalizerRemovalReason(observation, false, isOverdue) === undefined;
+  const unseen = !statefulSet && finalizerRemovalReason(context, false, isOverdue) === undefined;
   const lost = ledger?.unsaved && `; what it held is lost with it${describeLostJobs(ledger.unsaved.jobs)}`;
   const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}`;
   return planEffect(
-    observation,
+    context,
     { kind: "RemoveFinalizer", unseen },
     finalMessage,
     lost === undefined ? undefined : "StateNotSaved",
@@ -74,21 +74,21 @@ const describeLostJobs = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs
  * Records that the state could not be saved. No JetCluster is left afterward to report that, so the PVC carries the
  * record, and the next JetCluster of the same name reports it.
  */
-function recordUnsavedState(observation: Observation, ledger: Ledger): Step | undefined {
-  const { cluster, namespaceTerminating, refused, stateSize } = observation;
+function recordUnsavedState(context: LedgerContext): Step | undefined {
+  const { ledger, cluster, namespaceTerminating, refused, stateSize } = context;
   const isSaved = ledger.formedSize === undefined || ledger.stopped !== undefined || toClaimRecord(ledger, "").stopped;
   const isReported = ledger.unsaved !== undefined || ledger.stateLost !== undefined || namespaceTerminating;
-  if (!usesArchive(observation) || isSaved || isReported || refused.some(({ effect: what }) => what === "WriteLedger"))
+  if (!usesArchive(context) || isSaved || isReported || refused.some(({ effect: what }) => what === "WriteLedger"))
     return undefined;
-  const jobs = observation.jobs?.known ? unfinishedJobs(observation) : (cluster.status?.jobs ?? []);
+  const jobs = context.jobs?.known ? unfinishedJobs(context) : (cluster.status?.jobs ?? []);
   const names = jobs.map(({ id, name }) => nameAndId({ id, name }));
   if (names.length === 0 && stateSize?.known && stateSize.bytes === 0) return undefined;
-  const next = recordUnsaved(ledger, names, observationTime(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the cluster's data can no longer be saved");
+  const next = recordUnsaved(ledger, names, observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "the cluster's data can no longer be saved");
 }
 
 function finalizerRemovalReason(
-  { cluster, namespaceTerminating }: Observation,
+  { cluster, namespaceTerminating }: ClusterContext,
   stopped: boolean,
   isOverdue: boolean,
 ): string | undefined {
@@ -104,16 +104,18 @@ function finalizerRemovalReason(
  * is gone. If the operator was down, the deletion timeout may have expired before its first reconcile, so the timeout
  * alone does not end this wait. A PVC is skipped only if the API server has also rejected the write.
  */
-function claimsReady(observation: Observation, ledger: Ledger | undefined, isOverdue: boolean): Blocker | undefined {
-  const refused = observation.refused.map(({ object }) => object);
-  const claims = ownedPvcs(observation).filter(
+function claimsReady(context: ClusterContext, isOverdue: boolean): Blocker | undefined {
+  const refused = context.refused.map(({ object }) => object);
+  const claims = ownedPvcs(context).filter(
     ({ name }) => !isOverdue || !refused.includes(`PersistentVolumeClaim/${name}`),
   );
-  return checkRetentionPolicy(observation, claims) ?? (ledger && checkArchiveClaimRecord(observation, ledger, claims));
+  return (
+    checkRetentionPolicy(context, claims) ?? (hasLedger(context) ? checkArchiveClaimRecord(context, claims) : undefined)
+  );
 }
 
 /** A PVC that is owned by the JetCluster is garbage collected with it, whatever the retention policy says by now. */
-function checkRetentionPolicy({ cluster }: Observation, claims: readonly AnyPvc[]): Blocker | undefined {
+function checkRetentionPolicy({ cluster }: ClusterContext, claims: readonly AnyPvc[]): Blocker | undefined {
   const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
   const others = claims.filter(({ tied }) => tied !== (whenDeleted === "Delete")).map(({ name }) => name);
   if (others.length === 0) return undefined;
@@ -129,11 +131,7 @@ function checkRetentionPolicy({ cluster }: Observation, claims: readonly AnyPvc[
  * Waits for the record on the archive PVC. The PVC outlives the JetCluster, and nothing else shows a new JetCluster of
  * this name what was saved.
  */
-function checkArchiveClaimRecord(
-  { archive }: Observation,
-  ledger: Ledger,
-  claims: readonly AnyPvc[],
-): Blocker | undefined {
+function checkArchiveClaimRecord({ archive, ledger }: LedgerContext, claims: readonly AnyPvc[]): Blocker | undefined {
   const claim = claims.find(({ uid }) => uid === archive?.claim?.uid);
   const wanted = toClaimRecord(ledger, "");
   if (!claim || !(wanted.stopped || wanted.unsaved)) return undefined;

@@ -1,6 +1,5 @@
-import type { Ledger } from "../../ledger/ledger.ts";
-import type { Observation } from "../../model/observation.ts";
-import { anyPodStuck, noPodRuns } from "../../model/pods/pod-slots.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { anyPodStuck, noPodRuns } from "../../model/pods/slot-queries.ts";
 import { type NextWindow, nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { needsFullRestart, podSpecChanged } from "../../model/spec/spec-diff.ts";
 import { anySidecarFails } from "../checks/sidecars.ts";
@@ -15,20 +14,20 @@ import { fullRestart } from "./restart.ts";
  * the change begins only inside one of them. An edit that will be refused is refused immediately, so that the user does
  * not find out at night.
  */
-export function changePods(observation: Observation, ledger: Ledger): Step | undefined {
-  const change = pendingPodChange(observation, ledger);
-  return change && !windowToWaitFor(observation, change) ? change.step : undefined;
+export function changePods(context: LedgerContext): Step | undefined {
+  const change = pendingPodChange(context);
+  return change && !windowToWaitFor(context, change) ? change.step : undefined;
 }
 
 /** Reports that nothing is left to do until the maintenance window opens. */
-export function postponeChange(observation: Observation, ledger: Ledger): Step | undefined {
-  const change = pendingPodChange(observation, ledger);
-  const window = change && windowToWaitFor(observation, change);
+export function postponeChange(context: LedgerContext): Step | undefined {
+  const change = pendingPodChange(context);
+  const window = change && windowToWaitFor(context, change);
   return window && { kind: "done", postponed: { change: change.kind, window } };
 }
 
-function windowToWaitFor(observation: Observation, change: PodChange): NextWindow | undefined {
-  return change.step.kind === "blocked" || !change.restartsMembers ? undefined : nextWindow(observation);
+function windowToWaitFor(context: ClusterContext, change: PodChange): NextWindow | undefined {
+  return change.step.kind === "blocked" || !change.restartsMembers ? undefined : nextWindow(context);
 }
 
 interface PodChange {
@@ -37,31 +36,29 @@ interface PodChange {
   readonly restartsMembers: boolean;
 }
 
-function pendingPodChange(observation: Observation, ledger: Ledger): PodChange | undefined {
-  const size = observation.statefulSet?.replicas ?? 0;
-  const unusable = podSpecChanged(observation) ? protectionNotRaisedAbove(observation, size) : undefined;
+function pendingPodChange(context: LedgerContext): PodChange | undefined {
+  const size = context.replicas;
+  const unusable = podSpecChanged(context) ? protectionNotRaisedAbove(context, size) : undefined;
   if (unusable) return { kind: "Rollout", step: blocked(unusable), restartsMembers: true };
-  if (needsFullRestart(observation)) {
-    return { kind: "Restart", step: fullRestart(observation, ledger), restartsMembers: !noPodRuns(observation) };
+  if (needsFullRestart(context)) {
+    return { kind: "Restart", step: fullRestart(context), restartsMembers: !noPodRuns(context) };
   }
-  const step = podSpecChanged(observation)
-    ? beginRollingUpdate(observation, ledger)
-    : finishRollout(observation, ledger);
-  return step && { kind: "Rollout", step, restartsMembers: replacesOnlyWorkingMembers(observation) };
+  const step = podSpecChanged(context) ? beginRollingUpdate(context) : finishRollout(context);
+  return step && { kind: "Rollout", step, restartsMembers: replacesOnlyWorkingMembers(context) };
 }
 
 /**
  * Outside a maintenance window, only the pods that could not run received the new template. This updates the others.
  */
-function finishRollout(observation: Observation, ledger: Ledger): Step | undefined {
-  return observation.cluster.spec.maintenanceWindows?.length ? updateRemainingPods(observation, ledger) : undefined;
+function finishRollout(context: LedgerContext): Step | undefined {
+  return context.cluster.spec.maintenanceWindows?.length ? updateRemainingPods(context) : undefined;
 }
 
 /**
  * Whether the change replaces only working members. Otherwise either no pod changes, or a failing pod gets a template
  * that it may need, which counts as a repair.
  */
-export function replacesOnlyWorkingMembers(observation: Observation): boolean {
-  const replaces = observation.pods.some((pod) => pod.templateHash !== observation.templateHash);
-  return replaces && !anyPodStuck(observation) && !anySidecarFails(observation);
+export function replacesOnlyWorkingMembers(context: ClusterContext): boolean {
+  const replaces = context.pods.some((pod) => pod.templateHash !== context.templateHash);
+  return replaces && !anyPodStuck(context) && !anySidecarFails(context);
 }

@@ -7,12 +7,13 @@ import {
   reopenLedger,
   reopenStopped,
 } from "../../ledger/transitions.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import { type RecoveredState, recoverState } from "../../model/membership/recovered-state.ts";
-import type { Observation } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { consumeExistingAcceptance } from "../../model/spec/acceptance.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { isStopRequested } from "../../model/spec/spec-diff.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { done, type Step } from "../step/step.ts";
 
 /**
@@ -20,19 +21,19 @@ import { done, type Step } from "../step/step.ts";
  * PVCs. If there are no replicas and nothing can be recovered, the cluster has never run and is bootstrapped from the
  * beginning.
  */
-export function recoverLedger(observation: Observation): Step {
+export function recoverLedger(context: ClusterContext): Step {
   const start = {
-    uid: observation.cluster.metadata.uid,
-    at: observationTime(observation),
-    ...consumeExistingAcceptance(observation),
+    uid: context.cluster.metadata.uid,
+    at: observationTime(context),
+    ...consumeExistingAcceptance(context),
   };
-  const recovered = recoverState(observation);
-  if (!recovered && isStopRequested(observation)) return done;
+  const recovered = recoverState(context);
+  if (!recovered && isStopRequested(context)) return done;
   const ledger = recovered
-    ? ledgerFromRecoveredState(observation, recovered, start)
-    : openLedger({ ...start, version: observation.engine.version, size: desiredReplicas(observation.cluster.spec) });
+    ? ledgerFromRecoveredState(context, recovered, start)
+    : openLedger({ ...start, version: context.engine.version, size: desiredReplicas(context.cluster.spec) });
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger },
     "the operator's record in an annotation of the StatefulSet was missing: rebuilt from pods, PVCs and status",
   );
@@ -43,12 +44,12 @@ export function recoverLedger(observation: Observation): Step {
  * volumes or in the archive. Existing members may be coming back from a stop and still be PASSIVE. Members that were
  * being restored from the archive are stopped, and the restore begins again.
  */
-function ledgerFromRecoveredState(observation: Observation, recovered: RecoveredState, start: ReopenOptions): Ledger {
-  const lossless = keepsStateWhenStopped(observation);
+function ledgerFromRecoveredState(context: ClusterContext, recovered: RecoveredState, start: ReopenOptions): Ledger {
+  const lossless = keepsStateWhenStopped(context);
   // Like any stopped cluster, it starts from its archive, whatever its mode is now.
   if (recovered.stopped) return reopenStopped(recovered, true, start);
-  if (observation.statefulSet?.replicas === 0 && (lossless || isStopRequested(observation))) {
-    return reopenStopped(recovered, keepsStateOnMemberVolumes(observation), start);
+  if (context.statefulSet?.replicas === 0 && (lossless || isStopRequested(context))) {
+    return reopenStopped(recovered, keepsStateOnMemberVolumes(context), start);
   }
   return lossless ? reopenFromVolumes(recovered, { ...start, alive: true }) : reopenLedger(recovered, start);
 }

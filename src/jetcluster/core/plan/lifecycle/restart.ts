@@ -4,10 +4,11 @@ import {
   keepsStateWhenStopped,
   usesArchive,
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { Archive, Ledger } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/ledger.ts";
 import { acceptSubmitAgain } from "../../ledger/transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { SharedSettingChange } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
 import { isOtherMinorVersion, isResubmitAccepted, minorVersion } from "../archive/archive-restore.ts";
@@ -24,63 +25,59 @@ import { stop } from "./stop.ts";
  * Restarts the whole cluster for a setting that all members must share. The members are not stopped if they or their
  * state could not come back.
  */
-export function fullRestart(observation: Observation, ledger: Ledger): Step {
-  const stateGates = keepsStateWhenStopped(observation)
-    ? [minorVersionCompatible(ledger), stateStaysReadable, noRestartBehindStuckPods]
+export function fullRestart(context: LedgerContext): Step {
+  const stateGates = keepsStateWhenStopped(context)
+    ? [minorVersionCompatible, stateStaysReadable, noRestartBehindStuckPods]
     : [];
-  const blocker = firstBlocker(observation, [ipFamilyAvailable, placementKnown, ...stateGates]);
+  const blocker = firstBlocker(context, [ipFamilyAvailable, placementKnown, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);
-  return recordResubmitAcceptance(observation, ledger) ?? stop(observation, ledger, "Restart");
+  return recordResubmitAcceptance(context) ?? stop(context, "Restart");
 }
 
 /**
  * Records the submit-again acceptance before the stop, because the stop may need another acceptance in the same
  * annotation.
  */
-function recordResubmitAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
-  const { version } = observation.engine;
-  const needsResubmit = usesArchive(observation) && isOtherMinorVersion(observation, ledger);
-  if (!needsResubmit || !userAccepted(observation, "submit-again")) return undefined;
-  const next = acceptSubmitAgain(ledger, version, requiredAcceptValue(observation, "submit-again"));
+function recordResubmitAcceptance(context: LedgerContext): Step | undefined {
+  const { version } = context.engine;
+  const needsResubmit = usesArchive(context) && isOtherMinorVersion(context, context.ledger);
+  if (!needsResubmit || !userAccepted(context, "submit-again")) return undefined;
+  const next = acceptSubmitAgain(context.ledger, version, requiredAcceptValue(context, "submit-again"));
   const message = `accepted: jobs must be submitted again with ${version}`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
 /**
  * Jobs that one minor version saved cannot resume in another, because their records are bound to the version (observed
  * on real engines).
  */
-function minorVersionCompatible(ledger: Ledger): Gate {
-  const { version: before } = ledger;
-  return (observation) => {
-    if (minorVersion(observation.engine.version) === minorVersion(before)) return undefined;
-    return keepsStateOnMemberVolumes(observation)
-      ? checkNoJobsLeft(observation, before)
-      : checkResubmitAccepted(observation, ledger);
-  };
-}
+const minorVersionCompatible: Gate<LedgerContext> = (context) => {
+  const { version: before } = context.ledger;
+  if (minorVersion(context.engine.version) === minorVersion(before)) return undefined;
+  return keepsStateOnMemberVolumes(context) ? checkNoJobsLeft(context, before) : checkResubmitAccepted(context);
+};
 
 /**
  * With another minor version, an archive restores the maps and the state of jobs. The user must then resubmit the jobs
  * from that state.
  */
-function checkResubmitAccepted(observation: Observation, ledger: Ledger): Blocker | undefined {
-  const { version: before } = ledger;
-  if (!canReadVersion(observation.engine, before)) {
+function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
+  const { version: before } = context.ledger;
+  if (!canReadVersion(context.engine, before)) {
     const needed = "a 5.x engine: stand-alone Jet 4.x cannot read anything that 5.x saves";
-    return { ...minorVersionChanged(observation, before), needed, remedy: `set spec.version to ${before}` };
+    return { ...minorVersionChanged(context, before), needed, remedy: `set spec.version to ${before}` };
   }
-  const unknown = firstBlocker(observation, [jobsKnown]);
-  if (unknown || isResubmitAccepted(observation, ledger)) return unknown;
-  const jobs = unfinishedJobs(observation);
-  const { stateSize } = observation;
-  const catalog = lostSqlObjects(observation, before, stateSize?.known ? stateSize.sqlObjects : 0);
-  const unread = catalogKnown(observation, before);
+  const unknown = firstBlocker(context, [jobsKnown]);
+  if (unknown || isResubmitAccepted(context)) return unknown;
+  const jobs = unfinishedJobs(context);
+  const { stateSize } = context;
+  const catalog = lostSqlObjects(context, before, stateSize?.known ? stateSize.sqlObjects : 0);
+  const unread = catalogKnown(context, before);
   if (unread || (jobs.length === 0 && catalog === undefined)) return unread;
-  const changed = minorVersionChanged(observation, before);
+  const changed = minorVersionChanged(context, before);
   const observed = catalog === undefined ? changed.observed : `${changed.observed}. ${catalog}`;
   if (jobs.length === 0) {
-    const remedy = `make sure that you have the statements that created them. Then, to upgrade with all members stopped: ${acceptCommand(observation, "submit-again")}. Or set spec.version to ${before}`;
+    const remedy = `make sure that you have the statements that created them. Then, to upgrade with all members stopped: ${acceptCommand(context, "submit-again")}. Or set spec.version to ${before}`;
     return { ...changed, observed, needed: "your confirmation", remedy, accepts: ["submit-again"] };
   }
   return {
@@ -88,18 +85,20 @@ function checkResubmitAccepted(observation: Observation, ledger: Ledger): Blocke
     observed,
     needed:
       "your confirmation that you will submit the jobs again: another minor version keeps their state, but cannot start them automatically",
-    remedy: `to proceed, with all members stopped during the change: ${acceptCommand(observation, "submit-again")}. Afterwards, submit each job again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
+    remedy: `to proceed, with all members stopped during the change: ${acceptCommand(context, "submit-again")}. Afterwards, submit each job again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
     accepts: ["submit-again"],
   };
 }
 
 /** Members with the new configuration must be able to read the saved state. */
-export const stateStaysReadable: Gate = ({ sharedChanges }) => {
+export const stateStaysReadable: Gate = ({ sharedChanges }) => checkSharedChanges(sharedChanges);
+
+function checkSharedChanges(sharedChanges: readonly SharedSettingChange[]): Blocker | undefined {
   const lost = sharedChanges.filter(({ keepsState }) => !keepsState).map(({ key }) => `config.${key}`);
   return lost.length === 0
     ? undefined
     : stateUnreadable(lost, `set ${lost.length === 1 ? "this key" : "these keys"} back`);
-};
+}
 
 /**
  * Like `stateStaysReadable`, for an archive. It compares against the settings that the archive was saved with, not
@@ -108,13 +107,10 @@ export const stateStaysReadable: Gate = ({ sharedChanges }) => {
  */
 export function archiveStaysReadable({ savedWith }: Archive): Gate {
   if (!savedWith) return stateStaysReadable;
-  return (observation) => {
-    const lost = incompatibleSerializationKeys(savedWith, observation.savedWith.wanted);
+  return (context) => {
+    const lost = incompatibleSerializationKeys(savedWith, context.savedWith.wanted);
     if (lost.length === 0) {
-      return stateStaysReadable({
-        ...observation,
-        sharedChanges: observation.sharedChanges.filter(({ key }) => !key.startsWith("hazelcast.serialization.")),
-      });
+      return checkSharedChanges(context.sharedChanges.filter(({ key }) => !key.startsWith("hazelcast.serialization.")));
     }
     const keys = lost.map((key) => ({ name: `config.hazelcast.${key}`, value: savedWith[key] }));
     const revertHint = keys.map(({ name, value }) =>
@@ -138,12 +134,12 @@ function stateUnreadable(keys: readonly string[], revertHint: string): Blocker {
 }
 
 /** The members' volumes can be used by the next minor version, but jobs cannot. */
-function checkNoJobsLeft(observation: Observation, before: string): Blocker | undefined {
-  const unknown = firstBlocker(observation, [jobsKnown]);
-  const jobs = unfinishedJobs(observation);
+function checkNoJobsLeft(context: ClusterContext, before: string): Blocker | undefined {
+  const unknown = firstBlocker(context, [jobsKnown]);
+  const jobs = unfinishedJobs(context);
   if (unknown || jobs.length === 0) return unknown;
   return {
-    ...minorVersionChanged(observation, before),
+    ...minorVersionChanged(context, before),
     remedy: `set spec.version to ${before}; or, to change it, cancel these jobs and submit them again afterwards: ${jobs.map(nameAndId).join(", ")}`,
   };
 }
@@ -152,20 +148,19 @@ function checkNoJobsLeft(observation: Observation, before: string): Blocker | un
  * Like `minorVersionCompatible`, for a stopped cluster whose state is on volumes. No job can be canceled while no
  * member runs, so the cluster must start with the old version before it can change to another.
  */
-export function stoppedJobsVersionMatches({ version: before, jobs }: Ledger): Gate {
-  return (observation) => {
-    const { stopped = [] } = jobs ?? {};
-    if (stopped.length === 0 || minorVersion(observation.engine.version) === minorVersion(before)) return undefined;
-    return {
-      ...minorVersionChanged(observation, before),
-      observed: `the cluster was stopped with ${before}; the spec requests ${observation.engine.version}`,
-      remedy: `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
-    };
+export const stoppedJobsVersionMatches: Gate<LedgerContext> = (context) => {
+  const { version: before, jobs } = context.ledger;
+  const { stopped = [] } = jobs ?? {};
+  if (stopped.length === 0 || minorVersion(context.engine.version) === minorVersion(before)) return undefined;
+  return {
+    ...minorVersionChanged(context, before),
+    observed: `the cluster was stopped with ${before}; the spec requests ${context.engine.version}`,
+    remedy: `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
   };
-}
+};
 
 /** Returns the blocker without a remedy, because the remedy depends on what would be lost. */
-export function minorVersionChanged({ engine }: Observation, before: string): Omit<Blocker, "remedy"> {
+export function minorVersionChanged({ engine }: ClusterContext, before: string): Omit<Blocker, "remedy"> {
   return {
     check: "MinorVersionChanged",
     observed: `the cluster runs ${before}; the spec requests ${engine.version}`,

@@ -2,10 +2,11 @@ import { formatCount } from "../../../../lib/format.ts";
 import { isLedgerIdle, type Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { adoptReplicas, recordMembershipChange } from "../../ledger/transitions.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
 import { allPartitionsSafe, firstBlocker, type Gate, healthy, membershipCompleteGates } from "../checks/gates.ts";
 import { memberVolumesExist } from "../checks/volumes.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { allPodsGone } from "./stop.ts";
 
@@ -13,25 +14,25 @@ import { allPodsGone } from "./stop.ts";
  * Handles a StatefulSet that was scaled manually. The operator owns the size and reverts it, subject to the same gates
  * as any other size change.
  */
-export function revertManualScale(observation: Observation, ledger: Ledger, expected: number): Step {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  if (requiresExactSize(ledger)) return scaleToExpected(observation, ledger, expected);
-  if (replicas > expected) return adoptLargerSize(observation, ledger, replicas);
+export function revertManualScale(context: LedgerContext, expected: number): Step {
+  const { ledger, replicas } = context;
+  if (requiresExactSize(ledger)) return scaleToExpected(context, expected);
+  if (replicas > expected) return adoptLargerSize(context, replicas);
   if (isScaleUpReverted(ledger, replicas)) {
-    const next = recordMembershipChange(ledger, { replicas, to: replicas }, observationTime(observation));
+    const next = recordMembershipChange(ledger, { replicas, to: replicas }, observationTime(context));
     const message = `the StatefulSet was scaled manually to ${replicas}: the scale-up ends at that size`;
-    return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+    return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
   }
   // With no members left, no view can be split. Otherwise the remaining members must agree first.
   const blocker =
     replicas > 0
-      ? firstBlocker(observation, remainingMembersGates(ledger))
-      : firstBlocker(observation, [allPodsGone, memberVolumesExist(expected)]);
+      ? firstBlocker(context, remainingMembersGates(ledger))
+      : firstBlocker(context, [allPodsGone, memberVolumesExist(expected)]);
   if (blocker) return waitOrBlocked(blocker);
-  if (!isLedgerIdle(ledger)) return scaleToExpected(observation, ledger, expected);
-  const next = recordMembershipChange(ledger, {}, observationTime(observation));
+  if (!isLedgerIdle(ledger)) return scaleToExpected(context, expected);
+  const next = recordMembershipChange(ledger, {}, observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "Scale", from: replicas, to: expected, ledger: next },
     `the StatefulSet was scaled manually to ${replicas}: reverting to ${formatCount(expected, "member")}`,
   );
@@ -58,13 +59,13 @@ function requiresExactSize({ operation, stopped }: Ledger): boolean {
   return stopped !== undefined || operation?.step === "Halting" || operation?.kind === "Start";
 }
 
-function scaleToExpected(observation: Observation, ledger: Ledger, expected: number): Step {
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  const missing = expected > replicas ? firstBlocker(observation, [memberVolumesExist(expected)]) : undefined;
+function scaleToExpected(context: LedgerContext, expected: number): Step {
+  const { replicas } = context;
+  const missing = expected > replicas ? firstBlocker(context, [memberVolumesExist(expected)]) : undefined;
   if (missing) return waitOrBlocked(missing);
   return planEffect(
-    observation,
-    { kind: "Scale", from: replicas, to: expected, ledger: withNextEpoch(ledger) },
+    context,
+    { kind: "Scale", from: replicas, to: expected, ledger: withNextEpoch(context.ledger) },
     `the StatefulSet was scaled manually to ${replicas}: reverting to ${expected}`,
   );
 }
@@ -73,10 +74,10 @@ function scaleToExpected(observation: Observation, ledger: Ledger, expected: num
  * The new members may join at any moment, so `quorumBase` is raised immediately. Removing them again is a separate
  * scale-down.
  */
-function adoptLargerSize(observation: Observation, ledger: Ledger, replicas: number): Step {
+function adoptLargerSize(context: LedgerContext, replicas: number): Step {
   return planEffect(
-    observation,
-    { kind: "WriteLedger", ledger: adoptReplicas(ledger, replicas, observationTime(observation)) },
+    context,
+    { kind: "WriteLedger", ledger: adoptReplicas(context.ledger, replicas, observationTime(context)) },
     `the StatefulSet was scaled manually to ${replicas}: raising the quorum to match`,
   );
 }

@@ -1,13 +1,14 @@
 import { formatAllMembers } from "../../../../lib/format.ts";
-import type { Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import type { LedgerOperation } from "../../ledger/ledger.ts";
 import { enterHalting } from "../../ledger/stop-transitions.ts";
 import { patchCommand } from "../../messages/kubectl-commands.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
 import { evictionsBlocked, firstBlocker } from "../checks/gates.ts";
 import { snapshotsComplete } from "../checks/snapshots.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
 
 type StopReason = NonNullable<LedgerOperation["because"]>;
@@ -16,34 +17,36 @@ type StopReason = NonNullable<LedgerOperation["because"]>;
  * Stops a cluster without saving its state. The stop is refused unless the user has accepted the loss of the jobs'
  * state for this one stop.
  */
-export function stopLosingState(observation: Observation, ledger: Ledger, because: StopReason, size: number): Step {
+export function stopLosingState(context: LedgerContext, because: StopReason, size: number): Step {
+  const { ledger } = context;
   const neverFormed = ledger.formedSize === undefined;
   const needsAcceptance = !neverFormed && because !== "Remove";
-  if (needsAcceptance && !userAccepted(observation, "lose-data")) return refuseStop(observation, ledger, because);
-  const blocker = firstBlocker(observation, [evictionsBlocked]);
+  if (needsAcceptance && !userAccepted(context, "lose-data")) return refuseStop(context, because);
+  const blocker = firstBlocker(context, [evictionsBlocked]);
   if (blocker) return waitOrBlocked(blocker);
-  const accepted = needsAcceptance ? requiredAcceptValue(observation, "lose-data") : undefined;
+  const accepted = needsAcceptance ? requiredAcceptValue(context, "lose-data") : undefined;
   // Accepting this loss also settles any earlier one.
   const { stateLost: _, ...known } = ledger;
   const stop = { size, lossless: false, because, accepted } as const;
-  const next = enterHalting(needsAcceptance ? known : ledger, stop, observationTime(observation));
+  const next = enterHalting(needsAcceptance ? known : ledger, stop, observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "Scale", from: size, to: 0, ledger: next },
     `stopping ${formatAllMembers(size)}; ${neverFormed ? "nothing has run on them yet" : "the jobs' state is lost, as accepted"}`,
   );
 }
 
 /** Also reports jobs with incomplete snapshots, because a lossless mode alone would not save them. */
-function refuseStop(observation: Observation, ledger: Ledger, because: StopReason): Step {
-  const snapshots = snapshotsComplete(observation);
+function refuseStop(context: LedgerContext, because: StopReason): Step {
+  const snapshots = snapshotsComplete(context);
   const incomplete = snapshots?.check === "SnapshotIncomplete" ? [snapshots] : [];
-  return blocked(notLossless(observation, ledger, because), ...incomplete);
+  return blocked(notLossless(context, because), ...incomplete);
 }
 
-function notLossless(observation: Observation, { version }: Ledger, because: StopReason): Blocker {
+function notLossless(context: LedgerContext, because: StopReason): Blocker {
+  const { version } = context.ledger;
   const restart = because === "Restart";
-  const canArchive = canReadVersion(observation.engine, version);
+  const canArchive = canReadVersion(context.engine, version);
   const losslessRemedy = canArchive
     ? "set spec.losslessRestart.mode to Archive, and the members are saved before they stop; or "
     : "";
@@ -53,11 +56,11 @@ function notLossless(observation: Observation, { version }: Ledger, because: Sto
       ? "all members would stop and start together, and lose all jobs' state, maps and other data, because losslessRestart.mode is Disabled"
       : "all jobs' state, maps and other data would be lost, because losslessRestart.mode is Disabled",
     needed: "a mode that keeps them, or your consent to lose them",
-    remedy: `${losslessRemedy}${restart ? "set the changed fields back" : "set suspend: false and replicas to the current size"}; or, to proceed this once and lose them: ${acceptCommand(observation, "lose-data")}`,
+    remedy: `${losslessRemedy}${restart ? "set the changed fields back" : "set suspend: false and replicas to the current size"}; or, to proceed this once and lose them: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
     // Of the two remedies, offer the command for the one that loses nothing.
     ...(canArchive && {
-      command: patchCommand(observation.cluster.metadata, { losslessRestart: { mode: "Archive" } }),
+      command: patchCommand(context.cluster.metadata, { losslessRestart: { mode: "Archive" } }),
     }),
   };
 }

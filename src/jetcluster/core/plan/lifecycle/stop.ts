@@ -5,7 +5,7 @@ import {
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatAllMembers, formatCount } from "../../../../lib/format.ts";
 import { terminationGraceSeconds } from "../../desired/timeouts.ts";
-import type { Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import type { LedgerOperation } from "../../ledger/ledger.ts";
 import {
   beginStop,
   beginStopAbort,
@@ -13,11 +13,11 @@ import {
   finishStop,
   recordClientsAllowed,
 } from "../../ledger/stop-transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { isInStopState, latePassiveMillis } from "../../model/membership/cluster-state.ts";
-import { membershipViews } from "../../model/membership/views.ts";
-import type { Observation } from "../../model/observation.ts";
-import { noPodRuns, podSlots } from "../../model/pods/pod-slots.ts";
+import { observationTime } from "../../model/observation.ts";
+import { noPodRuns } from "../../model/pods/slot-queries.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
 import {
   abortOnSnapshotLoss,
@@ -49,15 +49,15 @@ import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/snap
 import { memberVolumesExist } from "../checks/volumes.ts";
 import { jobsAfterStop } from "../jobs/job-records.ts";
 import { isExcludedFromSave, readyToSaveQuiesced } from "../loss/save-checks.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { stopLosingState } from "./stop-losing-state.ts";
 
 type StopReason = NonNullable<LedgerOperation["because"]>;
 
 /** Returns the reason for a requested stop. */
-export function stopReason({ cluster }: Observation): "Remove" | "Suspend" {
-  return cluster.metadata.deletionTimestamp === undefined ? "Suspend" : "Remove";
+export function stopReason({ deleting }: ClusterContext): "Remove" | "Suspend" {
+  return deleting ? "Remove" : "Suspend";
 }
 
 /**
@@ -65,22 +65,22 @@ export function stopReason({ cluster }: Observation): "Remove" | "Suspend" {
  * every job takes its last snapshot and the members persist it, and then deletes all pods together. Lossless restart
  * works only after such a graceful shutdown of the cluster.
  */
-export function stop(observation: Observation, ledger: Ledger, because: StopReason): Step {
-  const size = observation.statefulSet?.replicas ?? 0;
-  if (!keepsStateWhenStopped(observation) || hasNothingToLose(observation, ledger)) {
-    return stopLosingState(observation, ledger, because, size);
+export function stop(context: LedgerContext, because: StopReason): Step {
+  const size = context.replicas;
+  if (!keepsStateWhenStopped(context) || hasNothingToLose(context)) {
+    return stopLosingState(context, because, size);
   }
-  if (usesArchive(observation)) return stopToArchive(observation, ledger, because);
+  if (usesArchive(context)) return stopToArchive(context, because);
   // A deletion has a deadline. After it, members would stop without any last snapshot, which is worse than a snapshot
   // that lacks some entries.
   const reliance = { size, snapshots: "Together" } as const;
   const kept = because === "Remove" ? [] : [noUnacceptedSnapshotLoss(reliance)];
-  const unmet = firstBlocker(observation, [healthy, memberVolumesExist(size), ...kept, evictionsBlocked]);
+  const unmet = firstBlocker(context, [healthy, memberVolumesExist(size), ...kept, evictionsBlocked]);
   if (unmet) return waitOrBlocked(unmet);
-  const accepted = because === "Remove" ? undefined : snapshotLossAcceptance(observation, reliance);
+  const accepted = because === "Remove" ? undefined : snapshotLossAcceptance(context, reliance);
   return planEffect(
-    observation,
-    { kind: "WriteLedger", ledger: beginStop(ledger, size, because, observationTime(observation), accepted) },
+    context,
+    { kind: "WriteLedger", ledger: beginStop(context.ledger, size, because, observationTime(context), accepted) },
     `stopping all ${size} members together${stopMessageSuffix[because]}`,
   );
 }
@@ -95,37 +95,36 @@ const stopMessageSuffix: Record<StopReason, string> = {
  * A cluster admits no clients before its first complete view, so it has no state yet. However, members may have written
  * their identity to their own volumes, and those must still come back together.
  */
-export function hasNothingToLose(observation: Observation, { formedSize, operation }: Ledger): boolean {
+export function hasNothingToLose(context: LedgerContext): boolean {
+  const { formedSize, operation } = context.ledger;
   if (formedSize !== undefined || operation?.kind !== "Form") return false;
-  return !keepsStateOnMemberVolumes(observation) || noPodRuns(observation);
+  return !keepsStateOnMemberVolumes(context) || noPodRuns(context);
 }
 
-export function continueStop(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+export function continueStop(context: LedgerContext, operation: LedgerOperation): Step {
   switch (operation.step) {
     case "Preparing":
-      return undoLatePassive(observation, ledger) ?? prepareStop(observation, ledger, operation);
+      return undoLatePassive(context) ?? prepareStop(context, operation);
     case "SuspendingJobs":
-      return isStopWithdrawn(observation)
-        ? resumeAfterAbort(observation, ledger)
-        : suspendJobsForSave(observation, ledger, operation);
+      return isStopWithdrawn(context) ? resumeAfterAbort(context) : suspendJobsForSave(context, operation);
     case "Quiescing":
     case "Saving":
-      return quiesce(observation, ledger, operation);
+      return quiesce(context, operation);
     case "Reactivating":
-      return reactivate(observation, ledger);
+      return reactivate(context);
     case "ResumingJobs":
-      return ensureActive(observation) ?? undoArchive(observation, ledger, operation);
+      return ensureActive(context) ?? undoArchive(context, operation);
     default:
-      return awaitTermination(observation, ledger, operation);
+      return awaitTermination(context, operation);
   }
 }
 
-function prepareStop(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+function prepareStop(context: LedgerContext, operation: LedgerOperation): Step {
   // No job has been suspended yet, so the stop can be aborted without waiting. The same applies if the user changed the
   // mode to cancel it.
-  return isStopWithdrawn(observation) || !usesArchive(observation)
-    ? finishAbortedStop(observation, ledger, operation)
-    : prepareArchive(observation, ledger, operation);
+  return isStopWithdrawn(context) || !usesArchive(context)
+    ? finishAbortedStop(context, operation)
+    : prepareArchive(context, operation);
 }
 
 /**
@@ -133,41 +132,38 @@ function prepareStop(observation: Observation, ledger: Ledger, operation: Ledger
  * proves nothing: the call waits for the jobs' snapshots without a timeout, and an abandoned call still takes effect
  * later (observed on real engines).
  */
-function quiesce(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
+function quiesce(context: LedgerContext, operation: LedgerOperation): Step {
+  const { ledger } = context;
   const size = operation.from;
-  const unwanted = isStopWithdrawn(observation);
+  const unwanted = isStopWithdrawn(context);
   const saves = operation.archive !== undefined;
-  const kept = [noMemberJoined(ledger), noMemberLost(ledger, saves), noPassiveSplit, memberVolumesExist(size)];
-  const broken = firstBlocker(observation, kept);
-  if (unwanted || broken) return abortQuiescedStop(observation, ledger, broken);
-  const unsaved = saves ? checkSaveJobAlive(observation, operation) : undefined;
-  if (unsaved) return abortQuiescedStop(observation, ledger, unsaved);
+  const kept = [noMemberJoined, noMemberLost(operation), noPassiveSplit, memberVolumesExist(size)];
+  const broken = firstBlocker(context, kept);
+  if (unwanted || broken) return abortQuiescedStop(context, broken);
+  const unsaved = saves ? checkSaveJobAlive(context, operation) : undefined;
+  if (unsaved) return abortQuiescedStop(context, unsaved);
   // Check the deadline before any of the waits below, because clients cannot write to a quiesced cluster.
-  const late = operation.step === "Saving" ? checkSaveDeadline(observation, operation) : undefined;
-  if (late) return abortQuiescedStop(observation, ledger, late);
-  const unmet = firstBlocker(observation, [
-    ...(saves ? [readyToSaveQuiesced] : membershipCompleteGates),
-    evictionsBlocked,
-  ]);
+  const late = operation.step === "Saving" ? checkSaveDeadline(context, operation) : undefined;
+  if (late) return abortQuiescedStop(context, late);
+  const unmet = firstBlocker(context, [...(saves ? [readyToSaveQuiesced] : membershipCompleteGates), evictionsBlocked]);
   if (unmet) return waitFor(unmet);
-  if (!areAllMembersQuiesced(observation, operation)) {
+  if (!areAllMembersQuiesced(context, operation)) {
     const state = quiescedState(operation);
-    if (operation.step === "Saving" && state === "PASSIVE")
-      return abortQuiescedStop(observation, ledger, leftPassiveState);
+    if (operation.step === "Saving" && state === "PASSIVE") return abortQuiescedStop(context, leftPassiveState);
     const why =
       state === "PASSIVE" ? "jobs take their last snapshot" : "PASSIVE would wait for a job that cannot be suspended";
-    return planEffect(observation, { kind: "ChangeClusterState", to: state }, `making the cluster ${state}: ${why}`);
+    return planEffect(context, { kind: "ChangeClusterState", to: state }, `making the cluster ${state}: ${why}`);
   }
-  if (saves) return saveQuiescedCluster(observation, ledger, operation);
+  if (saves) return saveQuiescedCluster(context, operation);
   const because = operation.because ?? "Suspend";
-  const stop = { size, lossless: true, because, jobs: jobsAfterStop(observation, ledger) };
+  const stop = { size, lossless: true, because, jobs: jobsAfterStop(context) };
   return planEffect(
-    observation,
+    context,
     {
       kind: "Scale",
       from: size,
       to: 0,
-      ledger: enterHalting(ledger, stop, observationTime(observation)),
+      ledger: enterHalting(ledger, stop, observationTime(context)),
       provided: "PASSIVE",
     },
     `every member is PASSIVE: stopping ${formatAllMembers(size)}`,
@@ -182,30 +178,30 @@ const leftPassiveState: Blocker = {
   remedy: "wait: the stop starts over",
 };
 
-function isStopWithdrawn(observation: Observation): boolean {
-  return !isStopRequested(observation) && !needsFullRestart(observation);
+function isStopWithdrawn(context: ClusterContext): boolean {
+  return !isStopRequested(context) && !needsFullRestart(context);
 }
 
 /**
  * Saves the archive once every member reports the quiesced state. The save Job detects that state itself and begins to
  * copy.
  */
-function saveQuiescedCluster(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  const moving = checkJobsQuiesced(observation, operation);
+function saveQuiescedCluster(context: LedgerContext, operation: LedgerOperation): Step {
+  const moving = checkJobsQuiesced(context, operation);
   if (moving?.check === "JobsUnknown") return waitFor(moving);
-  if (moving) return abortQuiescedStop(observation, ledger, moving);
-  const lossy = abortOnSnapshotLoss(observation, ledger, rollbackStep(operation));
+  if (moving) return abortQuiescedStop(context, moving);
+  const lossy = abortOnSnapshotLoss(context, rollbackStep(operation));
   if (lossy) return lossy;
-  if (operation.step !== "Saving") return startSaving(observation, ledger, operation);
-  const step = awaitArchive(observation, ledger, operation);
-  return step === "failed" ? abortQuiescedStop(observation, ledger, saveFailed(observation)) : step;
+  if (operation.step !== "Saving") return startSaving(context, operation);
+  const step = awaitArchive(context, operation);
+  return step === "failed" ? abortQuiescedStop(context, saveFailed(context)) : step;
 }
 
 /**
  * Limits how long the cluster stays quiesced to the deadline that the user has set, because clients cannot write during
  * that time.
  */
-function checkSaveDeadline({ now, cluster }: Observation, { startedAt }: LedgerOperation): Blocker | undefined {
+function checkSaveDeadline({ now, cluster }: ClusterContext, { startedAt }: LedgerOperation): Blocker | undefined {
   const { deadlineSeconds } = cluster.spec.losslessRestart.archive;
   if (now - Date.parse(startedAt) <= deadlineSeconds * 1_000) return undefined;
   return {
@@ -221,31 +217,29 @@ function checkSaveDeadline({ now, cluster }: Observation, { startedAt }: LedgerO
  * A member that was replaced during the stop lacks the data that the others have, so the cluster must become complete
  * again first.
  */
-function noMemberJoined(ledger: Ledger): Gate {
-  return (observation) => {
-    const before = ledger.members;
-    const now = observation.members.flatMap((member) => (member.known ? [member.uuid] : []));
-    const fresh = before ? now.filter((uuid) => !before.includes(uuid)) : [];
-    if (fresh.length === 0) return undefined;
-    return {
-      check: "MembersChanged",
-      observed: `${formatCount(fresh.length, "member")} joined during the stop`,
-      needed: "the same members as when the stop began",
-      remedy: "wait: the cluster becomes ACTIVE again and the stop starts over",
-    };
+const noMemberJoined: Gate<LedgerContext> = (context) => {
+  const before = context.ledger.members;
+  const now = context.members.flatMap((member) => (member.known ? [member.uuid] : []));
+  const fresh = before ? now.filter((uuid) => !before.includes(uuid)) : [];
+  if (fresh.length === 0) return undefined;
+  return {
+    check: "MembersChanged",
+    observed: `${formatCount(fresh.length, "member")} joined during the stop`,
+    needed: "the same members as when the stop began",
+    remedy: "wait: the cluster becomes ACTIVE again and the stop starts over",
   };
-}
+};
 
 /**
  * A PASSIVE cluster may not readmit a member that has left, so the only remedy is to return to ACTIVE.
- * @param saves whether the stop saves an archive. It then does not need pods that were already absent, as long as all
- * recorded members are present.
+ * A stop that saves an archive does not need pods that were already absent, as long as all recorded members are present.
  */
-function noMemberLost({ members = [] }: Ledger, saves: boolean): Gate {
-  return (observation) => {
-    const seen = membershipViews(observation).views.flatMap((view) => view.members.map(({ uuid }) => uuid));
-    const complete = saves && members.every((uuid) => seen.includes(uuid));
-    const missed = podSlots(observation).filter((seat) => !complete || !isExcludedFromSave(seat, observation));
+function noMemberLost({ archive }: LedgerOperation): Gate<LedgerContext> {
+  return (context) => {
+    const { members = [] } = context.ledger;
+    const seen = context.views.views.flatMap((view) => view.members.map(({ uuid }) => uuid));
+    const complete = archive !== undefined && members.every((uuid) => seen.includes(uuid));
+    const missed = context.podSlots.filter((seat) => !complete || !isExcludedFromSave(seat, context));
     const lost = missed.flatMap(({ pod, membership }) => (pod && membership === "None" ? [pod.name] : []));
     if (lost.length === 0) return undefined;
     return {
@@ -258,9 +252,9 @@ function noMemberLost({ members = [] }: Ledger, saves: boolean): Gate {
 }
 
 /** Only ACTIVE clusters merge, so the PASSIVE sides of a split would stay apart forever. */
-const noPassiveSplit: Gate = (observation) => {
-  const { views } = membershipViews(observation);
-  const passive = observation.members.some((member) => member.known && member.clusterState === "PASSIVE");
+const noPassiveSplit: Gate = (context) => {
+  const { views } = context.views;
+  const passive = context.members.some((member) => member.known && member.clusterState === "PASSIVE");
   if (views.length <= 1 || !passive) return undefined;
   return {
     check: "ViewsDiffer",
@@ -270,16 +264,16 @@ const noPassiveSplit: Gate = (observation) => {
   };
 };
 
-function abortQuiescedStop(observation: Observation, ledger: Ledger, why: Blocker | undefined): Step {
-  const step = rollbackStep(ledger.operation ?? {});
-  const { refusal, refusedJob } = (why?.check === "SaveFailed" && observation.archive?.work) || {};
+function abortQuiescedStop(context: LedgerContext, why: Blocker | undefined): Step {
+  const step = rollbackStep(context.ledger.operation ?? {});
+  const { refusal, refusedJob } = (why?.check === "SaveFailed" && context.archive?.work) || {};
   const next = beginStopAbort(
-    ledger,
+    context.ledger,
     { step, failure: why?.observed, refusal, refusedJob },
-    observationTime(observation),
+    observationTime(context),
   );
   const message = why ? `stop aborted: ${why.observed}` : "stop aborted: the spec no longer requests it";
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
 /**
@@ -294,13 +288,13 @@ function rollbackStep(operation: Pick<LedgerOperation, "busy">): "Reactivating" 
  * Makes the cluster ACTIVE, or returns undefined if every member reports ACTIVE. The cluster can still become PASSIVE
  * after such an observation, because PASSIVE was requested more than once.
  */
-export function ensureActive(observation: Observation): Step | undefined {
+export function ensureActive(context: ClusterContext): Step | undefined {
   // Do not wait for all members. The engine contacts them itself, including those that only the operator cannot reach,
   // and a member that never came back may need ACTIVE to join.
-  if (observation.members.some((m) => m.known && m.clusterState !== "ACTIVE")) {
-    return planEffect(observation, { kind: "ChangeClusterState", to: "ACTIVE" }, "making the cluster ACTIVE again");
+  if (context.members.some((m) => m.known && m.clusterState !== "ACTIVE")) {
+    return planEffect(context, { kind: "ChangeClusterState", to: "ACTIVE" }, "making the cluster ACTIVE again");
   }
-  const unknown = firstBlocker(observation, [remainingMembersRespond]);
+  const unknown = firstBlocker(context, [remainingMembersRespond]);
   return unknown && waitFor(unknown);
 }
 
@@ -310,20 +304,20 @@ export function ensureActive(observation: Observation): Step | undefined {
  * (observed on real engines, docs/decisions/0040-refused-passive.md). The state is therefore changed once here, and
  * changed back in the next step.
  */
-function reactivate(observation: Observation, ledger: Ledger): Step {
-  const members = observation.members.filter((member) => member.known);
+function reactivate(context: LedgerContext): Step {
+  const members = context.members.filter((member) => member.known);
   const hasChanged = members.length > 0 && members.every(({ clusterState }) => clusterState === "NO_MIGRATION");
-  if (hasChanged) return resumeAfterAbort(observation, ledger);
-  const active = ensureActive(observation);
+  if (hasChanged) return resumeAfterAbort(context);
+  const active = ensureActive(context);
   if (active) return active;
-  const unmet = checkMajorityActive(observation, ledger) ?? firstBlocker(observation, [jobsKnown, noPassivePending]);
-  if (unmet?.check === "JobMoving" && mayBeStuck(observation) && !ledger.operation?.clientsIn) {
+  const unmet = checkMajorityActive(context) ?? firstBlocker(context, [jobsKnown, noPassivePending]);
+  if (unmet?.check === "JobMoving" && mayBeStuck(context) && !context.ledger.operation?.clientsIn) {
     const message = "the last snapshot of a job makes no progress: clients can connect meanwhile";
-    return planEffect(observation, { kind: "WriteLedger", ledger: recordClientsAllowed(ledger) }, message);
+    return planEffect(context, { kind: "WriteLedger", ledger: recordClientsAllowed(context.ledger) }, message);
   }
   if (unmet) return waitOrBlocked(unmet);
   return planEffect(
-    observation,
+    context,
     { kind: "ChangeClusterState", to: "NO_MIGRATION" },
     "making the cluster NO_MIGRATION for a moment: the engine starts jobs again after a change of its state",
   );
@@ -333,8 +327,8 @@ function reactivate(observation: Observation, ledger: Ledger): Step {
  * While a job takes its last snapshot, a PASSIVE transition that waits for it may still take effect, and it cannot be
  * canceled.
  */
-export const noPassivePending: Gate = (observation) => {
-  const moving = unfinishedJobs(observation).filter((job) => job.status === "COMPLETING");
+export const noPassivePending: Gate = (context) => {
+  const moving = unfinishedJobs(context).filter((job) => job.status === "COMPLETING");
   if (moving.length === 0) return undefined;
   return {
     check: "JobMoving",
@@ -344,24 +338,24 @@ export const noPassivePending: Gate = (observation) => {
   };
 };
 
-function awaitTermination(observation: Observation, ledger: Ledger, operation: LedgerOperation): Step {
-  const unmet = firstBlocker(observation, [allPodsGone]);
+function awaitTermination(context: LedgerContext, operation: LedgerOperation): Step {
+  const unmet = firstBlocker(context, [allPodsGone]);
   if (unmet)
     return waitOrBlocked({
       ...unmet,
-      ...(unmet.check === "PodsLeaving" && slowTerminationRemedy(observation, operation)),
+      ...(unmet.check === "PodsLeaving" && slowTerminationRemedy(context, operation)),
     });
   const dropped = operation.dropped && `dropped by the stop: ${operation.dropped.join(", ")}`;
   const message = [describeSkippedJobs(operation.busy), dropped].filter((text) => text !== undefined).join("; ");
-  const next = finishStop(ledger, observationTime(observation), message === "" ? undefined : message);
+  const next = finishStop(context.ledger, observationTime(context), message === "" ? undefined : message);
   const effect = { kind: "WriteLedger", ledger: next } as const;
-  if (dropped) return planEffect(observation, effect, `every member has stopped; ${dropped}`, "DataDropped");
-  return planEffect(observation, effect, "every member has stopped");
+  if (dropped) return planEffect(context, effect, `every member has stopped; ${dropped}`, "DataDropped");
+  return planEffect(context, effect, "every member has stopped");
 }
 
 /** The engine waits for the blocked stage of a stuck job, so the member runs until Kubernetes kills it. */
 function slowTerminationRemedy(
-  { cluster }: Observation,
+  { cluster }: ClusterContext,
   { busy = [] }: LedgerOperation,
 ): Pick<Blocker, "remedy"> | undefined {
   if (busy.length === 0) return undefined;
@@ -374,22 +368,23 @@ function slowTerminationRemedy(
  * engines). That can happen just after the stop was aborted, while the next one is being prepared. Any other PASSIVE
  * state was set by the user and is left alone.
  */
-export function undoLatePassive(observation: Observation, { lastOperation }: Ledger): Step | undefined {
+export function undoLatePassive(context: LedgerContext): Step | undefined {
+  const { lastOperation } = context.ledger;
   if (!lastOperation?.askedPassive) return undefined;
-  const late = observation.now - Date.parse(lastOperation.finishedAt) > latePassiveMillis;
-  if (late || !observation.members.some(isInStopState)) return undefined;
+  const late = context.now - Date.parse(lastOperation.finishedAt) > latePassiveMillis;
+  if (late || !context.members.some(isInStopState)) return undefined;
   return planEffect(
-    observation,
+    context,
     { kind: "ChangeClusterState", to: "ACTIVE" },
     "making the cluster ACTIVE again: a state change from the aborted stop took effect late",
   );
 }
 
-export const allPodsGone: Gate = (observation) => {
+export const allPodsGone: Gate = (context) => {
   // A pod of a previous StatefulSet may still be a member and run jobs.
-  const pods = [...observation.pods, ...observation.earlierPods];
+  const pods = [...context.pods, ...context.earlierPods];
   if (pods.length === 0) return undefined;
-  const unreachable = checkNodesReachable(pods, observation);
+  const unreachable = checkNodesReachable(pods, context);
   if (unreachable) return unreachable;
   return {
     check: "PodsLeaving",
@@ -399,11 +394,11 @@ export const allPodsGone: Gate = (observation) => {
   };
 };
 
-function areAllMembersQuiesced(observation: Observation, operation: LedgerOperation): boolean {
+function areAllMembersQuiesced(context: ClusterContext, operation: LedgerOperation): boolean {
   const saves = operation.archive !== undefined;
-  const absent = podSlots(observation)
-    .filter((seat) => saves && isExcludedFromSave(seat, observation))
+  const absent = context.podSlots
+    .filter((seat) => saves && isExcludedFromSave(seat, context))
     .map(({ pod }) => pod?.uid);
-  const members = observation.members.filter(({ podUid }) => !absent.includes(podUid));
+  const members = context.members.filter(({ podUid }) => !absent.includes(podUid));
   return members.length > 0 && members.every((m) => m.known && m.clusterState === quiescedState(operation));
 }

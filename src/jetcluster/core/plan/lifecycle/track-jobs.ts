@@ -1,11 +1,11 @@
-import type { Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import type { LedgerOperation } from "../../ledger/ledger.ts";
 import {
   acceptSubmitAgain,
   acknowledgeLostJobs,
   markAcceptanceUsed,
   recordResubmitted,
 } from "../../ledger/transitions.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
 import { isOtherMinorVersion } from "../archive/archive-restore.ts";
@@ -20,40 +20,35 @@ import type { Step } from "../step/step.ts";
  * Handles jobs regardless of other work in progress. A split must be handled without waiting for an operation that the
  * split itself blocks.
  */
-export function trackJobs(observation: Observation, ledger: Ledger): Step | undefined {
-  const { operation, formedSize, stopped, stateLost } = ledger;
-  if (stopped && !operation && !stateLost) return acknowledgeWhileSuspended(observation, ledger);
+export function trackJobs(context: LedgerContext): Step | undefined {
+  const { operation, formedSize, stopped, stateLost } = context.ledger;
+  if (stopped && !operation && !stateLost) return acknowledgeWhileSuspended(context);
   if (formedSize === undefined || stopped || stateLost) return undefined;
-  const minorityStep = operation && noJobCanRun(operation) ? undefined : suspendMinorityJobs(observation, ledger);
+  const minorityStep = operation && noJobCanRun(operation) ? undefined : suspendMinorityJobs(context);
   // During an operation, the whole cluster is stopping or has not run jobs yet.
   if (minorityStep || operation) return minorityStep;
-  const acceptanceStep = acknowledgeJobLoss(observation, ledger) ?? clearResubmitAcceptance(observation, ledger);
-  return (
-    acceptanceStep ??
-    trackResubmittedJobs(observation, ledger) ??
-    syncJobRecords(observation, ledger) ??
-    clearJobsToResubmit(observation, ledger)
-  );
+  const acceptanceStep = acknowledgeJobLoss(context) ?? clearResubmitAcceptance(context);
+  return acceptanceStep ?? trackResubmittedJobs(context) ?? syncJobRecords(context) ?? clearJobsToResubmit(context);
 }
 
 /** A pending start may need the acceptance itself, so only a suspended cluster consumes it here. */
-function acknowledgeWhileSuspended(observation: Observation, ledger: Ledger): Step | undefined {
-  const acknowledged = ledger.earlierLoss && observation.cluster.spec.suspend && lossAcknowledgement(observation, true);
+function acknowledgeWhileSuspended(context: LedgerContext): Step | undefined {
+  const acknowledged = context.ledger.earlierLoss && context.cluster.spec.suspend && lossAcknowledgement(context, true);
   if (!acknowledged) return undefined;
-  const { earlierLoss: _, ...next } = markAcceptanceUsed(ledger, acknowledged);
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss before the stop is acknowledged");
+  const { earlierLoss: _, ...next } = markAcceptanceUsed(context.ledger, acknowledged);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss before the stop is acknowledged");
 }
 
 /**
  * Clears the list of jobs to resubmit, but only with an acceptance that nothing else needs. An acknowledgment of
  * another loss does not apply to these jobs.
  */
-function clearJobsToResubmit(observation: Observation, ledger: Ledger): Step | undefined {
-  const { toSubmit } = ledger;
-  if (!toSubmit || !userAccepted(observation, "acknowledge-loss") || lostAtOnce(observation, ledger)) return undefined;
-  const next = recordResubmitted(ledger, [], requiredAcceptValue(observation, "acknowledge-loss"));
+function clearJobsToResubmit(context: LedgerContext): Step | undefined {
+  const { toSubmit } = context.ledger;
+  if (!toSubmit || !userAccepted(context, "acknowledge-loss") || lostAtOnce(context)) return undefined;
+  const next = recordResubmitted(context.ledger, [], requiredAcceptValue(context, "acknowledge-loss"));
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: next },
     `jobs that no longer need to be submitted again, as accepted: ${toSubmit.join(", ")}`,
   );
@@ -62,11 +57,11 @@ function clearJobsToResubmit(observation: Observation, ledger: Ledger): Step | u
 /**
  * Drops the submit-again acceptance if the version change was reverted, so that it does not apply to a later change.
  */
-function clearResubmitAcceptance(observation: Observation, ledger: Ledger): Step | undefined {
-  const { submitAgain: version } = ledger;
-  if (version === undefined || !isOtherMinorVersion(observation, { version })) return undefined;
+function clearResubmitAcceptance(context: LedgerContext): Step | undefined {
+  const { submitAgain: version } = context.ledger;
+  if (version === undefined || !isOtherMinorVersion(context, { version })) return undefined;
   const message = `the change to ${version} is no longer requested`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: acceptSubmitAgain(ledger, undefined) }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: acceptSubmitAgain(context.ledger, undefined) }, message);
 }
 
 /**
@@ -79,15 +74,15 @@ const unconfirmedStatuses: readonly string[] = ["NOT_RUNNING", "STARTING", "COMP
  * Tracks the jobs that another minor version could not take over. They are recognized by name when the user resubmits
  * them.
  */
-function trackResubmittedJobs(observation: Observation, ledger: Ledger): Step | undefined {
-  const { toSubmit = [] } = ledger;
-  const { jobs } = observation;
+function trackResubmittedJobs(context: LedgerContext): Step | undefined {
+  const { toSubmit = [] } = context.ledger;
+  const { jobs } = context;
   const submitted = jobs?.known ? jobs.jobs.filter(({ status }) => !unconfirmedStatuses.includes(status)) : [];
   const listed = new Set(submitted.map(({ name }) => name));
   const left = toSubmit.filter((name) => !listed.has(name));
   if (left.length === toSubmit.length) return undefined;
   const message = `submitted again: ${toSubmit.filter((name) => listed.has(name)).join(", ")}`;
-  return planEffect(observation, { kind: "WriteLedger", ledger: recordResubmitted(ledger, left) }, message);
+  return planEffect(context, { kind: "WriteLedger", ledger: recordResubmitted(context.ledger, left) }, message);
 }
 
 /** Whether no job can be running, because all members are stopping or a restore has not resumed any job yet. */
@@ -100,14 +95,15 @@ function noJobCanRun({ kind, step, archive }: LedgerOperation): boolean {
  * unless the stop is waiting for this acknowledgment. Nothing is recorded while members are still missing, because the
  * loss would be detected again immediately.
  */
-function acknowledgeJobLoss(observation: Observation, ledger: Ledger): Step | undefined {
+function acknowledgeJobLoss(context: LedgerContext): Step | undefined {
+  const { ledger } = context;
   const { waiting = [], vanished = [] } = ledger.jobs ?? {};
   const isKnown = vanished.length === 0 && waiting.every((job) => job.snapshots.length > 0);
   const nothingToAcknowledge = isKnown && !ledger.partLost && !ledger.earlierLoss;
-  if (nothingToAcknowledge || lostAtOnce(observation, ledger)) return undefined;
-  const stops = isStopRequested(observation) || needsFullRestart(observation);
-  const acknowledged = lossAcknowledgement(observation, stops && !partialLossSinceArchive(observation, ledger));
+  if (nothingToAcknowledge || lostAtOnce(context)) return undefined;
+  const stops = isStopRequested(context) || needsFullRestart(context);
+  const acknowledged = lossAcknowledgement(context, stops && !partialLossSinceArchive(context));
   if (acknowledged === undefined) return undefined;
   const next = acknowledgeLostJobs(ledger, acknowledged);
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "the loss of jobs is confirmed");
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss of jobs is confirmed");
 }

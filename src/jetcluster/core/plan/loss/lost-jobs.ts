@@ -1,7 +1,7 @@
-import type { Ledger, LedgerJobRecords } from "../../ledger/ledger.ts";
+import type { LedgerJobRecords } from "../../ledger/ledger.ts";
+import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import type { Millis, Observation } from "../../model/observation.ts";
-import { observationTime } from "../step/effect.ts";
+import { type Millis, observationTime } from "../../model/observation.ts";
 
 /**
  * The engine keeps the results of 1,000 ended jobs for a week. Close to that limit, a job may have ended without a
@@ -35,23 +35,24 @@ export interface MissingJob {
  * The job list used here is confirmed by two equal reads. Jobs that ended because of a damaged snapshot are included
  * too.
  */
-export function missingJobs(observation: Observation, ledger: Ledger): MissingJob[] {
-  const { jobs } = observation;
+export function missingJobs(context: ClusterContext): MissingJob[] {
+  if (!hasLedger(context)) return [];
+  const { ledger, jobs } = context;
   const isOtherCluster = jobs?.known && ledger.clusterId !== undefined && jobs.clusterId !== ledger.clusterId;
-  if (!jobs?.known || isOtherCluster || !retainsJobResults(observation)) return [];
+  if (!jobs?.known || isOtherCluster || !retainsJobResults(context)) return [];
   // The record of a total loss names its own jobs. It does not include a job that was submitted later and is also
   // missing.
   const lost = ledger.stateLost?.jobs ?? [];
-  return expectedJobs(observation, ledger)
-    .filter(({ id, name }) => !lost.includes(nameAndId({ id, name })) && isGone(observation, id))
+  return expectedJobs(context)
+    .filter(({ id, name }) => !lost.includes(nameAndId({ id, name })) && isGone(context, id))
     .map(({ id, name }) => {
-      const cause = jobById(observation, id)?.failure;
+      const cause = jobById(context, id)?.failure;
       return { id, ...(name !== undefined && { name }), ...(cause !== undefined && { cause }) };
     });
 }
 
 /** Returns the jobs that had not ended when they were last observed, except those already recorded as vanished. */
-function expectedJobs({ cluster: { status }, now }: Observation, { jobs }: Ledger): MissingJob[] {
+function expectedJobs({ cluster: { status }, now, ledger: { jobs } }: LedgerContext): MissingJob[] {
   const isOld = status?.jobsListedAt !== undefined && now - Date.parse(status.jobsListedAt) > maxStatusAgeMillis;
   const reported = isOld ? [] : (status?.jobs ?? []).filter((job) => job.status !== vanishedStatus);
   const stopped = (jobs?.stopped ?? []).filter(({ id }) => !reported.some((job) => job.id === id));
@@ -62,18 +63,13 @@ function expectedJobs({ cluster: { status }, now }: Observation, { jobs }: Ledge
 const maxStoppedJobs = 100;
 
 /** Returns the jobs that a stopped cluster should have after it starts again. */
-export function jobsExpectedAfterStart(
-  observation: Observation,
-  ledger: Ledger,
-): NonNullable<LedgerJobRecords["stopped"]> {
-  const jobs = observation.jobs?.known
-    ? [...unfinishedJobs(observation), ...missingJobs(observation, ledger)]
-    : expectedJobs(observation, ledger);
+export function jobsExpectedAfterStart(context: LedgerContext): NonNullable<LedgerJobRecords["stopped"]> {
+  const jobs = context.jobs?.known ? [...unfinishedJobs(context), ...missingJobs(context)] : expectedJobs(context);
   return jobs.slice(0, maxStoppedJobs).map(({ id, name }) => ({ id, ...(name !== undefined && { name }) }));
 }
 
-function isGone(observation: Observation, id: string): boolean {
-  const job = jobById(observation, id);
+function isGone(context: ClusterContext, id: string): boolean {
+  const job = jobById(context, id);
   return job === undefined || (job.status === "FAILED" && hasDamagedSnapshot(job));
 }
 
@@ -82,14 +78,13 @@ function isGone(observation: Observation, id: string): boolean {
  * that is missing now will not come back.
  */
 export function currentVanishedJobs(
-  observation: Observation,
-  ledger: Ledger,
+  context: LedgerContext,
   { vanished: before, waiting }: LedgerJobRecords,
 ): LedgerJobRecords["vanished"] {
-  const kept = before.filter(({ id }) => isGone(observation, id));
-  const fresh = missingJobs(observation, ledger).map((job) => {
+  const kept = before.filter(({ id }) => isGone(context, id));
+  const fresh = missingJobs(context).map((job) => {
     const waited = waiting.find(({ id }) => id === job.id);
-    return { ...job, at: observationTime(observation), ...(waited && { waited }) };
+    return { ...job, at: observationTime(context), ...(waited && { waited }) };
   });
   return [...kept, ...fresh];
 }
@@ -98,7 +93,7 @@ export function currentVanishedJobs(
  * Whether the job list comes from the recorded cluster. Another cluster ID means that a loss, or the ID itself, is
  * about to be recorded.
  */
-export function isJobListFromRecordedCluster({ jobs }: Observation, ledger: Ledger): boolean {
+export function isJobListFromRecordedCluster({ jobs, ledger }: LedgerContext): boolean {
   return jobs?.known === true && ledger.clusterId !== undefined && jobs.clusterId === ledger.clusterId;
 }
 
@@ -106,7 +101,7 @@ export function isJobListFromRecordedCluster({ jobs }: Observation, ledger: Ledg
  * Whether the engine still has the results of all ended jobs. It must be below its limit, and not configured to discard
  * results earlier than by default.
  */
-function retainsJobResults({ jobs, cluster }: Observation): boolean {
+function retainsJobResults({ jobs, cluster }: ClusterContext): boolean {
   const listed = jobs?.known ? jobs.jobs : [];
   const ended = listed.filter(({ status }) => status === "COMPLETED" || status === "FAILED").length;
   const properties = Object.keys(cluster.spec.config?.properties ?? {});

@@ -6,12 +6,13 @@ import { minMapBackupCount } from "../../../../api/jetcluster/maps/partition-bac
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withPartialLoss } from "../../ledger/transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { replicasInGroups } from "../../model/membership/partition-groups.ts";
 import { effectiveBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
-import { memberIp, membershipViews, membersMissingFrom, undividedView } from "../../model/membership/views.ts";
-import type { Millis, Observation } from "../../model/observation.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { memberIp, membersMissingFrom, undividedView } from "../../model/membership/views.ts";
+import { type Millis, observationTime } from "../../model/observation.ts";
+import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 import { consumeEarlierAcceptance } from "./partial-loss.ts";
 
@@ -20,7 +21,7 @@ import { consumeEarlierAcceptance } from "./partial-loss.ts";
  * while user maps have their own configuration. A map without backups is counted as having one, because its user has
  * chosen to risk its entries.
  */
-function lowestBackupCount({ cluster: { spec }, stateSize }: Observation, { groups }: Ledger): number {
+function lowestBackupCount({ cluster: { spec }, stateSize, ledger: { groups } }: LedgerContext): number {
   const hasMaps = stateSize?.known === true && stateSize.users;
   const observed = (stateSize?.known && stateSize.fewBackups?.map(({ backups }) => backups)) || [];
   const dataBackupCounts = [...(hasMaps ? [minMapBackupCount(spec)] : []), ...observed].map((count) =>
@@ -46,10 +47,11 @@ export function copiesLostWith(gone: readonly string[], { members = [], groups, 
  * survive. This is visible only while it lasts. Afterward it looks the same as members that were replaced one at a
  * time, which loses nothing.
  */
-export function tooManyMissing(observation: Observation, ledger: Ledger): string | undefined {
+export function tooManyMissing(context: LedgerContext): string | undefined {
+  const { ledger } = context;
   const { members = [], formedSize = 0, operation, changing } = ledger;
-  const view = undividedView(membershipViews(observation))?.members ?? [];
-  const backupCount = lowestBackupCount(observation, ledger);
+  const view = undividedView(context.views)?.members ?? [];
+  const backupCount = lowestBackupCount(context);
   const allowed = backupCount + gracefulLeaveCount(ledger);
   // Until a start has finished, `formedSize` is the size at the preceding stop.
   const formed = operation?.kind === "Start" ? operation.to : formedSize;
@@ -60,11 +62,11 @@ export function tooManyMissing(observation: Observation, ledger: Ledger): string
   // A pod that is ready, but neither responds to the operator nor is seen by the other members, may be on another side
   // of a split.
   const seen = view.map(({ address }) => memberIp(address));
-  const hasUnresponsivePod = observation.pods.some(
-    (pod) => pod.ready && !memberOfPod(observation, pod)?.known && !seen.includes(pod.address ?? ""),
+  const hasUnresponsivePod = context.pods.some(
+    (pod) => pod.ready && !memberOfPod(context, pod)?.known && !seen.includes(pod.address ?? ""),
   );
   if (hasUnresponsivePod) return undefined;
-  return `${size - view.length} of ${size} members were missing at once (seen ${observationTime(observation)}), ${formatFewBackups(backupCount)}`;
+  return `${size - view.length} of ${size} members were missing at once (seen ${observationTime(context)}), ${formatFewBackups(backupCount)}`;
 }
 
 /** Returns the number of members that the operator is removing. Such a member hands over its data before it leaves. */
@@ -80,7 +82,7 @@ function gracefulLeaveCount({ changing, formedSize = 0 }: Pick<Ledger, "changing
  * The pods wait before they start to prevent this (src/jetcluster/core/desired/pod/start-command.ts). This check reports the case in
  * which they got no response.
  */
-function restartedWhilePassive({ members }: Observation, { members: before }: Ledger): string | undefined {
+function restartedWhilePassive({ members, ledger: { members: before } }: LedgerContext): string | undefined {
   const fresh = members.flatMap((member) => {
     const closed = member.known && (member.clusterState === "PASSIVE" || member.clusterState === "FROZEN");
     const joined = closed && member.view.length > 1;
@@ -103,16 +105,17 @@ const simultaneousStartMillis: Millis = 15_000;
  * Detects that more members than there are partition backups are new since the last complete view and started together.
  * An unschedulable pod counts as started. Their predecessors are gone, and so is any data that only they held.
  */
-function replacedAtOnce(observation: Observation, ledger: Ledger): string | undefined {
+function replacedAtOnce(context: LedgerContext): string | undefined {
+  const { ledger } = context;
   const { members = [], changing, formedSize = 0 } = ledger;
-  const backupCount = lowestBackupCount(observation, ledger);
+  const backupCount = lowestBackupCount(context);
   const allowed = backupCount + gracefulLeaveCount(ledger);
-  const view = undividedView(membershipViews(observation))?.members ?? [];
+  const view = undividedView(context.views)?.members ?? [];
   const gone = membersMissingFrom(view, members);
   if (copiesLostWith(gone, ledger) <= backupCount || gone.length === members.length) return undefined;
   const known = view.map(({ uuid, address }) => ({ address: memberIp(address), isFresh: !members.includes(uuid) }));
   // A ready pod that is in no view may be on another side of a split. Pods that a scale-up adds replace no member.
-  const starts = observation.pods
+  const starts = context.pods
     .filter(({ ordinal }) => !changing || ordinal < formedSize)
     .filter(({ address, ready }) => known.find((member) => member.address === address)?.isFresh ?? !ready)
     .map(({ startedAt, createdAt }) => startedAt ?? createdAt);
@@ -121,32 +124,32 @@ function replacedAtOnce(observation: Observation, ledger: Ledger): string | unde
     ...starts.map((from) => starts.filter((at) => at >= from && at - from < simultaneousStartMillis).length),
   );
   if (together <= allowed) return undefined;
-  return `${Math.min(together, gone.length)} of ${members.length} members were replaced at once (seen ${observationTime(observation)}), ${formatFewBackups(backupCount)}`;
+  return `${Math.min(together, gone.length)} of ${members.length} members were replaced at once (seen ${observationTime(context)}), ${formatFewBackups(backupCount)}`;
 }
 
 /**
  * Detects that more members than there are partition backups were missing together, now or since the last complete
  * view.
  */
-export function lostAtOnce(observation: Observation, ledger: Ledger): string | undefined {
-  return tooManyMissing(observation, ledger) ?? replacedAtOnce(observation, ledger);
+export function lostAtOnce(context: LedgerContext): string | undefined {
+  return tooManyMissing(context) ?? replacedAtOnce(context);
 }
 
 /**
  * Records a possible partial loss immediately. Once all members are back, the only remaining evidence is what the
  * engine itself finds missing.
  */
-export function detectPartialLoss(observation: Observation, ledger: Ledger): Step | undefined {
-  const { stateLost, stopped, partLost, operation, changing } = ledger;
-  if (stateLost || stopped || partLost || keepsStateOnMemberVolumes(observation)) return undefined;
+export function detectPartialLoss(context: LedgerContext): Step | undefined {
+  const { stateLost, stopped, partLost, operation, changing } = context.ledger;
+  if (stateLost || stopped || partLost || keepsStateOnMemberVolumes(context)) return undefined;
   const isBeingPopulated =
     operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
   if (isBeingPopulated || operation?.step === "Halting") return undefined;
   // Scaling or a rolling update brings new members of its own.
-  const replaced = changing ? undefined : restartedWhilePassive(observation, ledger);
-  const says = replaced ?? lostAtOnce(observation, ledger);
+  const replaced = changing ? undefined : restartedWhilePassive(context);
+  const says = replaced ?? lostAtOnce(context);
   if (says === undefined) return undefined;
-  const loss = { at: observationTime(observation), says, certain: replaced !== undefined };
-  const next = { ...withPartialLoss(ledger, loss), ...consumeEarlierAcceptance(observation, ledger) };
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, says);
+  const loss = { at: observationTime(context), says, certain: replaced !== undefined };
+  const next = { ...withPartialLoss(context.ledger, loss), ...consumeEarlierAcceptance(context) };
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, says);
 }

@@ -1,11 +1,9 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasDamagedSnapshot, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import type { Observation } from "../../model/observation.ts";
 import { acceptCommand, consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
 import { isArchiveBeingChecked } from "../archive/archive-job.ts";
 import type { Gate } from "../checks/gates.ts";
-import { observedLedger } from "../step/effect.ts";
 import { missingJobs } from "./lost-jobs.ts";
 import { describeArchiveContents } from "./total-loss-gate.ts";
 
@@ -27,14 +25,15 @@ export interface PartialLoss {
  * Returns the partial loss that blocks a save. If there is no archive that a worse one could replace, only a certain
  * loss counts: data that a copy lacked twice, or a member that restarted while the cluster was PASSIVE.
  */
-export function partialLossSinceArchive(observation: Observation, ledger: Ledger): PartialLoss | undefined {
-  const { archive, stateLost, stopped, operation, jobs, partLost } = ledger;
+export function partialLossSinceArchive(context: ClusterContext): PartialLoss | undefined {
+  if (!context.ledger) return undefined;
+  const { archive, stateLost, stopped, operation, jobs, partLost } = context.ledger;
   const isStopped = stopped || operation?.step === "Halting";
-  if (isStopped || !usesArchive(observation)) return undefined;
+  if (isStopped || !usesArchive(context)) return undefined;
   if (!archive) return partLost?.certain ? partLost : undefined;
   if (stateLost) return undefined;
   const gone = (jobs?.vanished ?? []).filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
-  const damaged = unfinishedJobs(observation).filter(hasDamagedSnapshot).map(nameAndId);
+  const damaged = unfinishedJobs(context).filter(hasDamagedSnapshot).map(nameAndId);
   // A backup that began after the loss lacks the same data.
   const lost = archive.live && partLost && Date.parse(partLost.at) < Date.parse(archive.at) ? undefined : partLost;
   const findings = [
@@ -51,28 +50,28 @@ export function partialLossSinceArchive(observation: Observation, ledger: Ledger
  * earlier loss, that acceptance stays valid for this one. The engine reveals a loss gradually, and the archive is being
  * checked in the meantime.
  */
-export function consumeEarlierAcceptance(observation: Observation, { partLost, jobs }: Ledger) {
-  const wasReported = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0 || isArchiveBeingChecked(observation);
-  return wasReported && userAccepted(observation, "restore-archive") ? {} : consumeExistingAcceptance(observation);
+export function consumeEarlierAcceptance(context: LedgerContext) {
+  const { partLost, jobs } = context.ledger;
+  const wasReported = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0 || isArchiveBeingChecked(context);
+  return wasReported && userAccepted(context, "restore-archive") ? {} : consumeExistingAcceptance(context);
 }
 
 /**
  * Blocks a save after a partial loss. The new archive would lack the lost data, and it would eventually displace any
  * older archive that still has it.
  */
-export const noLossSinceArchive: Gate = (observation) => {
-  const ledger = observedLedger(observation);
-  const loss = ledger && partialLossSinceArchive(observation, ledger);
+export const noLossSinceArchive: Gate = (context) => {
+  const loss = partialLossSinceArchive(context);
   if (!loss) return undefined;
-  const { archive } = ledger;
+  const archive = context.ledger?.archive;
   const restoreRemedy = archive
-    ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(observation, "restore-archive")}; or, `
+    ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}; or, `
     : "";
   return {
     check: "StatePartlyLost",
     observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.says}`,
     needed: `your decision, before ${archive ? `a new archive replaces archive ${archive.generation}` : "anything is saved"}`,
-    remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };
 };
@@ -81,8 +80,8 @@ export const noLossSinceArchive: Gate = (observation) => {
  * Reports a partial loss in the status without blocking anything, until the user acknowledges it or all members have
  * been replaced.
  */
-export const unacknowledgedPartialLoss: Gate = (observation) => {
-  const ledger = observedLedger(observation);
+export const unacknowledgedPartialLoss: Gate = (context) => {
+  const { ledger } = context;
   const vanished = (ledger?.jobs?.vanished ?? []).map(nameAndId).join(", ");
   const jobs =
     vanished === ""
@@ -94,7 +93,7 @@ export const unacknowledgedPartialLoss: Gate = (observation) => {
     check: "StatePartlyLost",
     observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
     needed: "your check of the jobs; the cluster keeps working meanwhile",
-    remedy: `cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(observation, "acknowledge-loss")}`,
+    remedy: `cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };
 };
@@ -103,10 +102,9 @@ export const unacknowledgedPartialLoss: Gate = (observation) => {
  * Like `noLossSinceArchive`, for use during a stop, when jobs that the engine no longer lists have not been recorded
  * yet.
  */
-export const noJobLost: Gate = (observation) => {
-  const ledger = observedLedger(observation);
-  const missing = ledger?.archive ? missingJobs(observation, ledger).map(nameAndId) : [];
-  if (missing.length === 0) return noLossSinceArchive(observation);
+export const noJobLost: Gate = (context) => {
+  const missing = context.ledger?.archive ? missingJobs(context).map(nameAndId) : [];
+  if (missing.length === 0) return noLossSinceArchive(context);
   return {
     check: "StatePartlyLost",
     observed: `jobs disappeared during the stop, although they were not cancelled: ${missing.join(", ")}`,

@@ -2,10 +2,11 @@
 
 import { label } from "../../../../api/jetcluster/names.ts";
 import { formatCount } from "../../../../lib/format.ts";
+import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import { majorityOf } from "../../model/membership/quorum.ts";
-import { membershipViews, undividedView } from "../../model/membership/views.ts";
-import type { Observation } from "../../model/observation.ts";
-import { anyCannotJoin, cannotJoin, expectedPodSlots, type PodSlot } from "../../model/pods/pod-slots.ts";
+import { undividedView } from "../../model/membership/views.ts";
+import type { PodSlot } from "../../model/pods/pod-slots.ts";
+import { anyCannotJoin, cannotJoin, expectedPodSlots } from "../../model/pods/slot-queries.ts";
 import {
   clusterActive,
   firstBlocker,
@@ -19,7 +20,6 @@ import {
   remainingMembersSafe,
   surplusPodsGone,
 } from "../checks/gates.ts";
-import { observedLedger } from "../step/effect.ts";
 import { tooManyMissing } from "./missing-members.ts";
 import { currentIdentity } from "./total-loss.ts";
 
@@ -27,8 +27,8 @@ import { currentIdentity } from "./total-loss.ts";
  * Returns the gates for removing the last member. Normally the whole cluster must be healthy. If one of the pods to be
  * removed is not a member, all actual members must be healthy, and they must include every pod that stays.
  */
-export function scaleDownGates(observation: Observation, target: number): readonly Gate[] {
-  return anyCannotJoin(observation, target)
+export function scaleDownGates(context: ClusterContext, target: number): readonly Gate[] {
+  return anyCannotJoin(context, target)
     ? [remainingMembersHealthy, noMemberJoining, remainingPodsReady(target)]
     : [healthy];
 }
@@ -38,41 +38,40 @@ export function scaleDownGates(observation: Observation, target: number): readon
  * unresponsive node, if earlier members survive and no more members were lost than there are partition backups. Only a
  * deletion skips such a pod, because nothing would be saved after its deadline.
  */
-export function isExcludedFromSave(seat: PodSlot, observation: Observation): boolean {
+export function isExcludedFromSave(seat: PodSlot, context: ClusterContext): boolean {
   if (cannotJoin(seat)) return true;
   const { pod, membership } = seat;
-  const ledger = observedLedger(observation);
-  if (!pod || !ledger || observation.cluster.metadata.deletionTimestamp === undefined) return false;
-  const hasSurvivors = currentIdentity(observation).members.some((uuid) => ledger.members?.includes(uuid));
-  if (!hasSurvivors || tooManyMissing(observation, ledger) !== undefined) return false;
-  return isOnUnreachableNode(pod, observation) && membership === "None";
+  if (!pod || !hasLedger(context) || !context.deleting) return false;
+  const hasSurvivors = currentIdentity(context).members.some((uuid) => context.ledger.members?.includes(uuid));
+  if (!hasSurvivors || tooManyMissing(context) !== undefined) return false;
+  return isOnUnreachableNode(pod, context) && membership === "None";
 }
 
 /**
  * All members are healthy, as a save requires. If the absent pods hold no data, it is enough that the present members
  * are healthy.
  */
-export const readyToSave: Gate = (observation) => {
+export const readyToSave: Gate = (context) => {
   const others = [surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving];
-  return checkIgnoringAbsentPods(observation, [healthy], others);
+  return checkIgnoringAbsentPods(context, [healthy], others);
 };
 
 /** Like `readyToSave`, for a cluster that is quiesced. */
-export const readyToSaveQuiesced: Gate = (observation) =>
-  checkIgnoringAbsentPods(observation, membershipCompleteGates, [surplusPodsGone, remainingMembersSafe]);
+export const readyToSaveQuiesced: Gate = (context) =>
+  checkIgnoringAbsentPods(context, membershipCompleteGates, [surplusPodsGone, remainingMembersSafe]);
 
 /**
  * Applies the relaxed gates if some pods are excluded from the save. All other pods must be in one view and make up
  * more than half of the former cluster, because otherwise the other half could have the state too.
  */
-function checkIgnoringAbsentPods(observation: Observation, all: readonly Gate[], others: readonly Gate[]) {
-  const blocker = firstBlocker(observation, all);
-  const replicas = observation.statefulSet?.replicas ?? 0;
-  const absent = expectedPodSlots(observation).filter((seat) => isExcludedFromSave(seat, observation));
-  const base = observedLedger(observation)?.quorumBase;
-  const viewSize = undividedView(membershipViews(observation))?.members.length ?? 0;
+function checkIgnoringAbsentPods(context: ClusterContext, all: readonly Gate[], others: readonly Gate[]) {
+  const blocker = firstBlocker(context, all);
+  const { replicas } = context;
+  const absent = expectedPodSlots(context).filter((seat) => isExcludedFromSave(seat, context));
+  const base = context.ledger?.quorumBase;
+  const viewSize = undividedView(context.views)?.members.length ?? 0;
   if (!blocker || absent.length === 0 || base === undefined || viewSize < majorityOf(base)) return blocker;
-  return viewSize + absent.length === replicas && !firstBlocker(observation, others) ? undefined : blocker;
+  return viewSize + absent.length === replicas && !firstBlocker(context, others) ? undefined : blocker;
 }
 
 function remainingPodsReady(target: number): Gate {

@@ -4,18 +4,17 @@ import type { Archive } from "../../ledger/ledger.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
 import type { Gate } from "../checks/gates.ts";
-import { observedLedger } from "../step/effect.ts";
 
 /**
  * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.
  */
-export const noTotalLoss: Gate = (observation) => {
-  const ledger = observedLedger(observation);
+export const noTotalLoss: Gate = (context) => {
+  const { ledger } = context;
   const lost = ledger?.stateLost;
   if (!lost) return undefined;
   const jobs = lost.jobs.length > 0 ? `; jobs that ran: ${lost.jobs.join(", ")}` : "";
-  const archive = usesArchive(observation) ? ledger.archive : undefined;
-  const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator continue: ${acceptCommand(observation, "acknowledge-loss")}`;
+  const archive = usesArchive(context) ? ledger.archive : undefined;
+  const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`;
   return {
     check: "StateLost",
     observed:
@@ -26,7 +25,7 @@ export const noTotalLoss: Gate = (observation) => {
       ? "your decision whether to restore the saved state"
       : "your confirmation, before the operator changes anything",
     remedy: archive
-      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(observation, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
+      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
       : acknowledgeRemedy,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };

@@ -1,23 +1,24 @@
-import type { Ledger } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
 import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
 import { outdatedPods } from "../checks/outdated-pods.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**
  * Updates the remaining pods after some pods got a new template because they could not run. The others are replaced one
  * at a time, in a maintenance window if any is configured. A single member is not replaced, because all state would be
  * lost with it. Its template waits (`status.pendingTemplate`) for a change of the spec, which then causes a restart.
+ * @param base The ledger to record the update in. It is newer than the observed one if a change ends in the same write.
  */
-export function updateRemainingPods(observation: Observation, ledger: Ledger): Step | undefined {
-  if (outdatedPods(observation).length === 0 || observation.statefulSet?.replicas === 1) return undefined;
-  const blocker = firstBlocker(observation, [healthy, jobsKnown]);
+export function updateRemainingPods(context: LedgerContext, base = context.ledger): Step | undefined {
+  if (outdatedPods(context).length === 0 || context.statefulSet?.replicas === 1) return undefined;
+  const blocker = firstBlocker(context, [healthy, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
-  const next = recordMembershipChange(ledger, { rollout: true }, observationTime(observation));
+  const next = recordMembershipChange(base, { rollout: true }, observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "WriteLedger", ledger: next },
     "rolling out the new pod template to the remaining members",
   );

@@ -1,12 +1,12 @@
-import type { Ledger } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { jobById } from "../../model/jobs/jobs.ts";
-import type { Observation } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { firstBlocker, healthy } from "../checks/gates.ts";
 import { snapshotsComplete } from "../checks/snapshots.ts";
 import { jobsToSuspend } from "../jobs/suspend-jobs.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 
 /**
@@ -14,13 +14,13 @@ import type { Step } from "../step/step.ts";
  * The jobs restart from their snapshots, so the refresh waits for complete snapshots and for a maintenance window. A job
  * without snapshots would lose its state and is left alone.
  */
-export function refreshQuorums(observation: Observation, ledger: Ledger): Step | undefined {
-  const size = observation.statefulSet?.replicas ?? 0;
-  const suspended = jobsToSuspend(observation, size).filter(
-    ({ id, refresh }) => refresh && jobById(observation, id)?.keepsState === true,
+export function refreshQuorums(context: LedgerContext): Step | undefined {
+  const size = context.replicas;
+  const suspended = jobsToSuspend(context, size).filter(
+    ({ id, refresh }) => refresh && jobById(context, id)?.keepsState === true,
   );
-  if (suspended.length === 0 || nextWindow(observation)) return undefined;
-  if (firstBlocker(observation, [healthy, snapshotsComplete])) return undefined;
-  const next = recordMembershipChange(ledger, { suspended }, observationTime(observation));
-  return planEffect(observation, { kind: "WriteLedger", ledger: next }, "suspending jobs to lower their quorum");
+  if (suspended.length === 0 || nextWindow(context)) return undefined;
+  if (firstBlocker(context, [healthy, snapshotsComplete])) return undefined;
+  const next = recordMembershipChange(context.ledger, { suspended }, observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "suspending jobs to lower their quorum");
 }

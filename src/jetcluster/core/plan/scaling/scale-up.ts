@@ -1,28 +1,29 @@
 import { formatCount } from "../../../../lib/format.ts";
-import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
+import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import { memberIp, membershipViews, splitSides } from "../../model/membership/views.ts";
-import type { Observation } from "../../model/observation.ts";
+import { memberIp, splitSides } from "../../model/membership/views.ts";
+import { observationTime } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { isStopRequested } from "../../model/spec/spec-diff.ts";
 import { allNodesReachable, firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
 import { placementKnown } from "../checks/placement.ts";
 import { jobsWouldStrand } from "../jobs/suspend-jobs.ts";
-import { observationTime, planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**
  * Adds all new members in one write, so that each job restarts only once. The cluster must not be split when members
  * are added, because both sides could otherwise grow to more than half of the former size.
  */
-export function scaleUp(observation: Observation, ledger: Ledger, target: number): Step {
-  const blocker = healthy(observation) ?? placementKnown(observation, target);
+export function scaleUp(context: LedgerContext, target: number): Step {
+  const blocker = healthy(context) ?? placementKnown(context, target);
   if (blocker) return waitOrBlocked(blocker);
-  const from = observation.statefulSet?.replicas ?? 0;
-  const next = recordMembershipChange(ledger, { replicas: target, to: target }, observationTime(observation));
+  const from = context.replicas;
+  const next = recordMembershipChange(context.ledger, { replicas: target, to: target }, observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "Scale", from, to: target, ledger: next },
     `scaling up from ${from} to ${formatCount(target, "member")}`,
   );
@@ -34,46 +35,45 @@ export function scaleUp(observation: Observation, ledger: Ledger, target: number
  * leave instead of several at once.
  * @returns undefined if no pod is to be removed, or if the pod may have joined
  */
-export function revertScaleUp(observation: Observation, ledger: Ledger): Step | undefined {
-  const size = observation.statefulSet?.replicas ?? 0;
+export function revertScaleUp(context: LedgerContext): Step | undefined {
+  const { ledger } = context;
+  const size = context.replicas;
   const { formedSize: before = size } = ledger;
-  const isWanted = desiredReplicas(observation.cluster.spec) >= size && !isStopRequested(observation);
-  if ((isWanted && !areOriginalMembersSplit(observation, before)) || !isLastPodOutsideCluster(observation, before))
+  const isWanted = desiredReplicas(context.cluster.spec) >= size && !isStopRequested(context);
+  if ((isWanted && !areOriginalMembersSplit(context, before)) || !isLastPodOutsideCluster(context, before))
     return undefined;
   // The pod may have been a member briefly, and a job that saw the larger cluster would never start with fewer members.
   // This does not matter if the scale-up is only postponed until the sides have merged.
-  const finalSize = isStopRequested(observation) ? before : Math.max(desiredReplicas(observation.cluster.spec), before);
-  const jobsCanRestart = (seen: Observation) => jobsWouldStrand(seen, finalSize, suspendedJobs(ledger));
-  const blocker = firstBlocker(observation, [allNodesReachable, ...(isWanted ? [] : [jobsKnown, jobsCanRestart])]);
+  const finalSize = isStopRequested(context) ? before : Math.max(desiredReplicas(context.cluster.spec), before);
+  const jobsCanRestart = (seen: ClusterContext) => jobsWouldStrand(seen, finalSize, suspendedJobs(ledger));
+  const blocker = firstBlocker(context, [allNodesReachable, ...(isWanted ? [] : [jobsKnown, jobsCanRestart])]);
   if (blocker) return waitOrBlocked(blocker);
   const keep = size - 1;
-  const next = recordMembershipChange(ledger, { replicas: keep, to: keep }, observationTime(observation));
+  const next = recordMembershipChange(ledger, { replicas: keep, to: keep }, observationTime(context));
   return planEffect(
-    observation,
+    context,
     { kind: "Scale", from: size, to: keep, ledger: next },
     `removing a pod that never joined: ${formatCount(keep, "pod")} left`,
   );
 }
 
 /** Whether the original members have split. A member that joins now could give either side a majority. */
-function areOriginalMembersSplit(observation: Observation, before: number): boolean {
-  const old = observation.pods.filter((pod) => pod.ordinal < before).map((pod) => pod.name);
-  return (
-    splitSides(membershipViews(observation)).filter(({ heldBy }) => heldBy.some((pod) => old.includes(pod))).length > 1
-  );
+function areOriginalMembersSplit(context: ClusterContext, before: number): boolean {
+  const old = context.pods.filter((pod) => pod.ordinal < before).map((pod) => pod.name);
+  return splitSides(context.views).filter(({ heldBy }) => heldBy.some((pod) => old.includes(pod))).length > 1;
 }
 
 /**
  * Whether every original member confirms that the last pod is not in its view. The views may contain only pods with a
  * lower ordinal, because an unknown address could belong to the last pod if the pod cache lags.
  */
-function isLastPodOutsideCluster(observation: Observation, before: number): boolean {
-  const { pods, statefulSet } = observation;
-  const ordinal = (statefulSet?.replicas ?? 0) - 1;
+function isLastPodOutsideCluster(context: ClusterContext, before: number): boolean {
+  const { pods, replicas } = context;
+  const ordinal = replicas - 1;
   const old = pods.filter((pod) => pod.ordinal < before);
-  const oldAllKnown = old.length === before && old.every((pod) => memberOfPod(observation, pod)?.known);
+  const oldAllKnown = old.length === before && old.every((pod) => memberOfPod(context, pod)?.known);
   const last = pods.filter((pod) => pod.ordinal >= ordinal);
   const kept = new Set(pods.filter((pod) => pod.ordinal < ordinal).map((pod) => pod.address));
-  const seen = membershipViews(observation).views.flatMap((view) => view.members);
+  const seen = context.views.views.flatMap((view) => view.members);
   return oldAllKnown && last.every((pod) => !pod.ready) && seen.every((member) => kept.has(memberIp(member.address)));
 }

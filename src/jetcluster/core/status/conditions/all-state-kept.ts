@@ -10,8 +10,9 @@ import {
   type UnsavedItem,
   unsavedJournals,
 } from "../../model/archive/unsaved-state.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
-import { runningEngine } from "../../plan/step/effect.ts";
+import { runningEngine } from "../../model/observed-ledger.ts";
 import type { Assessment, ConditionResult } from "../assessment.ts";
 import { truncateText } from "../text.ts";
 
@@ -40,12 +41,12 @@ export function allStateKept(assessment: Assessment): ConditionResult {
   const { lost, accepted, unknown } = lossAtStop(assessment);
   if (lost.length > 0) return { type, status: "False", reason: "StateNotKept", message: lossMessage(lost) };
   // Keep the previous condition, because it is currently unknown which jobs may have no snapshot.
-  if (!assessment.observation.jobs?.known && previous?.status === "Unknown") {
+  if (!assessment.context.jobs?.known && previous?.status === "Unknown") {
     return { type, status: previous.status, reason: previous.reason, message: previous.message };
   }
   if (unknown !== undefined) return { type, status: "Unknown", reason: "LossUnknown", message: unknown };
   // Jobs cannot be queried during a stop, so the earlier findings apply then.
-  if (!assessment.observation.jobs?.known && !assessment.jobsAsBefore && !assessment.underWay) {
+  if (!assessment.context.jobs?.known && !assessment.jobsAsBefore && !assessment.underWay) {
     const message = "The jobs are not known now. Without a processing guarantee a job starts again from its beginning.";
     // This reason differs from LossUnknown, which persists until the members' contents are known.
     return { type, status: "Unknown", reason: "JobsUnknown", message };
@@ -79,36 +80,36 @@ interface StopLoss {
 }
 
 /** Returns what a stop would lose. For anything that cannot be queried now, it uses the previous status. */
-export function lossAtStop({ observation, cluster }: Assessment): StopLoss {
+export function lossAtStop({ context, cluster }: Assessment): StopLoss {
   const { spec, status } = cluster;
   const before = status?.notKept ?? [];
-  const jobs = jobsWithoutSnapshots(observation) ?? before.filter(({ kind }) => kind === "job");
+  const jobs = jobsWithoutSnapshots(context) ?? before.filter(({ kind }) => kind === "job");
   const all = [...jobs];
   let unknown: string | undefined;
   if (keepsStateOnMemberVolumes({ cluster })) {
     unknown = "What a stop keeps beside jobs depends on the engine's own persistence: see its documentation.";
   } else {
-    const { stateSize } = observation;
+    const { stateSize } = context;
     const structures = stateSize?.known ? stateSize.notKept : undefined;
     const previousStructures = before.filter(({ kind }) => kind !== "job" && kind !== "event journal");
     all.push(
       ...unsavedJournals(spec),
-      ...(structures ? [...structures, ...incompatibleCatalog(observation)] : previousStructures),
+      ...(structures ? [...structures, ...incompatibleCatalog(context)] : previousStructures),
     );
     if (!structures && !wasLossKnown(status)) unknown = unknownContentsMessage(stateSize);
   }
   const { mayLose = [] } = spec.losslessRestart;
   const isNotAccepted = ({ kind, name }: UnsavedItem) => !matchesAnyPattern(mayLose, `${kind}/${name}`);
   const lost = all.filter(isNotAccepted);
-  const unreadableJobs = jobsPossiblyWithoutSnapshots(observation).filter(isNotAccepted);
+  const unreadableJobs = jobsPossiblyWithoutSnapshots(context).filter(isNotAccepted);
   if (unreadableJobs.length > 0) unknown ??= unreadableJobsMessage(unreadableJobs.map(({ name }) => name));
   return { lost, accepted: lost.length < all.length, unknown };
 }
 
-function incompatibleCatalog(observation: Observation): UnsavedItem[] {
-  const { stateSize, engine } = observation;
+function incompatibleCatalog(context: ClusterContext): UnsavedItem[] {
+  const { stateSize, engine } = context;
   const amount = stateSize?.known ? stateSize.sqlObjects : undefined;
-  if (amount === undefined || isCatalogCompatible(runningEngine(observation).version, engine.version)) return [];
+  if (amount === undefined || isCatalogCompatible(runningEngine(context).version, engine.version)) return [];
   return [{ kind: "SQL catalog", name: sqlCatalog, amount }];
 }
 
@@ -123,7 +124,7 @@ function unreadableJobsMessage(names: readonly string[]): string {
   return `${jobs} ${names.join(", ")} ${have} no snapshot yet, and ${their} configuration is written by a serializer that only the members have. Without a processing guarantee ${they} again from ${their} beginning.`;
 }
 
-function unknownContentsMessage(stateSize: Assessment["observation"]["stateSize"]): string {
+function unknownContentsMessage(stateSize: Observation["stateSize"]): string {
   if (!stateSize) return "The members have not been asked yet what they hold.";
   const reason = stateSize.known ? "" : ` (${stateSize.reason})`;
   return `The operator cannot ask the members what they hold${reason}. A stop still saves all that it can; what it would lose is not known.`;

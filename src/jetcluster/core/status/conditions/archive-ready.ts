@@ -17,27 +17,27 @@ const type = "LosslessReady";
  * everything. The save Job makes the final check before a stop begins.
  */
 export function archiveReady(assessment: Assessment): ConditionResult {
-  const { archive, stateSize } = assessment.observation;
+  const { archive, stateSize } = assessment.context;
   const claim = archive?.claim;
   const last = assessment.ledger?.lastOperation;
   if (!claim || claim.deleting) {
     const message = claim ? `The claim ${claim.name} is being deleted.` : "There is no claim for archives yet.";
     return { type, status: "False", reason: "ArchiveVolumeMissing", message };
   }
-  const noImage = archiveImageKnown(assessment.observation);
+  const noImage = archiveImageKnown(assessment.context);
   if (noImage) {
     const message = `A stop can save nothing: ${noImage.observed}. What helps: ${noImage.remedy}.`;
     return { type, status: "False", reason: noImage.check, message };
   }
   const unavailable = volumeUnavailable(assessment, claim);
   if (unavailable) return unavailable;
-  const foreign = noForeignArchive(assessment.observation);
+  const foreign = noForeignArchive(assessment.context);
   if (foreign) {
     const message = `${foreign.observed}: a stop saves nothing over it. What helps: ${foreign.remedy}.`;
     return { type, status: "False", reason: foreign.check, message };
   }
   if (last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
-    const isStopPending = isStopRequested(assessment.observation) || needsFullRestart(assessment.observation);
+    const isStopPending = isStopRequested(assessment.context) || needsFullRestart(assessment.context);
     const next = isStopPending ? "The operator tries again every minute." : "The next stop tries again.";
     const again = assessment.step.kind === "blocked" ? "What the next attempt needs: see the condition Stalled." : next;
     return {
@@ -65,7 +65,7 @@ export function archiveReady(assessment: Assessment): ConditionResult {
  * StorageClass or provisioning has failed.
  */
 function volumeUnavailable(
-  { observation, cluster }: Assessment,
+  { context, cluster }: Assessment,
   claim: NonNullable<ArchiveFacts["claim"]>,
 ): ConditionResult | undefined {
   if (claim.bound) return undefined;
@@ -74,12 +74,12 @@ function volumeUnavailable(
     const message = `The claim ${claim.name} gets no volume: it names no StorageClass and there is no default one. Mark a class as the default, or give the claim a volume. To do without, set spec.losslessRestart.mode to Disabled.`;
     return { ...verdict, message };
   }
-  const warningText = findWarningEvent(observation, `PersistentVolumeClaim/${claim.name}`);
+  const warningText = findWarningEvent(context, `PersistentVolumeClaim/${claim.name}`);
   if (warningText) return { ...verdict, message: `The claim ${claim.name} gets no volume: ${warningText}` };
   // Events expire after an hour. Keep the previous finding until new events show that the PVC only waits for its first
   // pod.
   const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
-  const stillApplies = previous?.reason === verdict.reason && !observation.bindLater.includes(claim.name);
+  const stillApplies = previous?.reason === verdict.reason && !context.bindLater.includes(claim.name);
   return stillApplies ? { ...verdict, message: previous.message } : undefined;
 }
 
@@ -100,7 +100,7 @@ function previousSizeCondition({ cluster }: Assessment): ConditionResult | undef
   return { type, status: previous.status, reason: previous.reason, message: previous.message };
 }
 
-function describeStateSize({ observation: { stateSize } }: Assessment): string {
+function describeStateSize({ context: { stateSize } }: Assessment): string {
   if (!stateSize) return "the state of jobs and the maps";
   if (stateSize.known) return `about ${formatSize(stateSize.bytes)}`;
   return `the state of jobs and the maps (how much is not known: ${stateSize.reason})`;

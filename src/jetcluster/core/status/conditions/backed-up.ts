@@ -63,10 +63,8 @@ const backupStartTimeoutMillis = 300_000;
  * Reports a backup Job that does not start. Kubernetes lets it wait until its deadline and starts no other backup
  * meanwhile.
  */
-function startFailure({ observation, cluster }: Assessment, backups: readonly ArchiveJobFacts[]): Failure | undefined {
-  const late = backups.find(
-    ({ unstarted }) => unstarted && observation.now - unstarted.since > backupStartTimeoutMillis,
-  );
+function startFailure({ context, cluster }: Assessment, backups: readonly ArchiveJobFacts[]): Failure | undefined {
+  const late = backups.find(({ unstarted }) => unstarted && context.now - unstarted.since > backupStartTimeoutMillis);
   if (!late) return undefined;
   const { pod, name, unstarted } = late;
   const why = unstarted?.why ?? (pod ? "its pod may wait for a volume, a Secret or a ConfigMap" : "it has no pod");
@@ -82,7 +80,7 @@ interface Failure {
 
 /** The failure of a backup Job that still exists. */
 function currentFailure(assessment: Assessment): Failure | undefined {
-  const backupJobs = (assessment.observation.archive?.backups ?? []).filter(({ deleting }) => !deleting);
+  const backupJobs = (assessment.context.archive?.backups ?? []).filter(({ deleting }) => !deleting);
   const notStarted = startFailure(assessment, backupJobs.filter(isBackupRunning));
   if (notStarted) return notStarted;
   const stuck = backupJobs.find((backup) => isBackupRunning(backup) && backup.trouble !== undefined);
@@ -102,10 +100,10 @@ function currentFailure(assessment: Assessment): Failure | undefined {
 }
 
 /** A failure outlives its Job. Only a backup that succeeds afterwards clears it. */
-function earlierFailure({ cluster, observation }: Assessment): JetClusterStatus["lastBackupFailure"] {
+function earlierFailure({ cluster, context }: Assessment): JetClusterStatus["lastBackupFailure"] {
   const failure = cluster.status?.lastBackupFailure;
   if (!failure) return undefined;
-  const succeeded = (observation.archive?.backups ?? []).filter(({ phase }) => phase === "Succeeded");
+  const succeeded = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Succeeded");
   return succeeded.some(({ endedAt = 0 }) => endedAt >= Date.parse(failure.since)) ? undefined : failure;
 }
 
@@ -113,28 +111,28 @@ export function lastBackupFailureStatus(assessment: Assessment): Pick<JetCluster
   if (!assessment.cluster.spec.backup) return {};
   const [current, earlier] = [currentFailure(assessment), earlierFailure(assessment)];
   if (!current) return earlier ? { lastBackupFailure: earlier } : {};
-  const since = earlier?.since ?? toApiTimestamp(assessment.observation.now);
+  const since = earlier?.since ?? toApiTimestamp(assessment.context.now);
   return { lastBackupFailure: { since, message: truncateText(current.message, statusLimit.text) } };
 }
 
 type ReasonAndMessage = Pick<ConditionResult, "reason" | "message">;
 
-function whyBackupsImpossible({ observation }: Assessment): ReasonAndMessage | undefined {
-  const blockingReason = backupBlocker(observation) ?? backupNameFree(observation);
+function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undefined {
+  const blockingReason = backupBlocker(context) ?? backupNameFree(context);
   if (blockingReason)
     return {
       reason: blockingReason.check,
       message: `No backup is made: ${blockingReason.observed}. What helps: ${blockingReason.remedy}.`,
     };
-  const refused = observation.refused.find(({ object }) => object.startsWith("CronJob/"));
+  const refused = context.refused.find(({ object }) => object.startsWith("CronJob/"));
   if (!refused) return undefined;
   const message = `The API server does not accept ${refused.object}, which makes the backups: ${refused.says}`;
   return { reason: "ChildRefused", message };
 }
 
-function pendingLossDecision({ ledger, observation }: Assessment): ReasonAndMessage | undefined {
+function pendingLossDecision({ ledger, context }: Assessment): ReasonAndMessage | undefined {
   if (ledger?.stateLost) return { reason: "StateLost", message: "see StateLost" };
-  const partLost = ledger && partialLossSinceArchive(observation, ledger);
+  const partLost = partialLossSinceArchive(context);
   if (!partLost) return undefined;
   const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.says})`;
   return { reason: "StatePartlyLost", message };

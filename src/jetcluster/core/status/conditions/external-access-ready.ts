@@ -1,5 +1,6 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
-import type { Observation, PodFacts } from "../../model/observation.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import type { PodFacts } from "../../model/observation.ts";
 import { formatAddress, placementInUse, reachedAt } from "../../model/pods/placement.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { externalAddressesAssigned } from "../../plan/checks/placement.ts";
@@ -12,12 +13,12 @@ const type = "ExternalAccessReady";
  * client addresses is admitted.
  */
 export function externalAccessReady(assessment: Assessment): ConditionResult {
-  return unknownIfStopped(assessment, type) ?? { type, ...evaluateExternalAccess(assessment.observation) };
+  return unknownIfStopped(assessment, type) ?? { type, ...evaluateExternalAccess(assessment.context) };
 }
 
-function evaluateExternalAccess(observation: Observation): Omit<ConditionResult, "type"> {
-  const { cluster, pods } = observation;
-  const pending = externalAddressesAssigned(observation, desiredReplicas(cluster.spec));
+function evaluateExternalAccess(context: ClusterContext): Omit<ConditionResult, "type"> {
+  const { cluster, pods } = context;
+  const pending = externalAddressesAssigned(context, desiredReplicas(cluster.spec));
   if (pending) return { status: "False", reason: pending.check, message: explainCheck(pending) };
   if (pods.length === 0 || pods.some((pod) => placementInUse(pod, "public-address") === undefined)) {
     return {
@@ -26,7 +27,7 @@ function evaluateExternalAccess(observation: Observation): Omit<ConditionResult,
       message: "Not every member has been started with its public address yet.",
     };
   }
-  const moved = pods.filter((pod) => hasAddressChanged(observation, pod)).map(({ name }) => name);
+  const moved = pods.filter((pod) => hasAddressChanged(context, pod)).map(({ name }) => name);
   if (moved.length > 0) {
     const message = `The Service of ${moved.join(", ")} has another address than the member gives to clients. Unless members are being replaced already: ${restartCommand(cluster.metadata)}`;
     return { status: "False", reason: "AddressChanged", message };
@@ -43,8 +44,8 @@ function evaluateExternalAccess(observation: Observation): Omit<ConditionResult,
   };
 }
 
-function hasAddressChanged(observation: Observation, pod: PodFacts): boolean {
-  const [now, given] = [reachedAt(observation, pod.ordinal), placementInUse(pod, "public-address")];
+function hasAddressChanged(context: ClusterContext, pod: PodFacts): boolean {
+  const [now, given] = [reachedAt(context, pod.ordinal), placementInUse(pod, "public-address")];
   if (!now) return false;
   return now.host === undefined ? !given?.endsWith(`:${now.port}`) : given !== formatAddress(now.host, now.port);
 }

@@ -1,4 +1,5 @@
 import { withoutSecrets } from "../../../../lib/secrets.ts";
+import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import {
   hasDamagedSnapshot,
   isRunningOrStarting,
@@ -8,13 +9,13 @@ import {
   unfinishedJobs,
 } from "../../model/jobs/jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
-import { findMasterPod } from "../../model/membership/views.ts";
-import type { JobFacts, Observation } from "../../model/observation.ts";
+import { findMasterPod } from "../../model/membership/member-of-pod.ts";
+import type { JobFacts } from "../../model/observation.ts";
+import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
 import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/snapshots.ts";
 import { resumeBlocker } from "../../plan/jobs/resume-jobs.ts";
 import { partialLossSinceArchive } from "../../plan/loss/partial-loss.ts";
-import { runningEngine } from "../../plan/step/effect.ts";
 import { type Assessment, type ConditionResult, capitalizeSentence, explainCheck } from "../assessment.ts";
 import { unlistedJobs } from "../jobs.ts";
 import { describeJobsToSubmit } from "../jobs-to-submit.ts";
@@ -25,26 +26,26 @@ const type = "JobsHealthy";
 
 /** True if every active job is running or was suspended at a user's request. */
 export function jobsHealthy(assessment: Assessment): ConditionResult {
-  const { observation, ledger } = assessment;
+  const { context, ledger } = assessment;
   if (ledger?.stateLost) {
     const lost = ledger.stateLost.jobs.join(", ");
     // Jobs that were submitted after the loss may also need attention.
-    const since = jobProblems(observation).map((each) => ` ${sentence(each)}`);
+    const since = jobProblems(context).map((each) => ` ${sentence(each)}`);
     const message = `All members were lost, and ${lost === "" ? "their jobs" : "these jobs"} with them${lost && `: ${lost}`}.${since.join("")}`;
     return { type, status: "False", reason: "StateLost", message };
   }
   const gone = describeVanishedJobs(assessment);
-  if (!observation.jobs?.known) {
+  if (!context.jobs?.known) {
     const before = assessment.jobsAsBefore ? previousCondition(assessment.cluster, type) : undefined;
     if (before) return before;
-    const reason = observation.jobs?.reason ?? "no member has joined yet";
+    const reason = context.jobs?.reason ?? "no member has joined yet";
     const unknown = `The jobs are not known yet: ${reason}.`;
     if (gone) return { type, status: "False", reason: "JobsVanished", message: `${gone} ${unknown}` };
     return { type, status: "Unknown", reason: "JobsUnknown", message: unknown };
   }
-  const jobs = unfinishedJobs(observation);
-  const unhealthy = jobProblems(observation);
-  const losing = describeIncompleteSnapshots(observation);
+  const jobs = unfinishedJobs(context);
+  const unhealthy = jobProblems(context);
+  const losing = describeIncompleteSnapshots(context);
   const waiting = describeWaitingJobs(assessment);
   const message = [gone, losing, ...unhealthy.map(sentence), ...waiting].filter((text) => text !== undefined).join(" ");
   if (gone) return { type, status: "False", reason: "JobsVanished", message };
@@ -55,14 +56,14 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   const again = describeJobsToSubmit(assessment);
   if (again) return { type, status: "False", reason: "JobsToSubmit", message: again };
   const unchecked = jobs
-    .filter((job) => job.status === "RUNNING" && isLongUnchecked(job.completeness, observation.now))
+    .filter((job) => job.status === "RUNNING" && isLongUnchecked(job.completeness, context.now))
     .map(nameAndId);
   if (unchecked.length > 0) {
     const unknown = `It is not known whether the large snapshots of these jobs are complete: ${unchecked.join(", ")}.`;
     return { type, status: "Unknown", reason: "SnapshotUnchecked", message: unknown };
   }
   // A suspended job may have lost part of its snapshot, which has never been compared.
-  const part = ledger && partialLossSinceArchive(assessment.observation, ledger);
+  const part = ledger && partialLossSinceArchive(assessment.context);
   if (part) {
     const message = `Every active job runs or is suspended on request, but ${part.says}: see StateLost.`;
     return { type, status: "Unknown", reason: "StatePartlyLost", message };
@@ -112,16 +113,16 @@ function isCompletingTooLong({ status, moving }: JobFacts): boolean {
 
 const sentence = ({ says }: JobProblem) => `${says}.`;
 
-function jobProblems(observation: Observation): JobProblem[] {
-  return unfinishedJobs(observation).flatMap((job) => statusProblem(job) ?? hangProblem(job, observation) ?? []);
+function jobProblems(context: ClusterContext): JobProblem[] {
+  return unfinishedJobs(context).flatMap((job) => statusProblem(job) ?? hangProblem(job, context) ?? []);
 }
 
-function describeIncompleteSnapshots(observation: Observation): string | undefined {
-  const losing = unfinishedJobs(observation).filter((job) => job.completeness.kind === "Incomplete");
+function describeIncompleteSnapshots(context: ClusterContext): string | undefined {
+  const losing = unfinishedJobs(context).filter((job) => job.completeness.kind === "Incomplete");
   if (losing.length === 0) return undefined;
   const says = `${losing.map(incompleteSnapshotMessage).join(" ")} ${capitalizeSentence(incompleteSnapshotRemedy)}.`;
   if (!losing.some(isRunningOrStarting)) return says;
-  return `${says} Until then no pod can be evicted (kubectl drain waits). To allow evictions all the same, and lose what is missing: ${acceptCommand(observation, "lose-data")}.`;
+  return `${says} Until then no pod can be evicted (kubectl drain waits). To allow evictions all the same, and lose what is missing: ${acceptCommand(context, "lose-data")}.`;
 }
 
 /** Describes a job's incomplete snapshot. If the job is already suspended, the missing entries are permanently lost. */
@@ -158,24 +159,24 @@ function statusProblem(job: JobFacts): JobProblem | undefined {
  * Reports a job that may hang. The remedy is to replace the master, because the next master restarts the job from its
  * last snapshot regardless of its previous status.
  */
-function hangProblem(job: JobFacts, observation: Observation): JobProblem | undefined {
-  const since = snapshotsStalledSince(job, observation.now);
+function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undefined {
+  const since = snapshotsStalledSince(job, context.now);
   if (since === undefined) return undefined;
-  const { metadata, spec } = observation.cluster;
+  const { metadata, spec } = context.cluster;
   const { name, namespace } = metadata;
   // Standalone Jet does not shut down until a hanging job has ended.
-  const gracePeriodFlag = runningEngine(observation).line === "jet" ? " --grace-period=30" : "";
+  const gracePeriodFlag = runningEngine(context).line === "jet" ? " --grace-period=30" : "";
   const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
-  const master = findMasterPod(observation)?.name ?? `${name}-…`;
+  const master = findMasterPod(context)?.name ?? `${name}-…`;
   const says = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: it may hang. If no data comes out of it, delete the master's pod${cost}, and the next master starts it again from there: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
   return { says, damaged: false };
 }
 
-function describeVanishedJobs({ observation, ledger }: Assessment): string | undefined {
+function describeVanishedJobs({ context, ledger }: Assessment): string | undefined {
   const vanished = ledger?.jobs?.vanished ?? [];
   if (vanished.length === 0) return undefined;
   const names = vanished.map((job) => `${nameAndId(job)}, ${job.cause ?? `noticed ${job.at}`}`).join("; ");
-  const confirm = `confirm that you have seen this (the command deletes nothing): ${acceptCommand(observation, "acknowledge-loss")}`;
+  const confirm = `confirm that you have seen this (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`;
   if (vanished.length === 1) {
     return `This job is gone, although it was not cancelled: ${names}. Submit it again if you need it; then ${confirm}.`;
   }
@@ -186,11 +187,13 @@ function describeVanishedJobs({ observation, ledger }: Assessment): string | und
  * Describes the jobs that were suspended after a member loss or on the minority side of a split, and why they have not
  * resumed yet.
  */
-function describeWaitingJobs({ observation, ledger }: Assessment): string[] {
-  if (!ledger) return [];
-  const waiting = (ledger.jobs?.waiting ?? []).filter((job) => jobById(observation, job.id)?.status === "SUSPENDED");
+function describeWaitingJobs({ context }: Assessment): string[] {
+  if (!hasLedger(context)) return [];
+  const waiting = (context.ledger.jobs?.waiting ?? []).filter(
+    (job) => jobById(context, job.id)?.status === "SUSPENDED",
+  );
   return waiting.map((job) => {
-    const unmet = resumeBlocker(observation, ledger, job);
+    const unmet = resumeBlocker(context, job);
     return `Job ${nameAndId(job)} is suspended, and not resumed yet. ${unmet ? explainCheck(unmet) : "The operator is about to resume it."}`;
   });
 }

@@ -8,14 +8,14 @@ import { previousCondition } from "../previous-status.ts";
  * names those jobs.
  */
 export function jobsProtected(assessment: Assessment): ConditionResult {
-  const { observation, cluster, jobsAsBefore } = assessment;
+  const { context, cluster, jobsAsBefore } = assessment;
   const type = "JobsProtected";
-  if (!observation.jobs?.known) {
+  if (!context.jobs?.known) {
     const before = jobsAsBefore ? previousCondition(cluster, type) : undefined;
     if (before) return before;
     return { type, status: "Unknown", reason: "JobsUnknown", message: "The jobs are not known." };
   }
-  const unprotected = unfinishedJobs(observation).filter((job) => job.protected === false);
+  const unprotected = unfinishedJobs(context).filter((job) => job.protected === false);
   const unlisted = unlistedJobs(assessment).map(nameAndId);
   if (unprotected.length === 0 && unlisted.length > 0) {
     const message = `The engine does not list ${unlisted.join(", ")}: see JobsHealthy.`;

@@ -1,6 +1,6 @@
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format.ts";
-import { runningEngine } from "../../plan/step/effect.ts";
+import { runningEngine } from "../../model/observed-ledger.ts";
 import type { Assessment, ConditionResult } from "../assessment.ts";
 import { archiveReady } from "./archive-ready.ts";
 
@@ -18,10 +18,10 @@ const disabledMessage =
  * Returns whether trusted interfaces prevent the save Job from reading the version of Jet 4.x members. Members of 5.x
  * report it to every client that they admit (src/engine/cluster-metadata.ts).
  */
-function isSaveJobUntrusted({ cluster, observation }: Assessment): boolean {
+function isSaveJobUntrusted({ cluster, context }: Assessment): boolean {
   const { "management-center": center }: Readonly<Record<string, unknown>> = { ...cluster.spec.config?.hazelcast };
   const { "trusted-interfaces": trusted }: Readonly<Record<string, unknown>> = { ...Object(center) };
-  return runningEngine(observation).line === "jet" && Array.isArray(trusted) && trusted.length > 0;
+  return runningEngine(context).line === "jet" && Array.isArray(trusted) && trusted.length > 0;
 }
 
 /** Reports whether the whole cluster can be stopped and started again without losing the state of its jobs. */
@@ -33,10 +33,8 @@ export function losslessReady(assessment: Assessment): ConditionResult {
   if (usesArchive(assessment))
     return isSaveJobUntrusted(assessment) ? { type, ...notTrusted } : archiveReady(assessment);
   // A stopped cluster has no replicas, but starts again with all its former members.
-  const size = assessment.ledger?.stopped
-    ? (assessment.ledger.formedSize ?? 0)
-    : (assessment.observation.statefulSet?.replicas ?? 0);
-  const bound = assessment.observation.claims.filter((c) => c.bound && !c.deleting && c.ordinal < size).length;
+  const size = assessment.ledger?.stopped ? (assessment.ledger.formedSize ?? 0) : assessment.context.replicas;
+  const bound = assessment.context.claims.filter((c) => c.bound && !c.deleting && c.ordinal < size).length;
   const note =
     "HotRestart needs the licensed engine, on which this operator has not been run: its tests use a fake member that does what the engine's documentation says.";
   if (size === 0 || bound < size) {

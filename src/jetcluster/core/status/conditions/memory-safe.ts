@@ -11,7 +11,7 @@ export function memorySafe(assessment: Assessment): ConditionResult {
   const type = "MemorySafe";
   const stopped = unknownIfStopped(assessment, type);
   if (stopped) return stopped;
-  const { pods } = assessment.observation;
+  const { pods } = assessment.context;
   const { resources, jvm } = assessment.cluster.spec;
   const limit = resources?.limits?.["memory"];
   const share = `${jvm.heapPercent} % of it is the heap, which must hold the member's part of all data`;

@@ -18,7 +18,7 @@ export function minorityLossSafe(assessment: Assessment): ConditionResult {
   const type = "MinorityLossSafe";
   const stopped = unknownIfStopped(assessment, type);
   if (stopped) return stopped;
-  const size = assessment.observation.statefulSet?.replicas ?? desiredReplicas(assessment.cluster.spec);
+  const size = assessment.context.statefulSet?.replicas ?? desiredReplicas(assessment.cluster.spec);
   const needed = backupsForMinorityLoss(size);
   const { backupCount } = assessment.cluster.spec;
   if (backupCount < needed) {
@@ -29,7 +29,7 @@ export function minorityLossSafe(assessment: Assessment): ConditionResult {
       message: `If a network split cuts off ${needed} of ${size} members, jobs could be lost, because spec.backupCount is only ${backupCount}. ${backupCountRemedy(needed, keepsStateWhenStopped(assessment))}`,
     };
   }
-  const kept = currentBackupCount(assessment.observation);
+  const kept = currentBackupCount(assessment.context);
   if (kept < needed) {
     const message = `If a network split cuts off ${needed} of ${size} members, jobs could be lost, because the engine keeps only ${kept} of ${backupCount} backups: see PartitionsSafe.`;
     return { type, status: "False", reason: "BackupsFewer", message };
@@ -37,8 +37,8 @@ export function minorityLossSafe(assessment: Assessment): ConditionResult {
   const data = size > 1 ? dataWithFewerBackups(assessment) : undefined;
   if (data !== undefined) return { type, status: "False", reason: dataReason, message: data };
   // Members on one node are in the same zone, so they never hold replicas of the same partition.
-  const isByZone = membersByZone(assessment.observation).length > 1;
-  const crowded = size > 1 && !isByZone ? crowdedNode(assessment.observation.pods, kept) : undefined;
+  const isByZone = membersByZone(assessment.context).length > 1;
+  const crowded = size > 1 && !isByZone ? crowdedNode(assessment.context.pods, kept) : undefined;
   if (crowded) {
     return {
       type,
@@ -58,7 +58,7 @@ export function minorityLossSafe(assessment: Assessment): ConditionResult {
 const dataReason = "DataHasFewerBackups";
 const maxListedNames = 10;
 
-function dataWithFewerBackups({ observation: { stateSize }, cluster }: Assessment): string | undefined {
+function dataWithFewerBackups({ context: { stateSize }, cluster }: Assessment): string | undefined {
   // After an operator restart, the previous finding applies until the members have been queried.
   if (!stateSize?.known) return cluster.status?.conditions?.find(({ reason }) => reason === dataReason)?.message;
   const { backupCount } = cluster.spec;

@@ -10,7 +10,7 @@ import type { Assessment, ConditionResult } from "../assessment.ts";
  */
 export function partitionsSafe(assessment: Assessment): ConditionResult {
   const type = "PartitionsSafe";
-  const { members } = assessment.observation;
+  const { members } = assessment.context;
   const unsafe = members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length > 0) {
     return {
@@ -20,12 +20,12 @@ export function partitionsSafe(assessment: Assessment): ConditionResult {
       message: `Backups are missing, or partitions are migrating, on ${unsafe.join(", ")}.`,
     };
   }
-  const size = currentClusterSize(assessment.observation);
+  const size = currentClusterSize(assessment.context);
   if (size === 0 || members.filter((m) => m.known).length < size || assessment.views.joining.length > 0) {
     return { type, status: "Unknown", reason: "MembersUnknown", message: "Not every member has answered." };
   }
   const { spec } = assessment.cluster;
-  const kept = currentBackupCount(assessment.observation);
+  const kept = currentBackupCount(assessment.context);
   if (kept < spec.backupCount) {
     const message = `The engine keeps ${kept} of ${formatCount(spec.backupCount, "backup")}: ${explainFewerBackups(assessment)}; all members then restart together.`;
     return { type, status: "False", reason: "BackupsFewer", message };
@@ -33,8 +33,8 @@ export function partitionsSafe(assessment: Assessment): ConditionResult {
   return { type, status: "True", reason: "AllSafe", message: "Every member says that all backups are in place." };
 }
 
-function explainFewerBackups({ observation, cluster: { spec } }: Assessment): string {
-  const zones = membersByZone(observation).length;
+function explainFewerBackups({ context, cluster: { spec } }: Assessment): string {
+  const zones = membersByZone(context).length;
   if (zones > 0) {
     return `each copy needs a zone of its own, and members run in ${formatCount(zones, "zone")}. Let them run in more zones, or lower spec.backupCount`;
   }

@@ -1,6 +1,6 @@
 import { formatCount } from "../../../../lib/format.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
-import { runningEngine } from "../../plan/step/effect.ts";
+import { runningEngine } from "../../model/observed-ledger.ts";
 import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
 
 const checkPods = "Check the pods that are not ready, and the network between them.";
@@ -24,10 +24,10 @@ export function quorumMet(assessment: Assessment): ConditionResult {
   return { type, status: "False", reason: "QuorumLost", message: `${message} ${effect} ${checkPods}` };
 }
 
-function quorumRemedy({ observation, cluster }: Assessment, neededBy: string, needed: number): string {
+function quorumRemedy({ context, cluster }: Assessment, neededBy: string, needed: number): string {
   const grow = `scale up to ${roundUpToOdd(2 * needed - 1)} members`;
   if (!neededBy.startsWith("job ")) return `To tolerate more failures, lower its minimum-cluster-size or ${grow}.`;
-  if (!runningEngine(observation).jobConfigUpdate) return `To tolerate more failures, resubmit the job or ${grow}.`;
+  if (!runningEngine(context).jobConfigUpdate) return `To tolerate more failures, resubmit the job or ${grow}.`;
   const how =
     cluster.spec.jobs.quorumRefresh === "Automatic"
       ? "The operator lowers the job's quorum when the job is running with complete snapshots, the cluster is healthy and no maintenance window has to be awaited."

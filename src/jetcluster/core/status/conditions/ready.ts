@@ -19,14 +19,14 @@ const type = "Ready";
  * failure.
  */
 export function ready(assessment: Assessment): ConditionResult {
-  const { observation, ledger } = assessment;
-  if (observation.cluster.metadata.deletionTimestamp) {
+  const { context, ledger } = assessment;
+  if (context.deleting) {
     return { type, status: "False", reason: "Deleting", message: "The JetCluster is being deleted." };
   }
-  if (!observation.statefulSet && currentClusterSize(observation) > 0 && assessment.step.kind === "effect")
+  if (!context.statefulSet && currentClusterSize(context) > 0 && assessment.step.kind === "effect")
     return aboutToAct(assessment.step);
-  if (!observation.statefulSet || observation.statefulSet.replicas === 0) return readyWithoutMembers(assessment);
-  const unmet = healthy(observation);
+  if (!context.statefulSet || context.statefulSet.replicas === 0) return readyWithoutMembers(assessment);
+  const unmet = healthy(context);
   if (unmet) {
     const status = unmet.check === "MembersUnknown" ? "Unknown" : "False";
     if (assessment.underWay)
@@ -69,7 +69,7 @@ export function ready(assessment: Assessment): ConditionResult {
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
   }
-  const size = observation.statefulSet.replicas;
+  const size = context.statefulSet.replicas;
   return {
     type,
     status: "True",
@@ -96,8 +96,8 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
 }
 
 /** A paused cluster is ready if its size matches the spec, but not if the size was edited while it was paused. */
-function hasDesiredSize({ cluster, observation }: Assessment): boolean {
-  return !cluster.spec.suspend && observation.statefulSet?.replicas === desiredReplicas(cluster.spec);
+function hasDesiredSize({ cluster, context }: Assessment): boolean {
+  return !cluster.spec.suspend && context.statefulSet?.replicas === desiredReplicas(cluster.spec);
 }
 
 function readyWithoutMembers(assessment: Assessment): ConditionResult {

@@ -10,7 +10,7 @@ const type = "SecretsCurrent";
 export function secretsCurrent(assessment: Assessment): ConditionResult {
   const stopped = unknownIfStopped(assessment, type);
   if (stopped) return stopped;
-  const outdated = assessment.observation.pods.filter(({ changedSecrets }) => changedSecrets);
+  const outdated = assessment.context.pods.filter(({ changedSecrets }) => changedSecrets);
   if (outdated.length === 0) {
     return {
       type,

@@ -17,7 +17,7 @@ export function singleView(assessment: Assessment): ConditionResult {
       message: `Members disagree on who is connected: ${formatViews(assessment.views)}.`,
     };
   }
-  const size = currentClusterSize(assessment.observation);
+  const size = currentClusterSize(assessment.context);
   const seen = largestView(assessment.views)?.members.length ?? 0;
   if (joining.length > 0 || seen !== size) {
     return {

@@ -34,17 +34,17 @@ export function stalled(assessment: Assessment): ConditionResult {
  * reach the deadline.
  */
 function previousAttemptFailure({
-  observation,
+  context,
   ledger,
   cluster,
 }: Assessment): { reason: string; message: string } | undefined {
   const last = ledger?.lastOperation;
-  const isStopPending = usesArchive(observation) && (isStopRequested(observation) || needsFullRestart(observation));
+  const isStopPending = usesArchive(context) && (isStopRequested(context) || needsFullRestart(context));
   if (isStopPending && last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
     return { reason: "SaveFailed", message: `The last stop failed and is tried again: ${last.message}.` };
   }
   const previous = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
-  const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(observation);
+  const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(context);
   const isStillFailing = tried && previous?.status === "True" && previous.reason === "RestoreFailed";
   return isStillFailing ? { reason: previous.reason, message: previous.message } : undefined;
 }
@@ -52,12 +52,12 @@ function previousAttemptFailure({
 /**
  * A copy in progress is not stalled. If it stops making progress, the user's timeout or the Job's own timeout ends it.
  */
-function isCopying({ observation }: Assessment, check: string): boolean {
-  return observation.archiveProgress?.known === true && (check === "Archiving" || check === "Restoring");
+function isCopying({ context }: Assessment, check: string): boolean {
+  return context.archiveProgress?.known === true && (check === "Archiving" || check === "Restoring");
 }
 
 /** Returns how long the same check has been failing, according to the status. */
 function waitedMillis(assessment: Assessment, check: string): number {
   const since = assessment.cluster.status?.blockedBy?.find((b) => b.check === check)?.since;
-  return since === undefined ? 0 : assessment.observation.now - Date.parse(since);
+  return since === undefined ? 0 : assessment.context.now - Date.parse(since);
 }

@@ -28,13 +28,13 @@ interface ReportedLoss extends Pick<ConditionResult, "status" | "reason"> {
 }
 
 /** The certain or possible loss that the user has not acknowledged yet. */
-export function reportedLoss({ observation, ledger }: Assessment): ReportedLoss | undefined {
-  const all = noTotalLoss(observation);
+export function reportedLoss({ context, ledger }: Assessment): ReportedLoss | undefined {
+  const all = noTotalLoss(context);
   if (all) return { status: "True", reason: "MembersReplaced", unmet: all };
-  const part = noLossSinceArchive(observation);
-  const unmet = part ?? unacknowledgedPartialLoss(observation);
+  const part = noLossSinceArchive(context);
+  const unmet = part ?? unacknowledgedPartialLoss(context);
   if (!unmet || !ledger) return undefined;
-  const isCertain = part && partialLossSinceArchive(observation, ledger)?.certain;
+  const isCertain = part && partialLossSinceArchive(context)?.certain;
   return { status: isCertain ? "True" : "Unknown", reason: unmet.check, unmet };
 }
 
@@ -42,7 +42,7 @@ export function reportedLoss({ observation, ledger }: Assessment): ReportedLoss 
 export function whyLossUnknown({
   ledger,
   underWay,
-  observation,
+  context,
   cluster,
   views,
   live,
@@ -61,7 +61,7 @@ export function whyLossUnknown({
       "None of the members that were last connected answers. Whether jobs or data are lost shows when all members are connected.";
     return { reason: "MembersReplaced", message };
   }
-  const backups = currentBackupCount(observation);
+  const backups = currentBackupCount(context);
   // A pod that held no data when the members were last recorded is not in the list.
   const size = Math.min(formedSize, before.length || formedSize);
   const gone = membersMissingFrom(largestView(views)?.members ?? [], before);

@@ -3,7 +3,7 @@ import type { Assessment, ConditionResult } from "../assessment.ts";
 export function suspended(assessment: Assessment): ConditionResult {
   const type = "Suspended";
   const isRequested = assessment.cluster.spec.suspend || assessment.cluster.spec.replicas === 0;
-  const running = (assessment.observation.statefulSet?.replicas ?? 0) > 0 || assessment.observation.pods.length > 0;
+  const running = assessment.context.replicas > 0 || assessment.context.pods.length > 0;
   if (!isRequested) return { type, status: "False", reason: "Running", message: "No stop was requested." };
   if (running)
     return { type, status: "False", reason: "StillRunning", message: "A stop was requested; members still run." };

@@ -15,7 +15,7 @@ export function zoneLossSafe(assessment: Assessment): ConditionResult {
   return unknownIfStopped(assessment, type) ?? { type, ...evaluateZones(assessment) };
 }
 
-function evaluateZones({ observation, cluster, quorum }: Assessment): Omit<ConditionResult, "type"> {
+function evaluateZones({ context, cluster, quorum }: Assessment): Omit<ConditionResult, "type"> {
   if (cluster.spec.backupCount === 0) {
     return {
       status: "False",
@@ -23,7 +23,7 @@ function evaluateZones({ observation, cluster, quorum }: Assessment): Omit<Condi
       message: "No other zone has a copy: set spec.backupCount to 1 or more.",
     };
   }
-  const unmet = healthy(observation);
+  const unmet = healthy(context);
   if (unmet) {
     return {
       status: "Unknown",
@@ -31,10 +31,10 @@ function evaluateZones({ observation, cluster, quorum }: Assessment): Omit<Condi
       message: "Not known until all members are connected and all backups are in place.",
     };
   }
-  const zones = membersByZone(observation);
+  const zones = membersByZone(context);
   const sizes = zones.map(([, pods]) => pods.length);
-  const size = currentClusterSize(observation);
-  const isRestartPending = observation.statefulSet?.restartHash !== observation.restartHash;
+  const size = currentClusterSize(context);
+  const isRestartPending = context.statefulSet?.restartHash !== context.restartHash;
   if (isRestartPending || sizes.reduce((sum, each) => sum + each, 0) < size) {
     const message = "The members do not run with the zones and backups of the spec until all have restarted together.";
     return { status: zones.length === 0 ? "False" : "Unknown", reason: "ZonesNotInUse", message };

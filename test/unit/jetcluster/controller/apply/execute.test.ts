@@ -7,6 +7,7 @@ import {
   StaleObservationError,
 } from "../../../../../src/jetcluster/controller/apply/execute.ts";
 import { beginStop, enterHalting } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { capturePreconditions } from "../../../../../src/jetcluster/core/plan/step/effect.ts";
 import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../../../src/kube/client/client.ts";
 import { apiError } from "../../../../../src/kube/errors.ts";
@@ -41,7 +42,7 @@ async function executeScaleToZero(mismatches: readonly string[]): Promise<readon
     observeAgain: () => observation,
     signal: new AbortController().signal,
   } as unknown as ExecutionContext;
-  await execute(scaleToZero, capturePreconditions(observation), execution).catch((error: unknown) => {
+  await execute(scaleToZero, capturePreconditions(clusterContext(observation)), execution).catch((error: unknown) => {
     if (!(error instanceof StaleObservationError)) throw error;
   });
   return sent;
@@ -66,10 +67,10 @@ test("does not delete a member if another one has just become unready", async ()
     }) as unknown as ExecutionContext;
   const effect = { kind: "DeletePod", name: "orders-2", uid: "pod-2" } as const;
   const later = observe({ size: 3, ledger, pod: { 1: { ready: false } } });
-  await expect(execute(effect, capturePreconditions(observation), execution(later))).rejects.toThrow(
+  await expect(execute(effect, capturePreconditions(clusterContext(observation)), execution(later))).rejects.toThrow(
     StaleObservationError,
   );
-  await execute(effect, capturePreconditions(observation), execution(observation));
+  await execute(effect, capturePreconditions(clusterContext(observation)), execution(observation));
   expect(deleted).toHaveLength(1);
 });
 
@@ -95,12 +96,12 @@ test("keeps the finalizer if the StatefulSet exists but is missing from the cach
     metadata: { name: "orders", uid: "s", labels: { team: "a" }, ownerReferences },
   };
   const effect = { kind: "RemoveFinalizer", unseen: true } as const;
-  await expect(execute(effect, capturePreconditions(unseen), execution(running))).rejects.toThrow(
+  await expect(execute(effect, capturePreconditions(clusterContext(unseen)), execution(running))).rejects.toThrow(
     StaleObservationError,
   );
   const labels = { team: "a", "app.kubernetes.io/managed-by": "jet-operator" };
   expect(patched).toEqual([["StatefulSet", { op: "add", path: "/metadata/labels", value: labels }]]);
-  await execute(effect, capturePreconditions(unseen), execution(undefined));
+  await execute(effect, capturePreconditions(clusterContext(unseen)), execution(undefined));
   expect(patched[1]).toEqual(["JetCluster", { op: "add", path: "/metadata/finalizers", value: [] }]);
 });
 
@@ -123,7 +124,7 @@ async function writeTemplate(rejection: Error | undefined): Promise<string[]> {
     observeAgain: () => observation,
   } as unknown as ExecutionContext;
   const effect = { kind: "WriteTemplate", ledger } as const;
-  await execute(effect, capturePreconditions(observation), execution).catch((error: unknown) => {
+  await execute(effect, capturePreconditions(clusterContext(observation)), execution).catch((error: unknown) => {
     if (error !== rejection) throw error;
   });
   return written;
@@ -160,7 +161,7 @@ test.each([
       observeAgain: () => observation,
     } as unknown as ExecutionContext;
     const task = { does, nonce: "n", size: 3, members: [], clusterName: "orders", mapStores: {} };
-    await execute({ kind: "CreateArchiveJob", task }, capturePreconditions(observation), execution);
+    await execute({ kind: "CreateArchiveJob", task }, capturePreconditions(clusterContext(observation)), execution);
     expect(created.map((job) => job.spec?.template.spec?.serviceAccountName)).toEqual([expected]);
   },
 );

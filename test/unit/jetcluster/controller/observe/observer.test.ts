@@ -9,6 +9,7 @@ import {
   type ObserverDependencies,
 } from "../../../../../src/jetcluster/controller/observe/observer.ts";
 import { writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { firstBlocker, steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/gates.ts";
 import { resources } from "../../../../../src/kube/objects.ts";
 import { clusterUid, formedLedger, now, observe } from "../../core/observation-fixture.ts";
@@ -131,7 +132,7 @@ test("reports a pod of the previous StatefulSet on an unreachable node, with a r
     runningPod(2, "old", deletedAnHourAgo),
   ]);
   expect(observation.pods.map(({ name }) => name)).toEqual(["orders-0", "orders-1"]);
-  expect(firstBlocker(observation, steadyStateGates)).toMatchObject({
+  expect(firstBlocker(clusterContext(observation), steadyStateGates)).toMatchObject({
     check: "NodeUnreachable",
     observed: expect.stringContaining("orders-2"),
   });

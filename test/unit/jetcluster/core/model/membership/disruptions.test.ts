@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { annotation } from "../../../../../../src/api/jetcluster/names.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { allowedDisruptions } from "../../../../../../src/jetcluster/core/model/membership/disruptions.ts";
 import type { JobFacts, SnapshotCompleteness } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { type Case, clusterUid, now, observe } from "../../observation-fixture.ts";
@@ -34,9 +35,9 @@ test.each<[string, Case, 0 | 1]>([
   ["none more while the jobs are unknown", { size: 3, ...closed, jobs: "asked once" }, 0],
   ["as before while the jobs are unknown", { size: 3, ...open, jobs: "asked once" }, 1],
 ])("allowed evictions: %s", (_, scenario, allowed) => {
-  expect(allowedDisruptions(observe(scenario), true, scenario.size)).toBe(allowed);
+  expect(allowedDisruptions(clusterContext(observe(scenario)), true, scenario.size)).toBe(allowed);
 });
 
 test("allows no eviction while an operation is in progress", () => {
-  expect(allowedDisruptions(observe({ size: 3 }), false, 3)).toBe(0);
+  expect(allowedDisruptions(clusterContext(observe({ size: 3 })), false, 3)).toBe(0);
 });

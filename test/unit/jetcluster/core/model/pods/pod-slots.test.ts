@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { PodFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
-import { noPodRuns, podSlots, replaceablePods } from "../../../../../../src/jetcluster/core/model/pods/pod-slots.ts";
+import { noPodRuns, replaceablePods } from "../../../../../../src/jetcluster/core/model/pods/slot-queries.ts";
 import { type Case, now, observe } from "../../observation-fixture.ts";
 
 const notReady: Partial<PodFacts> = { ready: false, createdAt: now - 20_000 };
@@ -50,13 +51,13 @@ describe("a pod slot", () => {
     ],
     ["Running", "Member", "beyond the size", { size: 2, pods: [0, 1, 2] }],
   ])("has the phase %s and the membership %s: %s", (phase, membership, _, scenario) => {
-    expect(podSlots(observe(scenario))[2]).toMatchObject({ ordinal: 2, phase, membership });
+    expect(clusterContext(observe(scenario)).podSlots[2]).toMatchObject({ ordinal: 2, phase, membership });
   });
 });
 
 test("a pod that is not running is replaceable even if no member is left to confirm it", () => {
   const scenario: Case = { size: 1, pod: { 0: crashing }, member: { 0: "timeout" } };
-  expect(replaceablePods(observe(scenario)).map(({ name }) => name)).toEqual(["orders-0"]);
-  expect(noPodRuns(observe(scenario))).toBe(true);
-  expect(replaceablePods(observe({ ...scenario, pod: { 0: { ready: false } } }))).toEqual([]);
+  expect(replaceablePods(clusterContext(observe(scenario))).map(({ name }) => name)).toEqual(["orders-0"]);
+  expect(noPodRuns(clusterContext(observe(scenario)))).toBe(true);
+  expect(replaceablePods(clusterContext(observe({ ...scenario, pod: { 0: { ready: false } } })))).toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { ContainerTermination } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { unreadyPods } from "../../../../../../src/jetcluster/core/model/pods/unready-pods.ts";
 import { type Case, observe } from "../../observation-fixture.ts";
@@ -58,7 +59,7 @@ test.each<[string, Case, RegExp, RegExp, string | undefined]>([
 ])(
   "reports the cause and a remedy for a member that was terminated by %s",
   (_, scenario, observed, remedy, command) => {
-    expect(unreadyPods(observe(scenario))).toEqual([
+    expect(unreadyPods(clusterContext(observe(scenario)))).toEqual([
       {
         pod: "orders-2",
         observed: expect.stringMatching(observed),
@@ -73,10 +74,12 @@ test("does not report CrashLoopBackOff as the cause", () => {
   const waiting = { ready: false, trouble: "CrashLoopBackOff: back-off 5m0s restarting failed container" };
   const { pod } = withTermination({ lastWords: "no" });
   const scenario: Case = { size: 3, pod: { 2: { ...pod![2], ...waiting } } };
-  expect(unreadyPods(observe(scenario))).toEqual(unreadyPods(observe(withTermination({ lastWords: "no" }))));
+  expect(unreadyPods(clusterContext(observe(scenario)))).toEqual(
+    unreadyPods(clusterContext(observe(withTermination({ lastWords: "no" })))),
+  );
 });
 
-const [neverEnded] = unreadyPods(observe({ size: 3, pod: { 2: { ready: false } } }));
+const [neverEnded] = unreadyPods(clusterContext(observe({ size: 3, pod: { 2: { ready: false } } })));
 
 test.each<[string, Case, string | undefined]>([
   ["it was ready again since", withTermination({ recovered: true }), neverEnded?.observed],
@@ -86,5 +89,5 @@ test.each<[string, Case, string | undefined]>([
     "ErrImagePull: gone",
   ],
 ])("does not report an earlier termination if %s", (_, scenario, observed) => {
-  expect(unreadyPods(observe(scenario))).toMatchObject([{ pod: "orders-2", observed }]);
+  expect(unreadyPods(clusterContext(observe(scenario)))).toMatchObject([{ pod: "orders-2", observed }]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { partialLossSinceArchive } from "../../../../../../src/jetcluster/core/plan/loss/partial-loss.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
@@ -59,7 +60,7 @@ test("a partial loss before the first backup is no reason to restore that backup
     backedUpCase({ ledger: withPartialLoss(formedLedger(3), { ...partLost, at: "2026-01-01T10:00:00.000Z" }) }),
   );
   expect(ledger?.archive).toMatchObject({ generation: 9 });
-  expect(ledger && partialLossSinceArchive(observe(backedUpCase({ ledger })), ledger)).toBeUndefined();
+  expect(ledger && partialLossSinceArchive(clusterContext(observe(backedUpCase({ ledger }))))).toBeUndefined();
 });
 
 test("BackedUp is False while the user has to decide about a possible partial loss", () => {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
@@ -21,7 +22,7 @@ const scenario = backedUpCase({
 const namesTaken = ["CronJob/orders-backup"];
 
 test("makes no backups, because their retention would eventually delete the foreign archive", () => {
-  expect(backupSource(observe(scenario), formedLedger(3))).toBeUndefined();
+  expect(backupSource(clusterContext(observe({ ...scenario, ledger: formedLedger(3) })))).toBeUndefined();
 });
 
 test("does not record a backup as the successor of the foreign archive", () => {

@@ -10,6 +10,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveJobFacts, ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
 import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive-quorum.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
@@ -63,7 +64,8 @@ test("a job that was waiting after a member loss during the backup is still wait
 
 test("starts no backup while the operator has suspended jobs, because they would stay suspended after a restore", () => {
   const changing = { since: at, at, replicas: 3, to: 3, rollout: true as const };
-  const backupClusterId = (ledger: Ledger) => backupSource(observe(backedUpCase({ ledger })), ledger)?.clusterId;
+  const backupClusterId = (ledger: Ledger) =>
+    backupSource(clusterContext(observe(backedUpCase({ ledger }))))?.clusterId;
   expect(backupClusterId({ ...runningLedger, changing })).toBe("cluster-id");
   expect(
     backupClusterId({ ...runningLedger, changing: { ...changing, suspended: [{ id: "r", refresh: false }] } }),
@@ -72,7 +74,9 @@ test("starts no backup while the operator has suspended jobs, because they would
 
 test("a backup that was once restored with a lower quorum still requires its original quorum the next time", () => {
   const lowered = { ...backup, jobs: [{ id: "r", ran: true, quorum: 1 }] };
-  expect(enoughMembersForArchive(lowered, 1)(observe(backedUpCase()))).toMatchObject({ check: "TooFewForJobs" });
+  expect(enoughMembersForArchive(lowered, 1)(clusterContext(observe(backedUpCase())))).toMatchObject({
+    check: "TooFewForJobs",
+  });
 });
 
 test("the forecast of the restore completes", () => {

@@ -12,6 +12,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/archive/ledger-size.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
@@ -756,7 +757,7 @@ test("the size limit of the job list counts bytes, not characters", () => {
   const sizeCheck = (name: string) => {
     const waiting = jobs.map(({ id }) => ({ id, name, by: "MemberLoss" as const, size: 3, snapshots: [] }));
     return ledgerFitsAnnotation(
-      observe({ size: 3, ledger: formedLedger(3, { jobs: { waiting, vanished: [] } }), jobs }),
+      clusterContext(observe({ size: 3, ledger: formedLedger(3, { jobs: { waiting, vanished: [] } }), jobs })),
     )?.check;
   };
   expect(sizeCheck("a".repeat(80))).toBeUndefined();

@@ -13,6 +13,7 @@ import type {
   ArchiveJobFacts,
   ArchiveResult,
 } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
@@ -172,5 +173,5 @@ test.each([
     undefined,
   ],
 ])("decides whether to schedule backups of %s", (_, ledger, clusterId) => {
-  expect(backupSource(observe(cluster({ ledger })), ledger)?.clusterId).toBe(clusterId);
+  expect(backupSource(clusterContext(observe(cluster({ ledger }))))?.clusterId).toBe(clusterId);
 });

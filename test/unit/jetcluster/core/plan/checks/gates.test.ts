@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import {
   allPartitionsSafe,
   firstBlocker,
@@ -21,7 +22,7 @@ const allPassive = (size: number) => allMembers(size, { clusterState: "PASSIVE" 
 const failedCreate = (says: string) => ({ object: "Pod/orders-2", says: `FailedCreate: ${says}` });
 
 const failedCheck = (scenario: Case) =>
-  firstBlocker(observe(scenario), [...steadyStateGates, allPartitionsSafe])?.check;
+  firstBlocker(clusterContext(observe(scenario)), [...steadyStateGates, allPartitionsSafe])?.check;
 
 describe("the steady-state and partition safety gates", () => {
   test.each<[string, Case]>([
@@ -121,7 +122,7 @@ describe("the steady-state and partition safety gates", () => {
 
   test("report what was observed and a remedy", () => {
     const blocker = firstBlocker(
-      observe({ size: 3, pod: { 1: { ready: false, trouble: "ImagePullBackOff" } } }),
+      clusterContext(observe({ size: 3, pod: { 1: { ready: false, trouble: "ImagePullBackOff" } } })),
       steadyStateGates,
     );
     expect(blocker).toEqual({
@@ -135,7 +136,7 @@ describe("the steady-state and partition safety gates", () => {
 
   test("distinguish a pod that waits for its terminating predecessor from one that is merely late", () => {
     const observedText = (more: Case) =>
-      firstBlocker(observe({ size: 3, pods: [0, 1], ...more }), steadyStateGates)?.observed;
+      firstBlocker(clusterContext(observe({ size: 3, pods: [0, 1], ...more })), steadyStateGates)?.observed;
     const leaving = observedText({ earlierPods: { 2: {} } });
     expect(leaving).toMatch(/^orders-2: /);
     expect(leaving).not.toBe(observedText({}));
@@ -211,7 +212,7 @@ describe("the steady-state and partition safety gates", () => {
     ],
     ["an unknown cause", pending("SchedulerError: unheard of"), "unheard of", /kubectl describe pod/],
   ])("report the cause and a remedy for a pod that is blocked by %s", (_, scenario, given, remedy) => {
-    const blocker = firstBlocker(observe(scenario), steadyStateGates);
+    const blocker = firstBlocker(clusterContext(observe(scenario)), steadyStateGates);
     expect(blocker?.check).toBe("PodsNotReady");
     expect(blocker?.observed).toEqual(naming("orders-2: ", given));
     expect(blocker?.remedy).toMatch(remedy);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { clusterContext, hasLedger } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { MemberService, PodFacts, PodPlacement } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import {
   desiredMemberServiceCount,
@@ -50,7 +51,7 @@ describe("zones", () => {
   test("give no protection while the engine does not use them or partition backups are missing", () => {
     const labeled = { ...inZones("abc"), pod: placed([{ zone: "a" }, { zone: "b" }, { zone: "c" }]) };
     expect(findCondition("ZoneLossSafe", labeled)).toMatchObject({ status: "False", reason: "ZonesNotInUse" });
-    expect(currentIdentity(observe(labeled)).groups).toBeUndefined();
+    expect(currentIdentity(clusterContext(observe(labeled))).groups).toBeUndefined();
     expect(findCondition("ZoneLossSafe", { ...inZones("abc"), member: { 1: { safe: false } } })?.status).toBe(
       "Unknown",
     );
@@ -63,8 +64,12 @@ describe("zones", () => {
   });
 
   test("losing a whole zone costs one replica, and losing members of two zones costs two", () => {
-    const ledger = formedLedger(5, { groups: [...currentIdentity(observe(inZones("aabbc"))).groups!] });
-    const left = (...pods: number[]) => tooManyMissing(observe({ ...inZones("aabbc"), ledger, pods }), ledger);
+    const ledger = formedLedger(5, { groups: [...currentIdentity(clusterContext(observe(inZones("aabbc")))).groups!] });
+    const left = (...pods: number[]) => {
+      const context = clusterContext(observe({ ...inZones("aabbc"), ledger, pods }));
+      if (!hasLedger(context)) throw new Error("the scenario has no ledger");
+      return tooManyMissing(context);
+    };
     expect(left(2, 3, 4)).toBeUndefined();
     expect(left(0, 2, 4)).toContain("2 of 5");
   });
@@ -90,7 +95,7 @@ describe("zones", () => {
     const seen = observe(inZones("abcabca"));
     const order: PodFacts[] = [];
     while (order.length < 7)
-      order.push(nextToReplace(seen, seen.pods.filter((pod) => !order.includes(pod)).reverse())!);
+      order.push(nextToReplace(clusterContext(seen), seen.pods.filter((pod) => !order.includes(pod)).reverse())!);
     expect(order.map(({ ordinal }) => ordinal)).toEqual([4, 1, 5, 2, 6, 3, 0]);
   });
 

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import { beginStart } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { readyToSave } from "../../../../../../src/jetcluster/core/plan/loss/save-checks.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
@@ -23,7 +24,7 @@ test("reports a failing sidecar and pauses the rolling update", () => {
 test("allows an edit and a stop even if the sidecar fails in every pod", () => {
   const pod = { 0: failingSidecar, 1: failingSidecar, 2: failingSidecar };
   expect(plan(observe({ size: 3, pod, specHash: "mended" }))).toMatchObject({ effect: { kind: "WriteTemplate" } });
-  expect(readyToSave(observe({ size: 3, pod, spec: { suspend: true } }))).toBeUndefined();
+  expect(readyToSave(clusterContext(observe({ size: 3, pod, spec: { suspend: true } })))).toBeUndefined();
 });
 
 test("replaces the pod with the failing sidecar first, but only while all partitions are safe", () => {

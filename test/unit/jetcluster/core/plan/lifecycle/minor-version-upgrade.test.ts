@@ -14,9 +14,10 @@ import {
   recordLossAcknowledged,
   recordTotalLoss,
 } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { runningEngine } from "../../../../../../src/jetcluster/core/model/observed-ledger.ts";
 import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/archive/ledger-size.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { runningEngine } from "../../../../../../src/jetcluster/core/plan/step/effect.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
@@ -145,8 +146,10 @@ test("does not start members for an archive that stand-alone Jet cannot read", (
 
 test("the size check reserves ledger space for the second job list that is written once all members have stopped", () => {
   const many = Array.from({ length: 800 }, (_, index) => ({ id: `job-${index}`, name: `${index}`.padEnd(140, "x") }));
-  expect(ledgerFitsAnnotation(observe({ ...upgrading, version: "5.7.1", jobs: many }))).toBeUndefined();
-  expect(ledgerFitsAnnotation(observe({ ...upgrading, jobs: many }))).toMatchObject({ check: "TooManyJobs" });
+  expect(ledgerFitsAnnotation(clusterContext(observe({ ...upgrading, version: "5.7.1", jobs: many })))).toBeUndefined();
+  expect(ledgerFitsAnnotation(clusterContext(observe({ ...upgrading, jobs: many })))).toMatchObject({
+    check: "TooManyJobs",
+  });
 });
 
 test("reports the jobs of a backup whose names are not recorded, and points to list-snapshots", () => {
