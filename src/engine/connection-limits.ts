@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 
 /** The file descriptor limit to assume if the system does not report one. */
 const defaultFileLimit = 1_024;
-/** Enough for 5,000 clusters of three members. Each connection costs a few kB. */
+/** Enough for 5,000 clusters of three members. Each connection costs about 10 kB. */
 const maxFileDescriptors = 25_000;
 
 /**

@@ -134,17 +134,26 @@ export function createPooledRestClient(options: EngineRestOptions = {}): PooledR
       if (answer.known) pool.hasAnswered(address);
       return answer;
     };
-  const parsedHealth = new WeakMap<HttpReply, Answer<MemberHealth>>();
-  const readHealth = (reply: HttpReply) => {
-    const answer = parsedHealth.get(reply) ?? parseJsonReply(known(reply), healthSchema);
-    parsedHealth.set(reply, answer);
-    return answer;
-  };
   return {
-    health: request(healthPath, readHealth, unpooled.health),
+    health: request(healthPath, createHealthParser(), unpooled.health),
     view: request(viewPath, (reply) => parseJsonReply(known(reply), viewSchema), unpooled.view),
     ready: request(readyPath, (reply) => parseReadyReply(known(reply)), unpooled.ready),
     hangUp: pool.hangUp,
+  };
+}
+
+/** The cache fits the health replies of healthy members for all cluster sizes. */
+const healthCacheLimits = { replies: 128, bytes: 256 };
+
+/** Returns a parser that validates each distinct reply only once, because most members send the same bytes. */
+function createHealthParser(): (reply: HttpReply) => Answer<MemberHealth> {
+  const cache = new Map<string, Answer<MemberHealth>>();
+  return (reply) => {
+    const key = `${reply.status}\n${reply.contentType}\n${Buffer.from(reply.body).toString("latin1")}`;
+    const answer = cache.get(key) ?? parseJsonReply(known(reply), healthSchema);
+    if (cache.size >= healthCacheLimits.replies) cache.clear();
+    if (key.length <= healthCacheLimits.bytes) cache.set(key, answer);
+    return answer;
   };
 }
 

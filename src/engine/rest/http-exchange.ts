@@ -75,17 +75,23 @@ export function exchange(
 
 const abortedResult = unknown("NoAnswer", "cancelled by the caller");
 
+/** Returns the headers that every request to a member has. */
+export function requestHeaders({ host, port }: MemberAddress): Record<string, string> {
+  return {
+    host: `${host.includes(":") ? `[${host}]` : host}:${port}`,
+    accept: "application/json",
+    "accept-encoding": "identity",
+  };
+}
+
 function send(socket: Socket, address: MemberAddress, httpRequest: HttpRequest, limits: HttpLimits): ClientRequest {
-  const host = address.host.includes(":") ? `[${address.host}]` : address.host;
   const clientRequest = request({
     createConnection: () => socket,
     method: httpRequest.method,
     path: httpRequest.path,
     maxHeaderSize: limits.headerBytes,
     headers: {
-      host: `${host}:${address.port}`,
-      accept: "application/json",
-      "accept-encoding": "identity",
+      ...requestHeaders(address),
       connection: "close",
       ...(httpRequest.body === undefined
         ? {}
@@ -99,7 +105,8 @@ function send(socket: Socket, address: MemberAddress, httpRequest: HttpRequest, 
   return clientRequest;
 }
 
-function handleResponse(
+/** Reads the response within the size limits. After an unknown result, the caller must close the connection. */
+export function handleResponse(
   clientRequest: ClientRequest,
   limits: HttpLimits,
   settle: (answer: Answer<HttpReply>) => void,

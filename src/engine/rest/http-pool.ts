@@ -1,8 +1,8 @@
+import { Agent, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import type { AddressPolicy, MemberAddress } from "../addresses.ts";
 import { connectionPoolSizes } from "../connection-limits.ts";
-import type { HttpLimits, HttpReply } from "./http-exchange.ts";
-import { parseSimpleReply } from "./simple-reply.ts";
+import { handleResponse, type HttpLimits, type HttpReply, requestHeaders } from "./http-exchange.ts";
 
 /**
  * A member in steady state is polled every ten seconds. One that has not been polled for this long is assumed to be
@@ -16,15 +16,12 @@ const idleMillis = 60_000;
 const poolingBackoff = { failures: 3, millis: 120_000 };
 
 /**
- * Keeps one HTTP connection per member for read-only requests. Opening a connection costs ten times as much as a
+ * Keeps one HTTP connection per member for read-only requests. Opening a connection costs much more than a
  * request on an open one. A failure here is never interpreted: the caller repeats the request on a new connection,
  * which reports the actual error.
  */
 export interface HttpPool {
-  /**
-   * @returns undefined if the caller must repeat the request on a new connection. Identical short replies usually
-   * return the same object, even from different members.
-   */
+  /** @returns undefined if the caller must repeat the request on a new connection */
   get(address: MemberAddress, path: string): Promise<HttpReply | undefined> | undefined;
   /**
    * Records that the member has responded on a new connection. A failed pooled connection is not replaced until then.
@@ -55,7 +52,6 @@ export function createHttpPool(
   maxConnections = connectionPoolSizes().health,
 ): HttpPool {
   const members = new Map<string, PoolEntry>();
-  const read = createCachingParser(limits);
   const forget = (key: string) => {
     members.get(key)?.connection?.close();
     members.delete(key);
@@ -76,8 +72,8 @@ export function createHttpPool(
       }
       member.wasAsked = true;
       if (!member.connection && performance.now() >= member.unfitUntil)
-        member.connection = new PooledConnection(address, read, limits.promptMillis ?? 500);
-      return member.connection?.ask(path);
+        member.connection = new PooledConnection(address, limits);
+      return member.connection?.get(path);
     },
     hasAnswered(address) {
       const member = members.get(addressKey(address));
@@ -92,104 +88,75 @@ export function createHttpPool(
 
 const addressKey = ({ host, port }: MemberAddress) => `${host} ${port}`;
 
-type ReplyParser = (receivedText: string) => ReturnType<typeof parseSimpleReply>;
-
-/**
- * The size of the reply cache. It fits the health replies of healthy members for all cluster sizes. Member views are
- * longer and all differ, so they are not cached.
- */
-const replyCacheLimits = { replies: 128, bytes: 256 };
-
-function createCachingParser(limits: HttpLimits): ReplyParser {
-  const cache = new Map<string, HttpReply>();
-  return (receivedText) => {
-    const cached = cache.get(receivedText);
-    if (cached) return cached;
-    const reply = parseSimpleReply(receivedText, limits);
-    if (cache.size >= replyCacheLimits.replies) cache.clear();
-    if (typeof reply === "object" && receivedText.length <= replyCacheLimits.bytes) cache.set(receivedText, reply);
-    return reply;
-  };
-}
-
-/** The read buffer that all connections share. Received data is copied out before the next read. */
-const readBuffer = Buffer.allocUnsafeSlow(16 * 1024);
-
 interface PendingRequest {
   readonly path: string;
   resolve(reply: HttpReply | undefined): void;
 }
 
 /**
- * A connection that sends requests one at a time. It stays open as long as each request gets one simple reply in time.
+ * A connection that sends requests one at a time. It stays open as long as each request gets one valid response in time.
+ * Its agent has this one socket and cannot open another, so no request that is still queued can reconnect after `close`.
+ * A member would count such a connection as a client during a stop.
  */
 class PooledConnection {
   replies = 0;
+  readonly #address: MemberAddress;
+  readonly #limits: HttpPoolLimits;
   readonly #socket: Socket;
-  readonly #authority: string;
-  readonly #read: ReplyParser;
-  readonly #promptMillis: number;
-  #questions: readonly PendingRequest[] = [];
-  #heard = "";
+  /** By default, the agent would send a TCP keep-alive probe to every member every second. */
+  readonly #agent = new Agent({ keepAlive: true, keepAliveMsecs: idleMillis, maxSockets: 1 });
+  #pending: readonly PendingRequest[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  constructor({ host, port }: MemberAddress, read: ReplyParser, promptMillis: number) {
-    this.#promptMillis = promptMillis;
-    this.#authority = `${host.includes(":") ? `[${host}]` : host}:${port}`;
-    this.#read = read;
-    const callback = (length: number) => {
-      this.#take(readBuffer.toString("latin1", 0, length));
-      return true;
-    };
+  constructor(address: MemberAddress, limits: HttpPoolLimits) {
+    this.#address = address;
+    this.#limits = limits;
     const close = () => this.close();
-    this.#socket = connect({ host, port, noDelay: true, onread: { buffer: readBuffer, callback } }).unref();
+    this.#socket = connect({ host: address.host, port: address.port, noDelay: true });
     this.#socket.on("error", close).on("close", close);
+    // Data that arrives between requests must not be mistaken for the next response.
+    this.#socket.on("data", () => this.#pending.length === 0 && close());
+    this.#agent.createConnection = () => this.#socket;
   }
 
   get isOpen(): boolean {
-    return !this.#socket.destroyed;
+    return this.#socket.writable;
   }
 
-  ask(path: string): Promise<HttpReply | undefined> | undefined {
+  get(path: string): Promise<HttpReply | undefined> | undefined {
     if (!this.isOpen) return undefined;
     return new Promise((resolve) => {
-      this.#questions = this.#questions.concat({ path, resolve });
-      if (this.#questions.length === 1) this.#sendNext();
+      this.#pending = this.#pending.concat({ path, resolve });
+      if (this.#pending.length === 1) this.#sendNext();
     });
   }
 
   close(): void {
     this.#socket.destroy();
     clearTimeout(this.#timer);
-    for (const { resolve } of this.#questions) resolve(undefined);
-    this.#questions = [];
-    this.#heard = "";
+    for (const { resolve } of this.#pending) resolve(undefined);
+    this.#pending = [];
   }
 
   #sendNext(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const next = this.#questions[0];
+    const next = this.#pending[0];
     if (!next) return;
+    const { promptMillis = 500, headerBytes } = this.#limits;
     // After the event loop was busy, timers run before I/O. setImmediate lets a reply that has already arrived be read
     // before the connection is closed.
-    this.#timer = setTimeout(() => setImmediate(() => this.#questions[0] === next && this.close()), this.#promptMillis);
-    this.#socket.write(
-      `GET ${next.path} HTTP/1.1\r\nHost: ${this.#authority}\r\nAccept: application/json\r\n\r\n`,
-      "latin1",
-    );
+    this.#timer = setTimeout(() => setImmediate(() => this.#pending[0] === next && this.close()), promptMillis);
+    const headers = requestHeaders(this.#address);
+    const clientRequest = request({ agent: this.#agent, path: next.path, headers, maxHeaderSize: headerBytes });
+    handleResponse(clientRequest, this.#limits, (reply) => (reply.known ? this.#complete(reply.value) : this.close()));
+    clientRequest.on("error", () => this.close()).end();
   }
 
-  #take(chunk: string): void {
-    this.#heard += chunk;
-    const pending = this.#questions[0];
-    const reply = pending ? this.#read(this.#heard) : "NotPlain";
-    if (reply === "NotPlain") this.close();
-    if (typeof reply === "string") return;
+  #complete(reply: HttpReply): void {
     this.replies += 1;
-    this.#heard = "";
-    this.#questions = this.#questions.slice(1);
-    pending?.resolve(reply);
+    this.#pending[0]?.resolve(reply);
+    this.#pending = this.#pending.slice(1);
     this.#sendNext();
   }
 }

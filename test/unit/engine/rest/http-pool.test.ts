@@ -28,7 +28,7 @@ class KeepAliveMember implements AsyncDisposable {
   readonly rest = createPooledRestClient({ addresses: podOrLoopbackAddresses() });
   size = 3;
   isSilent = false;
-  header = () => "";
+  header = (_request: string) => "";
   connections = 0;
   questions = 0;
 
@@ -36,11 +36,11 @@ class KeepAliveMember implements AsyncDisposable {
     this.#server = createServer((socket) => {
       this.connections += 1;
       this.#open.add(socket.on("error", () => undefined));
-      socket.on("data", () => {
+      socket.on("data", (request) => {
         this.questions += 1;
         if (this.isSilent) return;
         const body = healthBody(this.size);
-        const head = `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n${this.header()}Content-Length: ${body.length}`;
+        const head = `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n${this.header(String(request))}Content-Length: ${body.length}`;
         socket.write(`${head}\r\n\r\n${body}`);
         if (closes) socket.end();
       });
@@ -111,12 +111,12 @@ test("never returns a stale response for an unresponsive member or for a new pro
   expect(await member.asked(2, port)).toEqual([1, 1]);
 });
 
-test("stops pooling for a member that closes connections or whose responses need the full parser", async () => {
+test("stops pooling for a member that closes connections or whose responses on a pooled connection are invalid", async () => {
   await using closing = new KeepAliveMember(true);
   expect(await closing.asked(10, await closing.start())).toEqual(Array(10).fill(3));
   expect(closing.questions).toBe(10);
   await using other = new KeepAliveMember();
-  other.header = () => "Content-Encoding: identity\r\n";
+  other.header = (request) => (/keep-alive/i.test(request) ? "Content-Encoding: gzip\r\n" : "");
   expect(await other.asked(8, await other.start())).toEqual(Array(8).fill(3));
   expect(other.questions).toBe(11);
 });
@@ -140,6 +140,28 @@ test("concurrent requests each get their own response", async () => {
     return "";
   };
   expect(await Promise.all([heard(), heard(), heard()])).toEqual([3, 4, 5].map(healthBody));
+});
+
+test.each([
+  ["headers", { headerBytes: 64 }],
+  ["body", { bodyBytes: 64 }],
+])("closes a pooled connection if the size of the %s exceeds the limit", async (_, limit) => {
+  await using member = new KeepAliveMember();
+  member.header = () => `X-Padding: ${"x".repeat(64)}\r\n`;
+  const pool = createHttpPool(podOrLoopbackAddresses(), { ...defaultLimits, ...limit, promptMillis: 60_000 });
+  expect(await pool.get({ host: "127.0.0.1", port: await member.start() }, path)).toBeUndefined();
+  await vi.waitUntil(() => member.open === 0);
+});
+
+test("does not reconnect for queued requests after the connection was closed", async () => {
+  await using member = new KeepAliveMember();
+  const { address, kept, heard } = await poolConnectedTo(member);
+  const [first, ...queued] = [heard(), heard(), heard()];
+  await first;
+  kept.hangUp(address);
+  expect(await Promise.all(queued)).toEqual([undefined, undefined]);
+  await vi.waitUntil(() => member.open === 0);
+  expect(member.connections).toBe(1);
 });
 
 test("drops the connection on unsolicited data, and reconnects once the member has responded again", async () => {
