@@ -66,7 +66,7 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
     metafile: true,
     logLevel: "error",
     banner: { js: `#!/usr/bin/env node\n${nodeCheck}\n${requireForPackages}` },
-    plugins: [withoutUnusedModels, withoutUnusedTransports, builtinsByRequire],
+    plugins: [withoutUnusedModels, withoutUnusedTransports],
   });
   const packages = bundledPackages(metafile);
   const licenses = licenseNotices(packages.map((each) => join(repository, each)));
@@ -115,23 +115,6 @@ const withoutUnusedTransports: Plugin = {
     context.onLoad({ filter, namespace: "left-out" }, ({ path }) => ({
       contents: `class LeftOut { constructor() { throw new Error("${path} is not in this bundle"); } }
         export { LeftOut as Agent, LeftOut as ProxyAgent, LeftOut as fetch, LeftOut as SocksClient, LeftOut as SocksProxyAgent };`,
-    }));
-  },
-};
-
-/**
- * Loads Node's built-in modules with `require`. An `import` evaluates all exports, including lazy ones: a second HTTP
- * client behind `http.WebSocket`, all root certificates, and Web Crypto.
- */
-const builtinsByRequire: Plugin = {
-  name: "builtins by require",
-  setup(context) {
-    const filter = /^(node:)?(https?|tls|net|crypto|util|fs|zlib|child_process)$/;
-    context.onResolve({ filter }, ({ path, kind }) =>
-      kind === "import-statement" ? { path, namespace: "builtin" } : undefined,
-    );
-    context.onLoad({ filter, namespace: "builtin" }, ({ path }) => ({
-      contents: `module.exports = require("${path}")`,
     }));
   },
 };

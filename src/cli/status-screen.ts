@@ -1,6 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
 import { printableName, printableText } from "../terminal/printable.ts";
-import { sizeText } from "../terminal/size.ts";
+import { formatShortSize } from "../lib/format.ts";
 import type { Cell } from "../terminal/table.ts";
 import { findCondition, namespacedName } from "./clusters.ts";
 import { jobRows } from "./commands/jobs.ts";
@@ -74,7 +74,7 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
     [
       "Archive",
       archive &&
-        `${archive.generation}, verified ${formatAge(archive.verifiedAt, now)} ago, ${sizeText(archive.bytes)}, ${archive.jobs} jobs`,
+        `${archive.generation}, verified ${formatAge(archive.verifiedAt, now)} ago, ${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
     ],
     ["Backups", spec.backup && backupText(cluster, now)],
     ["Operation", operation && operationText(operation, now)],

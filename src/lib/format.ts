@@ -1,13 +1,25 @@
-const units = ["bytes", "kB", "MB", "GB", "TB", "PB"] as const;
+const prefixes = ["", "k", "M", "G", "T", "P"] as const;
 
-/** Formats a size with at most three digits: `950 bytes`, `12.4 MB`, `208 GB`. */
-export function formatSize(bytes: number): string {
-  let [value, unit] = [bytes, 0];
-  while (value >= 999.5 && unit < units.length - 1) {
+/** Scales a number of bytes by powers of 1,000 until it has at most three digits when rounded. */
+function scaleSize(bytes: number): { readonly value: number; readonly prefix: string } {
+  let [value, power] = [bytes, 0];
+  while (value >= 999.5 && power < prefixes.length - 1) {
     value /= 1_000;
-    unit++;
+    power++;
   }
-  return `${value >= 100 ? Math.round(value) : Math.round(value * 10) / 10} ${units[unit]}`;
+  return { value, prefix: prefixes[power] ?? "" };
+}
+
+/** Formats a size for a sentence in a status or an event: `950 bytes`, `12.4 MB`, `208 GB`. */
+export function formatSize(bytes: number): string {
+  const { value, prefix } = scaleSize(bytes);
+  return `${value >= 100 ? Math.round(value) : Math.round(value * 10) / 10} ${prefix === "" ? "bytes" : `${prefix}B`}`;
+}
+
+/** Formats a size for a table or a progress line: `950 B`, `2.0 kB`, `12 MB`. */
+export function formatShortSize(bytes: number): string {
+  const { value, prefix } = scaleSize(bytes);
+  return `${prefix === "" || value >= 10 ? Math.round(value) : value.toFixed(1)} ${prefix}B`;
 }
 
 /** Formats a count with its noun: `1 member`, `3 members`. */

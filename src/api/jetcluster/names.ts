@@ -34,11 +34,6 @@ export const annotation = {
   ledger: `${group}/ledger`,
   /** On the StatefulSet's pod template and on pods: hash of the desired template. */
   templateHash: `${group}/template-hash`,
-  /**
-   * On the StatefulSet: hash of the template that a newer operator would write. It is not applied, because an operator
-   * upgrade must not restart members.
-   */
-  pendingTemplateHash: `${group}/pending-template-hash`,
   /** On the StatefulSet: hash of the spec fields that the template was built from. */
   specHash: `${group}/spec-hash`,
   /** On the StatefulSet: hash of the spec fields that must be the same on all members. */

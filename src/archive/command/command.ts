@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { printableName } from "../../terminal/printable.ts";
-import { sizeText } from "../../terminal/size.ts";
+import { formatShortSize } from "../../lib/format.ts";
 import { ArchiveError } from "../format/errors.ts";
 import { type FoundGeneration, listGenerations } from "../volume/generations.ts";
 import { type FileResult, verifyGeneration } from "../volume/verify.ts";
@@ -108,7 +108,7 @@ function formatVerdict({ number, verdict, problem, files }: Verdict): string {
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const entries = files.reduce((sum, file) => sum + file.entries, 0);
   const what = {
-    good: `good: ${files.length} files, ${entries} entries, ${sizeText(bytes)}`,
+    good: `good: ${files.length} files, ${entries} entries, ${formatShortSize(bytes)}`,
     damaged: `DAMAGED: ${problems.length} problem${problems.length === 1 ? "" : "s"}`,
     interrupted: "no manifest: the save did not finish, so this is not a usable archive",
   }[verdict];

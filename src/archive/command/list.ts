@@ -1,5 +1,5 @@
 import { printableName } from "../../terminal/printable.ts";
-import { sizeText } from "../../terminal/size.ts";
+import { formatShortSize } from "../../lib/format.ts";
 import { table } from "../../terminal/table.ts";
 import type { VolumeOwner } from "../volume/volume.ts";
 import type { GenerationSummary } from "./generation-summary.ts";
@@ -26,7 +26,7 @@ function row({ number, state, content }: GenerationSummary): string[] {
     createdAt,
     printableName(engineVersion),
     ...counts,
-    sizeText(bytes),
-    sizeText(storedBytes),
+    formatShortSize(bytes),
+    formatShortSize(storedBytes),
   ];
 }

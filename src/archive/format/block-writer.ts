@@ -1,7 +1,7 @@
 import type { EntryCursor } from "../../engine/maps/client.ts";
-import { type BlockFile, type BlockFileOptions, createBlockFile } from "./block-file.ts";
+import type { BlockFile } from "./block-file.ts";
 import { ByteCopier, toDataView } from "./byte-copier.ts";
-import { type Entries, entryHeadBytes, type FileTotals, type MapFileHeader, maxEntryBytes } from "./map-file.ts";
+import { type Entries, entryHeadBytes, type FileTotals, maxEntryBytes } from "./map-file.ts";
 
 /** Packs entries into the blocks of one file. Each call of `add` must be awaited before the next one. */
 export interface MapFileWriter {
@@ -18,15 +18,6 @@ export interface MapFileWriter {
   finish(): Promise<FileTotals>;
   /** Removes the file. It is safe to call at any time, including after a failure. */
   abort(): Promise<void>;
-}
-
-/** @throws the same errors as `createBlockFile` */
-export async function createMapFileWriter(
-  path: string,
-  header: MapFileHeader,
-  options: BlockFileOptions = {},
-): Promise<MapFileWriter> {
-  return createBlockWriter(await createBlockFile(path, header, options));
 }
 
 /** @param file must not contain any blocks yet */

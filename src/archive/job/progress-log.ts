@@ -1,5 +1,5 @@
 import { progressLinePrefix } from "../../api/jetcluster/names.ts";
-import { sizeText } from "../../terminal/size.ts";
+import { formatShortSize } from "../../lib/format.ts";
 import type { OnProgress } from "../cluster/progress.ts";
 
 const intervalMillis = 3_000;
@@ -10,7 +10,7 @@ export function progressLog(write: (line: string) => void, now = () => performan
   return ({ step, entries, entriesTotal, bytes, bytesPerSecond }) => {
     if (last?.step === step && now() - last.at < intervalMillis) return;
     last = { step, at: now() };
-    const volume = bytes === 0 ? "" : `, ${sizeText(bytes)}, ${sizeText(bytesPerSecond)}/s`;
+    const volume = bytes === 0 ? "" : `, ${formatShortSize(bytes)}, ${formatShortSize(bytesPerSecond)}/s`;
     write(`${progressLinePrefix}${step}: ${entries} of ${entriesTotal} entries${volume}\n`);
   };
 }

@@ -1,5 +1,5 @@
 import { printableName } from "../../terminal/printable.ts";
-import { sizeText } from "../../terminal/size.ts";
+import { formatShortSize } from "../../lib/format.ts";
 import { UsageError } from "../command/arguments.ts";
 import type { Output } from "../command/command.ts";
 import { summarizeGeneration } from "../command/generation-summary.ts";
@@ -186,7 +186,7 @@ function transferResult(
 function formatTransferResult(does: "upload" | "download", result: TransferResult | NoBackup): string {
   if ("noBackup" in result) return `There is no backup in ${result.location} yet.\n`;
   const { generation, entries, storedBytes, location, removed = 0, notRemoved } = result;
-  const what = `Generation ${generation}: ${entries} entries, ${sizeText(storedBytes)}`;
+  const what = `Generation ${generation}: ${entries} entries, ${formatShortSize(storedBytes)}`;
   const lines = [
     does === "upload" ? `${what}, uploaded to ${location}` : `${what}, downloaded from ${location} and verified`,
     ...(removed > 0 ? [`Older generations removed: ${removed}`] : []),

@@ -1,6 +1,6 @@
+import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { hasMapStore as isConfigured } from "../../api/jetcluster/maps/map-stores.ts";
 import type { ClusterMaps } from "../../engine/maps/client.ts";
-import { Semaphore } from "../../engine/semaphore.ts";
 import { inParallel, type Task } from "../async/parallel.ts";
 import { prefetchInOrder } from "../async/prefetch.ts";
 import type { SelectedMap } from "../cluster/contents.ts";
@@ -59,7 +59,7 @@ export async function copyMaps(
 ): Promise<ReadonlyMap<string, CopiedMap>> {
   const copied = new Map<string, CopiedMap>();
   const expiringMaps = await maps.expiringMaps();
-  const large = new Semaphore(largeBatchesAtOnce);
+  const large = createSemaphore(largeBatchesAtOnce);
   const tasks = chosen.flatMap(({ name, kind, size }, index): Task[] => {
     const reader = maps.reader(name);
     const expiresByDefault = isConfigured(expiringMaps, name);
@@ -112,14 +112,13 @@ async function* readBatches<T>(
   const batches = prefetchInOrder(partitions, () => (isKnownSmall() ? ahead : 0));
   try {
     for (;;) {
-      const isSmall = isKnownSmall();
-      if (!isSmall) await large.take();
+      const release = isKnownSmall() ? undefined : await large.acquire();
       try {
         const next = await batches.next();
         if (next.done) return;
         yield next.value;
       } finally {
-        if (!isSmall) large.give();
+        release?.();
       }
     }
   } finally {

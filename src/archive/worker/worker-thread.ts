@@ -1,6 +1,6 @@
+import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { rm } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
-import { Semaphore } from "../../engine/semaphore.ts";
 import { type BlockFile, encodeSingleEntryBlock } from "../format/block-file.ts";
 import type { BlockCounts } from "../format/block-reader.ts";
 import type { FileDigests } from "../format/file-digests.ts";
@@ -27,7 +27,7 @@ const mainThreadFileInterval = 3;
  */
 export function startWorkerThread(): FileProcessor & AsyncDisposable {
   const thread = new WorkerConnection();
-  const shared = { blocks: new BlockPool(), large: new Semaphore(1) };
+  const shared = { blocks: new BlockPool(), large: createSemaphore(1) };
   let created = 0;
   let isMainThreadChecking = false;
   return {
@@ -164,13 +164,12 @@ class WorkerBlockFile implements BlockFile {
   }
 
   async storeLarge(entry: Entry): Promise<void> {
-    const { large } = this.#shared;
-    await large.take();
+    const release = await this.#shared.large.acquire();
     try {
       const block = encodeSingleEntryBlock(entry).buffer as ArrayBuffer;
       await this.#thread.ask({ does: "storeLarge", file: this.#file, block }, { transfer: [block] });
     } finally {
-      large.give();
+      release();
     }
   }
 

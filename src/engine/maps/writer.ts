@@ -1,9 +1,9 @@
+import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import type { Channel } from "../protocol/channel.ts";
 import { withLocation } from "../protocol/errors.ts";
 import { EntryList, putAll } from "../protocol/messages/maps.ts";
 import type { RawEntries, RawEntry } from "../protocol/raw-entries.ts";
 import { partitionForKey } from "../protocol/serialization.ts";
-import { Semaphore } from "../semaphore.ts";
 
 export interface WriterLimits {
   /** A request is sent when it reaches this size. A single larger entry makes the request larger. */
@@ -57,7 +57,7 @@ class Writer implements MapWriter {
   constructor(target: WriterTarget, limits: WriterLimits) {
     this.#target = target;
     this.#limits = limits;
-    this.#slots = new Semaphore(limits.requestsInFlight);
+    this.#slots = createSemaphore(limits.requestsInFlight);
   }
 
   async add(entries: RawEntries): Promise<void> {
@@ -95,15 +95,19 @@ class Writer implements MapWriter {
     const list = this.#lists.get(partition);
     if (!list) return;
     this.#lists.delete(partition);
-    await this.#slots.take();
-    if (this.#failed) return this.#release(list);
+    const releaseSlot = await this.#slots.acquire();
+    const release = () => {
+      this.#heldBytes -= list.capacity;
+      releaseSlot();
+    };
+    if (this.#failed) return release();
     const { name, channelOf } = this.#target;
     const put = channelOf(partition)
       .ask(putAll(name, partition, list.finish()))
       .catch((error: unknown) => this.#fail(withLocation(`map ${name}`, error)))
       .finally(() => {
         this.#onTheWay.delete(put);
-        this.#release(list);
+        release();
       });
     this.#onTheWay.add(put);
   }
@@ -113,11 +117,6 @@ class Writer implements MapWriter {
     // Requests in flight also count toward the limit. If all slots are taken, sending waits for one to be released.
     if (largest) await this.#send(largest[0]);
     else await Promise.race(this.#onTheWay);
-  }
-
-  #release(list: EntryList): void {
-    this.#heldBytes -= list.capacity;
-    this.#slots.give();
   }
 
   /** Records a failure. Only the first error is kept. */

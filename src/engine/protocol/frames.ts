@@ -26,16 +26,6 @@ export const flag = {
 /** Offsets within the first frame of a message. */
 export const offset = { type: 0, correlation: 4, partition: 12, requestFixed: 16, responseFixed: 13 } as const;
 
-/** Encodes frames into one buffer, and sets the flag `last` on the final frame. */
-export function encodeFrames(frames: readonly Frame[], last: number = flag.final): Buffer {
-  const bytes = Buffer.allocUnsafe(frames.reduce((sum, { content }) => sum + headerBytes + content.length, 0));
-  let at = 0;
-  for (const [index, { flags, content }] of frames.entries()) {
-    at = writeFrame(bytes, at, index === frames.length - 1 ? flags | last : flags, content);
-  }
-  return bytes;
-}
-
 /**
  * Writes one frame at `at`. The buffer must have enough space.
  * @returns the offset of the next frame

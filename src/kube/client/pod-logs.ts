@@ -4,7 +4,7 @@ import { TransportError } from "../errors.ts";
 import { resourcePath, resources } from "../objects.ts";
 import { createConnection } from "./connection.ts";
 import { buildQueryString, type Query } from "./query.ts";
-import { createSemaphore } from "./semaphore.ts";
+import { createSemaphore } from "../../lib/semaphore.ts";
 import { splitStreamLines } from "./split-lines.ts";
 import { openStream } from "./transport.ts";
 

@@ -6,7 +6,7 @@ import { ApiError, apiError, NotLeaderError, type Status, TransportError } from 
 import type { CallOptions, RequestObserver } from "./client.ts";
 import type { Connection } from "./connection.ts";
 import { readText, sendRequest } from "./http-request.ts";
-import type { Semaphore } from "./semaphore.ts";
+import type { Semaphore } from "../../lib/semaphore.ts";
 
 export interface HttpRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";

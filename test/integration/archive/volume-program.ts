@@ -1,10 +1,10 @@
+import { createMapFileWriter } from "../../unit/archive/format/map-file-writer.ts";
 import { execFileSync } from "node:child_process";
 import { randomFillSync } from "node:crypto";
 import { closeSync, openSync, readdirSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand } from "../../../src/archive/command/command.ts";
 import { readMapFile } from "../../../src/archive/format/block-reader.ts";
-import { createMapFileWriter } from "../../../src/archive/format/block-writer.ts";
 import {
   completeGeneration,
   createGeneration,

@@ -1,3 +1,4 @@
+import { sameJson } from "../../../lib/same-json.ts";
 import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
 
 /**
@@ -6,9 +7,7 @@ import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
  */
 export function areJobsEquivalent(before: JobsFacts, after: JobsFacts): boolean {
   if (!before.known || !after.known || before.clusterId !== after.clusterId) return false;
-  return (
-    JSON.stringify(before.jobs.map(withoutVolatileFields)) === JSON.stringify(after.jobs.map(withoutVolatileFields))
-  );
+  return sameJson(before.jobs.map(withoutVolatileFields), after.jobs.map(withoutVolatileFields));
 }
 
 function withoutVolatileFields(job: JobFacts): object {

@@ -1,3 +1,4 @@
+import { createMapFileWriter } from "./map-file-writer.ts";
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
@@ -5,7 +6,6 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { compareMapFile, readMapFile } from "../../../../src/archive/format/block-reader.ts";
-import { createMapFileWriter } from "../../../../src/archive/format/block-writer.ts";
 import { ArchiveError } from "../../../../src/archive/format/errors.ts";
 import type { FileTotals } from "../../../../src/archive/format/map-file.ts";
 import { asText, entry, header, readAll, temporaryDirectory, writeMapFile } from "./map-file-fixture.ts";

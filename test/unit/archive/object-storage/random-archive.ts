@@ -1,6 +1,6 @@
+import { createMapFileWriter } from "../format/map-file-writer.ts";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { createMapFileWriter } from "../../../../src/archive/format/block-writer.ts";
 import type { Manifest } from "../../../../src/archive/format/manifest.ts";
 import {
   completeGeneration,

@@ -1,9 +1,9 @@
+import { encodeFrames } from "../protocol/encode-frames.ts";
 import type { Socket } from "node:net";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
-import { encodeFrames } from "../../../../src/engine/protocol/frames.ts";
 import { fakeMember, membersReply, memberUuid, type Reply, replyFrames, summary } from "../fake-member.ts";
 import { serveRaw } from "../raw-server.ts";
 

@@ -1,8 +1,8 @@
+import { encodeFrames } from "../protocol/encode-frames.ts";
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
 import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
-import { encodeFrames } from "../../../../src/engine/protocol/frames.ts";
 import { clusterId, fakeMember, membersReply, memberUuid, type Reply, replyFrames, summary } from "../fake-member.ts";
 
 const jobs = createEngineJobs({ addresses: podOrLoopbackAddresses() });

@@ -1,7 +1,8 @@
+import { encodeFrames } from "./encode-frames.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EngineError, MalformedError } from "../../../../src/engine/protocol/errors.ts";
-import { encodeFrames, flag, headerBytes, offset } from "../../../../src/engine/protocol/frames.ts";
+import { flag, headerBytes, offset } from "../../../../src/engine/protocol/frames.ts";
 import { ListSplitter } from "../../../../src/engine/protocol/list-splitter.ts";
 import { FramedEntries } from "../../../../src/engine/protocol/raw-entries.ts";
 

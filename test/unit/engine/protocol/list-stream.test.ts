@@ -1,7 +1,8 @@
+import { encodeFrames } from "./encode-frames.ts";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { defaultCopyLimits } from "../../../../src/engine/maps/limits.ts";
-import { encodeFrames, flag } from "../../../../src/engine/protocol/frames.ts";
+import { flag } from "../../../../src/engine/protocol/frames.ts";
 import { streamList } from "../../../../src/engine/protocol/list-stream.ts";
 import { FramedEntries } from "../../../../src/engine/protocol/raw-entries.ts";
 import { fakeMember } from "../fake-member.ts";

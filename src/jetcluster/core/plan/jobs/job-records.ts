@@ -1,3 +1,4 @@
+import { sameJson } from "../../../../lib/same-json.ts";
 import { type LedgerJobRecords, suspendedJobs, type WaitingJob } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -26,7 +27,7 @@ export const emptyJobRecords: LedgerJobRecords = { waiting: [], vanished: [] };
 export function syncJobRecords(context: LedgerContext): Step | undefined {
   const before = context.ledger.jobs ?? emptyJobRecords;
   const now = currentJobRecords(context, before);
-  if (JSON.stringify(normalizeRecords(now)) === JSON.stringify(normalizeRecords(before))) return undefined;
+  if (sameJson(normalizeRecords(now), normalizeRecords(before))) return undefined;
   const jobs = isEmpty(now) ? undefined : normalizeRecords(now);
   const stops = isStopRequested(context) || needsFullRestart(context);
   const hasNewLoss = unacknowledgedJobIds(now).some((id) => !unacknowledgedJobIds(before).includes(id));

@@ -4,7 +4,7 @@ export interface Semaphore {
    * @returns a function that releases the permit. Call it exactly once.
    * @throws the signal's reason if it aborts while waiting.
    */
-  acquire(signal: AbortSignal): Promise<() => void>;
+  acquire(signal?: AbortSignal): Promise<() => void>;
 }
 
 export function createSemaphore(permits: number): Semaphore {
@@ -18,22 +18,22 @@ export function createSemaphore(permits: number): Semaphore {
   return {
     acquire: (signal) =>
       new Promise((resolve, reject) => {
-        if (signal.aborted) return reject(signal.reason);
+        if (signal?.aborted) return reject(signal.reason);
         if (free > 0) {
           free -= 1;
           return resolve(release);
         }
         const abort = () => {
           waiting.delete(take);
-          reject(signal.reason);
+          reject(signal?.reason);
         };
         const take = () => {
           waiting.delete(take);
-          signal.removeEventListener("abort", abort);
+          signal?.removeEventListener("abort", abort);
           resolve(release);
         };
         waiting.add(take);
-        signal.addEventListener("abort", abort, { once: true });
+        signal?.addEventListener("abort", abort, { once: true });
       }),
   };
 }
