@@ -1,3 +1,4 @@
+import { isJobCommand } from "./archive/job/arguments.ts";
 import { existsSync } from "node:fs";
 import { runCommand } from "./archive/command/command.ts";
 import { runArchiveJob } from "./archive/job/run.ts";
@@ -25,15 +26,14 @@ const storageProgramUrl = new URL(
  */
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
-  const work = (["save", "backup", "restore", "check"] as const).find((taskKind) => taskKind === first);
   const isStorageCommand = first === "upload" || first === "download" || rest.some((each) => each.startsWith("s3://"));
-  if (!work && !isStorageCommand) return runCommand(argv, output);
+  if (!isJobCommand(first) && !isStorageCommand) return runCommand(argv, output);
   const shutdown = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {
     process.once(name, () => shutdown.abort(new Error(`interrupted by ${name} before completion`)));
   }
   const { signal } = shutdown;
-  if (work) return runArchiveJob(work, rest, { output, signal, lastWords });
+  if (isJobCommand(first)) return runArchiveJob(first, rest, { output, signal, lastWords });
   const storage = (await import(storageProgramUrl.href)) as typeof import("./archive/object-storage/command.ts");
   // Users also run this command outside a pod, where the termination log does not exist.
   return storage.runStorageCommand(argv, { output, signal, lastWords: existsSync(lastWords) ? lastWords : undefined });

@@ -1,20 +1,13 @@
-import { parseArgs } from "node:util";
+import { type CommandTable, defineCommand, parseCommandLine } from "../command-line/command-table.ts";
+import { booleanFlag, directoryFlag, matchingFlag } from "../command-line/flags.ts";
 
 export interface Arguments {
-  readonly command: (typeof commands)[number];
+  readonly command: "list" | "show" | "verify" | "inventory";
   /** The mount path of the volume. */
   readonly directory: string;
   /** The value as the user gave it: `7`, or `7-<nonce>` if the number alone is ambiguous. */
-  readonly generation: string | undefined;
+  readonly generation?: string;
   readonly json: boolean;
-}
-
-/** An invalid command line. The message names the given value and the accepted values. */
-export class UsageError extends Error {
-  constructor(problem: string) {
-    super(problem);
-    this.name = "UsageError";
-  }
 }
 
 export const usage = `Usage: archive <command> <directory> [--generation N] [--json]
@@ -33,37 +26,26 @@ Archives in object storage: archive upload --help
 The exit code is 0 on success, 1 if something is damaged, missing or cannot be read, and 2 for invalid arguments.
 `;
 
-const commands = ["list", "show", "verify", "inventory"] as const;
+const volumeFlags = { directory: directoryFlag, json: booleanFlag };
+const generationFlags = {
+  ...volumeFlags,
+  generation: matchingFlag(/^[1-9]\d{0,8}(-[0-9a-f]{16})?$/, "must be a generation number from `archive list`").exactOptional(),
+};
+
+const volumeCommand = (command: Arguments["command"], flags: typeof volumeFlags) =>
+  defineCommand({ positional: "directory", flags, toTask: (values) => ({ command, ...values }) });
+
+const volumeCommands: CommandTable<Arguments> = {
+  title: "commands",
+  commands: {
+    list: volumeCommand("list", volumeFlags),
+    show: volumeCommand("show", generationFlags),
+    verify: volumeCommand("verify", generationFlags),
+    inventory: volumeCommand("inventory", volumeFlags),
+  },
+};
 
 /** @throws UsageError */
 export function parseArguments(argv: readonly string[]): Arguments {
-  const [command, directory, ...more] = positionals(argv);
-  const known = commands.find((name) => name === command);
-  if (!known) {
-    const given = command === undefined ? "missing command" : `unknown command "${command}"`;
-    throw new UsageError(`${given}; valid commands: ${commands.join(", ")}`);
-  }
-  if (directory === undefined) throw new UsageError(`${known}: the volume's directory is missing`);
-  if (more.length > 0) throw new UsageError(`unexpected argument "${more[0]}"; specify only one directory`);
-  const { generation, json = false } = flags(argv).values;
-  if (generation !== undefined && !/^[1-9]\d{0,8}(-[0-9a-f]{16})?$/.test(generation)) {
-    throw new UsageError(`--generation "${generation}": must be a generation number from \`archive list\``);
-  }
-  if (generation !== undefined && (known === "list" || known === "inventory")) {
-    throw new UsageError(`--generation cannot be used with ${known}`);
-  }
-  return { command: known, directory, generation, json };
-}
-
-function positionals(argv: readonly string[]): readonly string[] {
-  return flags(argv).positionals;
-}
-
-function flags(argv: readonly string[]) {
-  try {
-    const options = { generation: { type: "string" }, json: { type: "boolean" } } as const;
-    return parseArgs({ args: [...argv], options, allowPositionals: true });
-  } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
-  }
+  return parseCommandLine(volumeCommands, argv);
 }

@@ -1,3 +1,4 @@
+import { UsageError } from "../command-line/command-table.ts";
 import { basename } from "node:path";
 import { printableName } from "../../terminal/printable.ts";
 import { formatShortSize } from "../../lib/format.ts";
@@ -5,7 +6,7 @@ import { ArchiveError } from "../format/errors.ts";
 import { type FoundGeneration, listGenerations } from "../volume/generations.ts";
 import { type FileResult, verifyGeneration } from "../volume/verify.ts";
 import { volumeOwner } from "../volume/volume.ts";
-import { type Arguments, parseArguments, UsageError, usage } from "./arguments.ts";
+import { type Arguments, parseArguments, usage } from "./arguments.ts";
 import { summarizeGeneration } from "./generation-summary.ts";
 import { inventoryLine, volumeInventory } from "./inventory.ts";
 import { jsonText } from "./json.ts";

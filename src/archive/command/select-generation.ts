@@ -1,6 +1,6 @@
+import { UsageError } from "../command-line/command-table.ts";
 import { ArchiveError } from "../format/errors.ts";
 import type { GenerationContent, GenerationName } from "../volume/generations.ts";
-import { UsageError } from "./arguments.ts";
 
 type Found = GenerationName & { readonly content: GenerationContent };
 

@@ -1,13 +1,13 @@
-/** Parses the arguments with which the operator starts the archive Job. */
+/** The commands with which the operator starts the archive Job, and the tasks that they describe. */
 
+import { backupLimitFlags, directoryFlag, integerFlag, matchingFlag, nonceFlag, parsedFlag, protectedGenerationFlags, textFlag } from "../command-line/flags.ts";
+import { type CommandTable, defineCommand, type FlagValues, parseCommandLine, UsageError } from "../command-line/command-table.ts";
 import { randomBytes } from "node:crypto";
-import { parseArgs } from "node:util";
 import * as z from "zod";
 import { type MapStores, readMapStores } from "../../api/jetcluster/maps/map-stores.ts";
 import type { MemberAddress } from "../../engine/addresses.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { type DeclaredNames, declaredNames } from "../../hazelcast/structure-config.ts";
-import { UsageError } from "../command/arguments.ts";
 import type { RestoredAs } from "../restore/restore.ts";
 import { defaultDrainTimeoutMillis } from "../save/write-behind.ts";
 import type { VolumeOwner } from "../volume/volume.ts";
@@ -87,216 +87,121 @@ export interface RestoreTask extends Common {
 
 export type Task = SaveTask | BackupTask | RestoreTask;
 
-const stringFlag = { type: "string" } as const;
-const repeatedFlag = { type: "string", multiple: true } as const;
-const flags = {
-  ...{
-    directory: stringFlag,
-    namespace: stringFlag,
-    name: stringFlag,
-    nonce: stringFlag,
-    uid: stringFlag,
-    size: stringFlag,
-    keep: stringFlag,
-    digest: stringFlag,
-  },
-  ...{
-    "cluster-name": stringFlag,
-    "health-port": stringFlag,
-    noted: stringFlag,
-    pinned: stringFlag,
-    "most-quorum": stringFlag,
-    jobs: stringFlag,
-    generation: stringFlag,
-    member: repeatedFlag,
-    exclude: repeatedFlag,
-    include: repeatedFlag,
-    declared: stringFlag,
-    unwritten: stringFlag,
-    unrestorable: stringFlag,
-    "store-patience-millis": stringFlag,
-    busy: repeatedFlag,
-    clients: stringFlag,
-    snapshots: stringFlag,
-    "map-stores": stringFlag,
-    "bytes-per-second": stringFlag,
-    "keep-days": stringFlag,
-    "members-of": stringFlag,
-    "cluster-id": stringFlag,
-  },
-} as const;
-
-const integerBetween = (least: number, most: number) =>
-  z
-    .string()
-    .regex(/^\d{1,9}$/)
-    .transform(Number)
-    .pipe(z.int().min(least).max(most));
-
-const address = z
-  .string()
-  .regex(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/)
-  .transform((given): MemberAddress => {
+const addressFlag = matchingFlag(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/, "must be an IP address with a port").transform(
+  (given): MemberAddress => {
     const colon = given.lastIndexOf(":");
     return { host: given.slice(0, colon).replace(/^\[|\]$/g, ""), port: Number(given.slice(colon + 1)) };
-  });
+  },
+);
 
-/** The value is JSON. */
-const mapStores = z
-  .string()
-  .default("{}")
-  .transform((given, context) => {
-    const stores = readMapStores(given);
-    if (stores) return stores;
-    context.addIssue({
-      code: "custom",
-      message: "must be JSON that maps each map configuration name to true or false",
-    });
-    return z.NEVER;
-  });
-
-const declared = z
-  .string()
-  .transform((given, context): unknown => {
-    try {
-      return JSON.parse(given);
-    } catch {
-      context.addIssue({ code: "custom", message: "must be JSON that lists configuration names by section" });
-      return z.NEVER;
-    }
-  })
-  .pipe(declaredNames);
-
-const nonEmptyString = z.string().min(1);
-const nonce = z.string().regex(/^[0-9a-f]{16}$/);
-const common = {
-  directory: nonEmptyString,
-  namespace: nonEmptyString,
-  name: nonEmptyString,
-  member: z.array(address).min(1),
-  "cluster-name": nonEmptyString,
-  nonce,
-  "health-port": integerBetween(1, 65_535),
-  "map-stores": mapStores,
-  include: z.array(nonEmptyString).default([]),
-};
-const archiving = {
-  ...common,
-  uid: nonEmptyString,
-  size: integerBetween(1, 99),
-  keep: integerBetween(1, 10),
-  noted: nonce.optional(),
-  pinned: nonce.optional(),
-  exclude: z.array(nonEmptyString).default([]),
-  declared: declared.optional(),
-  snapshots: z.enum(["Whole", "Any"]).default("Whole"),
-};
-const service = z
-  .string()
-  .regex(/^[a-z0-9]([-.a-z0-9]*[a-z0-9])?:\d{1,5}$/)
-  .transform((given): MemberService => {
+const serviceFlag = matchingFlag(/^[a-z0-9]([-.a-z0-9]*[a-z0-9])?:\d{1,5}$/, "must be a DNS name with a port").transform(
+  (given): MemberService => {
     const [name = "", port] = given.split(":");
     return { name, port: Number(port) };
-  });
-const backup = z
-  .strictObject({
-    ...archiving,
-    keep: integerBetween(1, 100),
-    "keep-days": integerBetween(1, 99_999).optional(),
-    // The nonce is generated here, because a CronJob starts every backup with the same arguments.
-    nonce: nonce.default(() => randomBytes(8).toString("hex")),
-    size: integerBetween(1, 99).optional(),
-    member: z.array(address).default([]),
-    "members-of": service.optional(),
-    "cluster-id": nonEmptyString.optional(),
-    "bytes-per-second": integerBetween(100_000, 999_999_999).optional(),
-  })
-  .refine((given) => given.member.length > 0 || given["members-of"], {
-    path: ["members-of"],
-    message: "requires the DNS name that resolves to the members, with their port, or one --member for each member",
-  });
-const save = z.strictObject({
-  ...archiving,
-  busy: z.array(nonEmptyString).default([]),
-  clients: z.enum(["Gone", "Any"]).default("Gone"),
-  unwritten: z.enum(["Fail", "Drop"]).default("Fail"),
-  "store-patience-millis": integerBetween(1, 3_600_000).default(defaultDrainTimeoutMillis),
-});
-const restore = z.strictObject({
-  ...common,
-  generation: integerBetween(1, 999_999_999),
-  digest: z.string().regex(/^[0-9a-f]{64}$/),
-  "most-quorum": integerBetween(1, 99).optional(),
-  jobs: z.literal("AsSnapshots").optional(),
-  unrestorable: z.enum(["Fail", "Skip"]).default("Fail"),
-});
-const schemasByCommand = {
-  save: save.transform((given) => ({ does: "save" as const, ...given })),
-  backup: backup.transform((given) => ({ does: "backup" as const, ...given })),
-  restore: restore.transform((given) => ({ does: "restore" as const, ...given })),
-  // Members are optional, because a cluster that is going back to its archive may have none that respond.
-  check: restore
-    .extend({ member: z.array(address).default([]) })
-    .transform((given) => ({ does: "check" as const, ...given })),
+  },
+);
+
+function parseDeclaredNames(given: string): DeclaredNames | undefined {
+  try {
+    return declaredNames.parse(JSON.parse(given));
+  } catch {
+    return undefined;
+  }
+}
+
+const listFlag = z.array(textFlag).default([]);
+const optionalMembersFlag = z.array(addressFlag).default([]);
+
+const commonFlags = {
+  directory: directoryFlag,
+  namespace: textFlag,
+  name: textFlag,
+  member: z.array(addressFlag, "must be given once for each member"),
+  "cluster-name": textFlag,
+  nonce: nonceFlag,
+  "health-port": integerFlag(1, 65_535),
+  "map-stores": parsedFlag(readMapStores, "must be JSON that maps each map configuration name to true or false").prefault("{}"),
+  include: listFlag,
 };
+
+const archivingFlags = {
+  ...commonFlags,
+  ...protectedGenerationFlags,
+  uid: textFlag,
+  exclude: listFlag,
+  declared: parsedFlag(parseDeclaredNames, "must be JSON that lists configuration names by section").exactOptional(),
+  snapshots: z.enum(["Whole", "Any"]).default("Whole"),
+};
+
+const restoreFlags = {
+  ...commonFlags,
+  generation: integerFlag(1, 999_999_999),
+  digest: matchingFlag(/^[0-9a-f]{64}$/, "must have 64 hexadecimal digits"),
+  "most-quorum": integerFlag(1, 99).exactOptional(),
+  jobs: z.literal("AsSnapshots").exactOptional(),
+  unrestorable: z.enum(["Fail", "Skip"]).default("Fail"),
+};
+
+function withOwnerAndMembers<Values extends FlagValues<typeof commonFlags>>({ namespace, name, member, ...values }: Values) {
+  return { ...values, owner: { namespace, name }, members: member };
+}
+
+const jobCommands: CommandTable<Task> = {
+  title: "commands for a Job",
+  commands: {
+    save: defineCommand({
+      flags: {
+        ...archivingFlags,
+        size: integerFlag(1, 99),
+        keep: integerFlag(1, 10),
+        busy: listFlag,
+        clients: z.enum(["Gone", "Any"]).default("Gone"),
+        unwritten: z.enum(["Fail", "Drop"]).default("Fail"),
+        "store-patience-millis": integerFlag(1, 3_600_000).default(defaultDrainTimeoutMillis),
+      },
+      toTask: (values) => ({ does: "save", ...withOwnerAndMembers(values) }),
+    }),
+    backup: defineCommand({
+      flags: {
+        ...archivingFlags,
+        ...backupLimitFlags,
+        size: integerFlag(1, 99).exactOptional(),
+        keep: integerFlag(1, 100),
+        // The nonce is generated here, because a CronJob starts every backup with the same arguments.
+        nonce: nonceFlag.default(() => randomBytes(8).toString("hex")),
+        member: optionalMembersFlag,
+        "members-of": serviceFlag.exactOptional(),
+        "cluster-id": textFlag.exactOptional(),
+      },
+      toTask(values) {
+        if (values.member.length === 0 && !values.membersOf) {
+          throw new UsageError(
+            "backup: missing --members-of: must be the DNS name that resolves to the members, with their port, unless there is one --member for each member",
+          );
+        }
+        return { does: "backup", ...withOwnerAndMembers(values), size: values.size ?? values.member.length };
+      },
+    }),
+    restore: defineCommand({
+      flags: restoreFlags,
+      toTask: (values) => ({ does: "restore", ...withOwnerAndMembers(values) }),
+    }),
+    check: defineCommand({
+      // Members are optional, because a cluster that is going back to its archive may have none that respond.
+      flags: { ...restoreFlags, member: optionalMembersFlag },
+      toTask: (values) => ({ does: "check", ...withOwnerAndMembers(values) }),
+    }),
+  },
+};
+
+export function isJobCommand(name: string | undefined): name is Task["does"] {
+  return name !== undefined && Object.hasOwn(jobCommands.commands, name);
+}
 
 /**
  * Parses the arguments of the given command.
  * @throws UsageError that names the flag and its value
  */
 export function parseTask(does: Task["does"], argv: readonly string[]): Task {
-  const values = parseFlags(argv);
-  const parsed = schemasByCommand[does].safeParse(values);
-  if (!parsed.success) throw new UsageError(describeFlagError(parsed.error, values));
-  const { data } = parsed;
-  const shared: Common = {
-    directory: data.directory,
-    owner: { namespace: data.namespace, name: data.name },
-    members: data.member,
-    clusterName: data["cluster-name"],
-    nonce: data.nonce,
-    healthPort: data["health-port"],
-    mapStores: data["map-stores"],
-    include: data.include,
-  };
-  if (data.does === "restore" || data.does === "check") {
-    const { generation, digest, "most-quorum": mostQuorum, jobs, unrestorable } = data;
-    const lowered = mostQuorum === undefined ? {} : { mostQuorum };
-    return { does: data.does, ...shared, generation, digest, unrestorable, ...lowered, ...(jobs && { jobs }) };
-  }
-  const { uid, size = data.member.length, keep, noted, pinned, exclude, snapshots } = data;
-  const retained = { ...(noted !== undefined && { noted }), ...(pinned !== undefined && { pinned }) };
-  const optional = { ...retained, ...(data.declared && { declared: data.declared }) };
-  const archived = { ...shared, uid, size, keep, exclude, snapshots, ...optional };
-  if (data.does === "backup") {
-    const {
-      "bytes-per-second": bytesPerSecond,
-      "members-of": membersOf,
-      "cluster-id": clusterId,
-      "keep-days": keepDays,
-    } = data;
-    const chosen = { ...(membersOf && { membersOf }), ...(clusterId !== undefined && { clusterId }) };
-    const limits = {
-      ...(bytesPerSecond !== undefined && { bytesPerSecond }),
-      ...(keepDays !== undefined && { keepDays }),
-    };
-    return { does: "backup", ...archived, ...chosen, ...limits };
-  }
-  const { busy, clients, unwritten, "store-patience-millis": storePatienceMillis } = data;
-  return { does: "save", ...archived, busy, clients, unwritten, storePatienceMillis };
-}
-
-function parseFlags(argv: readonly string[]): Record<string, unknown> {
-  try {
-    return parseArgs({ args: [...argv], options: flags, strict: true }).values;
-  } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
-  }
-}
-
-function describeFlagError(error: z.ZodError, values: Record<string, unknown>): string {
-  const issue = error.issues[0];
-  const flag = String(issue?.path[0] ?? "");
-  const given = values[flag] === undefined ? "missing" : JSON.stringify(values[flag]);
-  return flag === "" ? (issue?.message ?? "invalid arguments") : `--${flag}: ${given}: ${issue?.message}`;
+  return parseCommandLine(jobCommands, [does, ...argv]);
 }

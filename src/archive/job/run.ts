@@ -1,5 +1,5 @@
+import { UsageError } from "../command-line/command-table.ts";
 import type { AddressPolicy } from "../../engine/addresses.ts";
-import { UsageError } from "../command/arguments.ts";
 import type { Output } from "../command/command.ts";
 import { type BackupTask, parseTask, type Task } from "./arguments.ts";
 import { runBackupTask } from "./backup-task.ts";

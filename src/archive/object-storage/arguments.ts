@@ -1,5 +1,6 @@
-import { parseArgs } from "node:util";
-import { UsageError } from "../command/arguments.ts";
+import { backupLimitFlags, booleanFlag, directoryFlag, integerFlag, parsedFlag, protectedGenerationFlags } from "../command-line/flags.ts";
+import { type CommandTable, defineCommand, type FlagValues, parseCommandLine } from "../command-line/command-table.ts";
+import * as z from "zod";
 import type { VolumeOwner } from "../volume/volume.ts";
 import type { StorageAccess } from "./client.ts";
 import { parseLocation, type StorageLocation } from "./location.ts";
@@ -63,134 +64,84 @@ The exit code is 0 on success, 1 on failure, 2 for invalid arguments, and 143 af
 In a pod, the result or the error is written to the termination message.
 `;
 
-const stringFlag = { type: "string" } as const;
-const booleanFlag = { type: "boolean" } as const;
+function parseEndpoint(given: string): string | undefined {
+  return /^https?:$/.test(URL.parse(given)?.protocol ?? "") ? given : undefined;
+}
+
+function parseGenerationName(given: string): string | undefined {
+  return /^(?:generation-)?([1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given)?.[1];
+}
+
+function parseOwner(given: string): VolumeOwner | undefined {
+  const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(given) ?? [];
+  return namespace === undefined || name === undefined ? undefined : { namespace, name };
+}
+
 const commonFlags = {
-  endpoint: stringFlag,
-  region: stringFlag,
+  location: parsedFlag(parseLocation, "must have the form s3://bucket/prefix"),
+  endpoint: parsedFlag(parseEndpoint, "must be a URL with http or https").exactOptional(),
+  region: z.string().exactOptional(),
   "path-style": booleanFlag,
-  ca: stringFlag,
-  credentials: stringFlag,
+  ca: z.string().exactOptional(),
+  credentials: z.string().exactOptional(),
   "env-proxy": booleanFlag,
-  "spec-field": stringFlag,
+  "spec-field": z.string().exactOptional(),
   json: booleanFlag,
 };
-const transferFlags = { ...commonFlags, directory: stringFlag, name: stringFlag };
-const flagsByCommand = {
-  list: commonFlags,
-  inventory: commonFlags,
-  upload: {
-    ...transferFlags,
-    keep: stringFlag,
-    "keep-days": stringFlag,
-    noted: stringFlag,
-    pinned: stringFlag,
-    "bytes-per-second": stringFlag,
+
+const transferFlags = {
+  ...commonFlags,
+  directory: directoryFlag,
+  name: parsedFlag(parseGenerationName, "must be a generation number from `archive list` or a generation's directory name").exactOptional(),
+};
+
+function toCommon({ location, specField, json, ca, ...access }: FlagValues<typeof commonFlags>): Common {
+  return { location, specField, json, access: { ...access, ...(ca !== undefined && { authorities: ca }) } };
+}
+
+function toTransfer({ directory, name, ...values }: FlagValues<typeof transferFlags>): Transfer {
+  return { ...toCommon(values), directory, name };
+}
+
+const storageCommands: CommandTable<StorageTask> = {
+  title: "commands for object storage",
+  commands: {
+    inventory: defineCommand({
+      positional: "location",
+      flags: commonFlags,
+      toTask: (values) => ({ does: "inventory", ...toCommon(values) }),
+    }),
+    list: defineCommand({
+      positional: "location",
+      flags: commonFlags,
+      toTask: (values) => ({ does: "list", ...toCommon(values) }),
+    }),
+    upload: defineCommand({
+      positional: "location",
+      flags: { ...transferFlags, ...protectedGenerationFlags, ...backupLimitFlags, keep: integerFlag(1, 99_999).exactOptional() },
+      toTask({ keep, keepDays, noted, pinned, bytesPerSecond, ...values }) {
+        const retention = {
+          ...(keep !== undefined && { keep }),
+          ...(keepDays !== undefined && { days: keepDays }),
+          ...(noted !== undefined && { noted }),
+          ...(pinned !== undefined && { pinned }),
+        };
+        return { does: "upload", ...toTransfer(values), retention, bytesPerSecond };
+      },
+    }),
+    download: defineCommand({
+      positional: "location",
+      flags: {
+        ...transferFlags,
+        owner: parsedFlag(parseOwner, "must have the form NAMESPACE/NAME").exactOptional(),
+        "allow-empty": booleanFlag,
+      },
+      toTask: ({ owner, allowEmpty, ...values }) => ({ does: "download", ...toTransfer(values), owner, allowEmpty }),
+    }),
   },
-  download: { ...transferFlags, owner: stringFlag, "allow-empty": booleanFlag },
 };
 
 /** @throws UsageError that names the given value and the accepted values */
-export function parseStorageTask([command = "", ...argv]: readonly string[]): StorageTask {
-  if (command !== "list" && command !== "inventory" && command !== "upload" && command !== "download") {
-    throw new UsageError(
-      `unknown command "${command}"; valid commands for object storage: inventory, list, upload, download`,
-    );
-  }
-  const { values, positionals } = parseFlags(argv, flagsByCommand[command]);
-  const given = (name: string) => (typeof values[name] === "string" ? values[name] : undefined);
-  const [location, ...more] = positionals;
-  if (more.length > 0) throw new UsageError(`unexpected argument "${more[0]}"`);
-  const common = {
-    location: parseLocationArgument(location),
-    access: {
-      ...parseAccessFlags(given),
-      pathStyle: values["path-style"] === true,
-      envProxy: values["env-proxy"] === true,
-    },
-    specField: given("spec-field"),
-    json: values["json"] === true,
-  };
-  if (command === "list" || command === "inventory") return { does: command, ...common };
-  const directory = given("directory");
-  if (!directory) throw new UsageError(`${command}: the volume's directory is missing (--directory)`);
-  const transfer = { ...common, directory, name: parseNameFlag(given("name")) };
-  if (command === "download") {
-    return {
-      does: command,
-      ...transfer,
-      owner: parseOwnerFlag(given("owner")),
-      allowEmpty: values["allow-empty"] === true,
-    };
-  }
-  const [keep, days] = [parseCountFlag("keep", given("keep")), parseCountFlag("keep-days", given("keep-days"))];
-  const [noted, pinned] = [parseNonceFlag("noted", given("noted")), parseNonceFlag("pinned", given("pinned"))];
-  const retention = {
-    ...(keep !== undefined && { keep }),
-    ...(days !== undefined && { days }),
-    ...(noted !== undefined && { noted }),
-    ...(pinned !== undefined && { pinned }),
-  };
-  return { does: command, ...transfer, retention, bytesPerSecond: parseRateFlag(given("bytes-per-second")) };
-}
-
-function parseFlags(argv: readonly string[], options: NonNullable<Parameters<typeof parseArgs>[0]>["options"]) {
-  try {
-    return parseArgs({ args: [...argv], options: options ?? {}, allowPositionals: true });
-  } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
-  }
-}
-
-function parseLocationArgument(given = ""): StorageLocation {
-  const location = parseLocation(given);
-  if (!location) throw new UsageError(`location "${given}": must have the form s3://bucket/prefix`);
-  return location;
-}
-
-function parseAccessFlags(given: (name: string) => string | undefined): StorageAccess {
-  const [endpoint, region] = [given("endpoint"), given("region")];
-  const [authorities, credentials] = [given("ca"), given("credentials")];
-  if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) {
-    throw new UsageError("--endpoint: must be a URL with http or https");
-  }
-  return {
-    ...(endpoint !== undefined && { endpoint }),
-    ...(region !== undefined && { region }),
-    ...(authorities !== undefined && { authorities }),
-    ...(credentials !== undefined && { credentials }),
-  };
-}
-
-function parseNameFlag(given: string | undefined): string | undefined {
-  if (given === undefined) return undefined;
-  const [, name] = /^(?:generation-)?([1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given) ?? [];
-  if (name !== undefined) return name;
-  throw new UsageError(
-    `--name "${given}": must be a generation number from \`archive list\` or a generation's directory name`,
-  );
-}
-
-function parseNonceFlag(flag: string, given: string | undefined): string | undefined {
-  if (given === undefined || /^[0-9a-f]{16}$/.test(given)) return given;
-  throw new UsageError(`--${flag} "${given}": must be the 16 hexadecimal digits at the end of a generation's name`);
-}
-
-/** Enforces a minimum rate, because one 8 MiB part would take minutes at a lower one. */
-function parseRateFlag(given: string | undefined): number | undefined {
-  if (given === undefined || /^[1-9]\d{5,8}$/.test(given)) return given === undefined ? undefined : Number(given);
-  throw new UsageError(`--bytes-per-second "${given}": must be between 100000 and 999999999`);
-}
-
-function parseCountFlag(name: string, given: string | undefined): number | undefined {
-  if (given === undefined) return undefined;
-  if (/^[1-9]\d{0,4}$/.test(given)) return Number(given);
-  throw new UsageError(`--${name} "${given}": must be between 1 and 99999`);
-}
-
-function parseOwnerFlag(given: string | undefined): VolumeOwner | undefined {
-  if (given === undefined) return undefined;
-  const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(given) ?? [];
-  if (namespace !== undefined && name !== undefined) return { namespace, name };
-  throw new UsageError(`--owner "${given}": must have the form NAMESPACE/NAME`);
+export function parseStorageTask(argv: readonly string[]): StorageTask {
+  return parseCommandLine(storageCommands, argv);
 }

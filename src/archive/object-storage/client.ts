@@ -1,3 +1,4 @@
+import { UsageError } from "../command-line/command-table.ts";
 import { readFile } from "node:fs/promises";
 import { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";

@@ -1,6 +1,6 @@
+import { UsageError } from "../command-line/command-table.ts";
 import { printableName } from "../../terminal/printable.ts";
 import { formatShortSize } from "../../lib/format.ts";
-import { UsageError } from "../command/arguments.ts";
 import type { Output } from "../command/command.ts";
 import { summarizeGeneration } from "../command/generation-summary.ts";
 import { backupInventory, inventoryLine } from "../command/inventory.ts";

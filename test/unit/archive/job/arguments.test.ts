@@ -69,7 +69,7 @@ describe("the arguments of the archive Job", () => {
     expect(parseTask("backup", save)).not.toHaveProperty("bytesPerSecond");
     const limited = [...save, "--bytes-per-second=5000000"];
     expect(parseTask("backup", limited)).toMatchObject({ bytesPerSecond: 5_000_000 });
-    expect(() => parseTask("backup", [...save, "--bytes-per-second=0"])).toThrow(/--bytes-per-second: "0"/);
+    expect(() => parseTask("backup", [...save, "--bytes-per-second=0"])).toThrow(/--bytes-per-second "0"/);
     expect(() => parseTask("save", limited)).toThrow(/bytes-per-second/);
   });
 
@@ -100,12 +100,12 @@ describe("the arguments of the archive Job", () => {
     validArguments.map((flag) => (flag.startsWith(`--${name}=`) ? `--${name}=${value}` : flag));
 
   test.each([
-    ["an invalid nonce", withFlag("nonce", "x"), /--nonce: "x"/],
-    ["an invalid digest", withFlag("digest", "abc"), /--digest: "abc"/],
-    ["an invalid generation", withFlag("generation", "0"), /--generation: "0"/],
-    ["an invalid quorum", [...validArguments, "--most-quorum=0"], /--most-quorum: "0"/],
-    ["a member without a port", withFlag("member", "10.0.0.1"), /--member: \["10.0.0.1"\]/],
-    ["no member", validArguments.filter((flag) => !flag.startsWith("--member=")), /--member: missing/],
+    ["an invalid nonce", withFlag("nonce", "x"), /--nonce "x"/],
+    ["an invalid digest", withFlag("digest", "abc"), /--digest "abc"/],
+    ["an invalid generation", withFlag("generation", "0"), /--generation "0"/],
+    ["an invalid quorum", [...validArguments, "--most-quorum=0"], /--most-quorum "0"/],
+    ["a member without a port", withFlag("member", "10.0.0.1"), /--member \["10.0.0.1"\]/],
+    ["no member", validArguments.filter((flag) => !flag.startsWith("--member=")), /missing --member/],
     ["a flag of another task", [...validArguments, "--keep=2"], /keep/],
     ["an unknown flag", [...validArguments, "--colour=red"], /--colour/],
   ])("are rejected for %s, naming the flag and the value", (_, argv, message) => {
