@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { bundleOperatorFrom, cachedCheckout } from "../../test/images/commit-checkout.ts";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { ensureBinaries } from "../../test/cluster/binaries.ts";
-import { run } from "../../test/cluster/run.ts";
-import { bundleOperator, operatorBundle } from "../bundle.ts";
+import { operatorBundle } from "../bundle.ts";
 import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
 import { parsePositiveInteger } from "./arguments.ts";
@@ -48,10 +48,10 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
   try {
     const versions = [...(values.against === undefined ? [] : [values.against]), "this checkout"];
     for (const version of versions) {
-      const sourceRoot = version === "this checkout" ? repository : await checkout(version, directory);
+      const sourceRoot = version === "this checkout" ? repository : await cachedCheckout(version);
       const dist = join(directory, "dist");
-      await (sourceRoot === repository ? bundleOperator(dist) : run(["node", "scripts/build.ts"], { cwd: sourceRoot }));
-      const program = join(sourceRoot === repository ? dist : join(sourceRoot, "dist"), operatorBundle.main);
+      await bundleOperatorFrom(sourceRoot, dist);
+      const program = join(dist, operatorBundle.main);
       const task: ScaleTask = {
         ...common,
         program,
@@ -68,17 +68,6 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
   } finally {
     rmSync(directory, { recursive: true });
   }
-}
-
-/** Extracts the sources of a commit and links them to the node_modules of this checkout. */
-async function checkout(commit: string, directory: string): Promise<string> {
-  const sourceRoot = join(directory, "against");
-  mkdirSync(sourceRoot);
-  const archive = join(directory, "against.tar");
-  await run(["git", "archive", `--output=${archive}`, commit], { cwd: repository });
-  await run(["tar", "-xf", archive, "-C", sourceRoot]);
-  symlinkSync(join(repository, "node_modules"), join(sourceRoot, "node_modules"));
-  return sourceRoot;
 }
 
 async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly Phase[]> {

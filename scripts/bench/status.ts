@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cachedCheckout } from "../../test/images/commit-checkout.ts";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -13,7 +12,6 @@ import { condition, disposableSpec, type TestedCluster, testedCluster } from "..
 import { signalMembers } from "../../test/e2e/member-processes.ts";
 import { startOperatorProcess } from "../../test/e2e/operator-process.ts";
 import { applyDefinitions, removeWithClusters, restrictedNamespace } from "../../test/e2e/operator-release.ts";
-import { extractReleasedSources } from "../../test/images/released-operator.ts";
 import { parsePositiveInteger } from "./arguments.ts";
 
 const namespace = "jet-bench-status";
@@ -68,7 +66,6 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
     options: { against: { type: "string" }, rounds: { type: "string", default: "5" } },
   });
   const rounds = parsePositiveInteger("rounds", values.rounds);
-  const directory = mkdtempSync(join(tmpdir(), "bench-status-"));
   try {
     await up({}, console.error);
     await healNetwork();
@@ -76,8 +73,7 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
     await applyDefinitions();
     const versions = [...(values.against === undefined ? [] : [values.against]), "this checkout"];
     for (const version of versions) {
-      if (version !== "this checkout") await extractReleasedSources(version, directory);
-      const program = version === "this checkout" ? undefined : join(directory, "src/main.ts");
+      const program = version === "this checkout" ? undefined : join(await cachedCheckout(version), "src/main.ts");
       const seconds = await measure(program, rounds, signal);
       console.log(`\n${version}\n\n| | s until status says so: median | longest |\n|---|---|---|`);
       for (const [name, all] of seconds)
@@ -86,7 +82,6 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
   } finally {
     await healNetwork();
     await removeWithClusters(namespace);
-    rmSync(directory, { recursive: true, force: true });
   }
 }
 

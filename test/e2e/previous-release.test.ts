@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../cluster/cluster.ts";
@@ -26,7 +23,6 @@ const [running, stopped, recovered] = ["running", "stopped", "recovered"].map((n
   testedCluster(namespace, name),
 ) as [TestedCluster, TestedCluster, TestedCluster];
 
-const sources = mkdtempSync(join(tmpdir(), "release-"));
 let operator: Release;
 let bucket: TestedBucket;
 let client: EngineClient | undefined;
@@ -40,7 +36,7 @@ async function connectTo(cluster: TestedCluster): Promise<EngineClient> {
 
 beforeAll(async () => {
   operator = await operatorFor(namespace, { name: installation.name, version: newestEngine });
-  await switchToRelease({ ...installation, namespace: operator.namespace }, previousRelease, sources);
+  await switchToRelease({ ...installation, namespace: operator.namespace }, previousRelease);
   bucket = await startBucket();
   await createSecrets(stopped);
   await running.apply(spec());
@@ -66,7 +62,6 @@ afterAll(async () => {
   await bucket?.[Symbol.asyncDispose]();
   for (const cluster of [running, stopped, recovered]) await cluster.remove();
   await operator?.end();
-  rmSync(sources, { recursive: true, force: true });
 });
 
 test("the upgrade restarts no member, and reports the new pod template as pending", async () => {

@@ -1,8 +1,9 @@
+import { cachedCheckout } from "../images/commit-checkout.ts";
 import { join } from "node:path";
 import { clusterHost } from "../cluster/cluster.ts";
 import { chart, helm } from "../cluster/helm.ts";
 import { cachedImage } from "../images/image-cache.ts";
-import { extractReleasedSources, releasedOperatorRecipe } from "../images/released-operator.ts";
+import { releasedOperatorRecipe } from "../images/released-operator.ts";
 import { operatorImage } from "./operator-release.ts";
 
 /** A Helm release of the operator that watches one namespace. */
@@ -26,9 +27,9 @@ export async function switchToCurrent(installation: Installation): Promise<void>
   await upgrade(installation, chart, await operatorImage("operator"));
 }
 
-/** Runs `helm upgrade` to the chart and the image of an earlier commit, whose sources are unpacked into `directory`. */
-export async function switchToRelease(installation: Installation, commit: string, directory: string): Promise<void> {
-  await extractReleasedSources(commit, directory);
+/** Runs `helm upgrade` to the chart and the image of an earlier commit. */
+export async function switchToRelease(installation: Installation, commit: string): Promise<void> {
+  const directory = await cachedCheckout(commit);
   const { reference, tar } = await cachedImage(releasedOperatorRecipe(commit), console.log);
   await clusterHost.importImage(tar);
   const [repository, tag] = reference.split(":");

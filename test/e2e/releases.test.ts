@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { up } from "../cluster/cluster.ts";
@@ -30,7 +27,6 @@ const spec = (more: JetClusterSpecInput): JetClusterSpecInput => ({
   ...more,
 });
 
-const sources = mkdtempSync(join(tmpdir(), "release-"));
 let operator: Release | undefined;
 let cluster: TestedCluster;
 let job: CountingJob | undefined;
@@ -44,7 +40,7 @@ beforeAll(async () => {
   await up({}, console.log);
   await importEngineImage(version);
   operator = await installOperator({ name, watches: [namespace] });
-  await switchToRelease(installation, firstRelease, sources);
+  await switchToRelease(installation, firstRelease);
   cluster = testedCluster(namespace, "orders");
   await cluster.apply(spec({}));
   await cluster.ready(3);
@@ -59,7 +55,6 @@ afterAll(async () => {
   if (failed) console.error((await operator?.log())?.split("\n").slice(-60).join("\n"));
   await job?.stop();
   await operator?.end();
-  rmSync(sources, { recursive: true, force: true });
 });
 
 const labelled = (release: string) => ({ podMetadata: { labels: { "jet-e2e/release": release } } });
