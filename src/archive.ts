@@ -1,6 +1,6 @@
-import { isJobCommand } from "./archive/job/arguments.ts";
 import { existsSync } from "node:fs";
 import { runCommand } from "./archive/command/command.ts";
+import { isJobCommand } from "./archive/job/arguments.ts";
 import { runArchiveJob } from "./archive/job/run.ts";
 
 const output = {

@@ -1,10 +1,10 @@
-import { bundleOperatorFrom, cachedCheckout } from "../../test/images/commit-checkout.ts";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { ensureBinaries } from "../../test/cluster/binaries.ts";
+import { bundleOperatorFrom, cachedCheckout } from "../../test/images/commit-checkout.ts";
 import { operatorBundle } from "../bundle.ts";
 import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";

@@ -1,4 +1,3 @@
-import { cachedCheckout } from "../../test/images/commit-checkout.ts";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -12,6 +11,7 @@ import { condition, disposableSpec, type TestedCluster, testedCluster } from "..
 import { signalMembers } from "../../test/e2e/member-processes.ts";
 import { startOperatorProcess } from "../../test/e2e/operator-process.ts";
 import { applyDefinitions, removeWithClusters, restrictedNamespace } from "../../test/e2e/operator-release.ts";
+import { cachedCheckout } from "../../test/images/commit-checkout.ts";
 import { parsePositiveInteger } from "./arguments.ts";
 
 const namespace = "jet-bench-status";

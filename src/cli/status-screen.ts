@@ -1,6 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
-import { printableName, printableText } from "../terminal/printable.ts";
 import { formatShortSize } from "../lib/format.ts";
+import { printableName, printableText } from "../terminal/printable.ts";
 import type { Cell } from "../terminal/table.ts";
 import { findCondition, namespacedName } from "./clusters.ts";
 import { jobRows } from "./commands/jobs.ts";

@@ -1,7 +1,7 @@
-import { cachedCheckout } from "../images/commit-checkout.ts";
 import { join } from "node:path";
 import { clusterHost } from "../cluster/cluster.ts";
 import { chart, helm } from "../cluster/helm.ts";
+import { cachedCheckout } from "../images/commit-checkout.ts";
 import { cachedImage } from "../images/image-cache.ts";
 import { releasedOperatorRecipe } from "../images/released-operator.ts";
 import { operatorImage } from "./operator-release.ts";

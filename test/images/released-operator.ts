@@ -1,5 +1,5 @@
-import { bundleOperatorFrom, cachedCheckout } from "./commit-checkout.ts";
 import { join } from "node:path";
+import { bundleOperatorFrom, cachedCheckout } from "./commit-checkout.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey } from "./image-writer.ts";
 import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
@@ -9,7 +9,10 @@ import { operatorImageConfig } from "./operator.ts";
 export function releasedOperatorRecipe(commit: string): Recipe {
   return {
     reference: `jet.local/jet-operator:${commit}`,
-    key: contentKey([nodeBaseLayerKey(), commit], [import.meta.filename, join(import.meta.dirname, "commit-checkout.ts")]),
+    key: contentKey(
+      [nodeBaseLayerKey(), commit],
+      [import.meta.filename, join(import.meta.dirname, "commit-checkout.ts")],
+    ),
     async build(root) {
       await bundleOperatorFrom(await cachedCheckout(commit), join(root, "app"));
       return { base: await nodeBaseLayer(), config: operatorImageConfig };

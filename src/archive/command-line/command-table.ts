@@ -73,7 +73,10 @@ function tokenize(commands: readonly Command<unknown>[], argv: readonly string[]
     for (const [flag, schema] of Object.entries(flags)) {
       if (flag === positional) continue;
       const inner = schema instanceof z.ZodDefault ? schema.unwrap() : schema;
-      options[flag] = { type: inner instanceof z.ZodBoolean ? "boolean" : "string", multiple: inner instanceof z.ZodArray };
+      options[flag] = {
+        type: inner instanceof z.ZodBoolean ? "boolean" : "string",
+        multiple: inner instanceof z.ZodArray,
+      };
     }
   }
   try {

@@ -1,5 +1,6 @@
+import * as z from "zod";
 import { type CommandTable, defineCommand, parseCommandLine } from "../command-line/command-table.ts";
-import { booleanFlag, directoryFlag, matchingFlag } from "../command-line/flags.ts";
+import { booleanFlag, matchingFlag } from "../command-line/flags.ts";
 
 export interface Arguments {
   readonly command: "list" | "show" | "verify" | "inventory";
@@ -26,10 +27,13 @@ Archives in object storage: archive upload --help
 The exit code is 0 on success, 1 if something is damaged, missing or cannot be read, and 2 for invalid arguments.
 `;
 
-const volumeFlags = { directory: directoryFlag, json: booleanFlag };
+const volumeFlags = { directory: z.string("must be the mount path of the archive volume"), json: booleanFlag };
 const generationFlags = {
   ...volumeFlags,
-  generation: matchingFlag(/^[1-9]\d{0,8}(-[0-9a-f]{16})?$/, "must be a generation number from `archive list`").exactOptional(),
+  generation: matchingFlag(
+    /^[1-9]\d{0,8}(-[0-9a-f]{16})?$/,
+    "must be a generation number from `archive list`",
+  ).exactOptional(),
 };
 
 const volumeCommand = (command: Arguments["command"], flags: typeof volumeFlags) =>

@@ -1,7 +1,7 @@
-import { UsageError } from "../command-line/command-table.ts";
 import { basename } from "node:path";
-import { printableName } from "../../terminal/printable.ts";
 import { formatShortSize } from "../../lib/format.ts";
+import { printableName } from "../../terminal/printable.ts";
+import { UsageError } from "../command-line/command-table.ts";
 import { ArchiveError } from "../format/errors.ts";
 import { type FoundGeneration, listGenerations } from "../volume/generations.ts";
 import { type FileResult, verifyGeneration } from "../volume/verify.ts";

@@ -1,5 +1,5 @@
-import { printableName } from "../../terminal/printable.ts";
 import { formatShortSize } from "../../lib/format.ts";
+import { printableName } from "../../terminal/printable.ts";
 import { table } from "../../terminal/table.ts";
 import type { VolumeOwner } from "../volume/volume.ts";
 import type { GenerationSummary } from "./generation-summary.ts";

@@ -1,5 +1,5 @@
-import { printableName } from "../../terminal/printable.ts";
 import { formatShortSize } from "../../lib/format.ts";
+import { printableName } from "../../terminal/printable.ts";
 import { table } from "../../terminal/table.ts";
 import type { ArchivedMap, ArchivedStructure, Manifest } from "../format/manifest.ts";
 
@@ -49,5 +49,12 @@ const contentColumns = ["KIND", "ENTRIES", "SIZE", "ON DISK", "FILES"];
 
 function contentRow({ name, kind, entries, bytes, files }: ArchivedMap | ArchivedStructure): string[] {
   const stored = files.reduce((all, file) => all + file.storedBytes, 0);
-  return [printableName(name), kind, String(entries), formatShortSize(bytes), formatShortSize(stored), String(files.length)];
+  return [
+    printableName(name),
+    kind,
+    String(entries),
+    formatShortSize(bytes),
+    formatShortSize(stored),
+    String(files.length),
+  ];
 }

@@ -1,13 +1,28 @@
 /** The commands with which the operator starts the archive Job, and the tasks that they describe. */
 
-import { backupLimitFlags, directoryFlag, integerFlag, matchingFlag, nonceFlag, parsedFlag, protectedGenerationFlags, textFlag } from "../command-line/flags.ts";
-import { type CommandTable, defineCommand, type FlagValues, parseCommandLine, UsageError } from "../command-line/command-table.ts";
 import { randomBytes } from "node:crypto";
 import * as z from "zod";
 import { type MapStores, readMapStores } from "../../api/jetcluster/maps/map-stores.ts";
 import type { MemberAddress } from "../../engine/addresses.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { type DeclaredNames, declaredNames } from "../../hazelcast/structure-config.ts";
+import {
+  type CommandTable,
+  defineCommand,
+  type FlagValues,
+  parseCommandLine,
+  UsageError,
+} from "../command-line/command-table.ts";
+import {
+  backupLimitFlags,
+  directoryFlag,
+  integerFlag,
+  matchingFlag,
+  nonceFlag,
+  parsedFlag,
+  protectedGenerationFlags,
+  textFlag,
+} from "../command-line/flags.ts";
 import type { RestoredAs } from "../restore/restore.ts";
 import { defaultDrainTimeoutMillis } from "../save/write-behind.ts";
 import type { VolumeOwner } from "../volume/volume.ts";
@@ -94,12 +109,13 @@ const addressFlag = matchingFlag(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/, "must be 
   },
 );
 
-const serviceFlag = matchingFlag(/^[a-z0-9]([-.a-z0-9]*[a-z0-9])?:\d{1,5}$/, "must be a DNS name with a port").transform(
-  (given): MemberService => {
-    const [name = "", port] = given.split(":");
-    return { name, port: Number(port) };
-  },
-);
+const serviceFlag = matchingFlag(
+  /^[a-z0-9]([-.a-z0-9]*[a-z0-9])?:\d{1,5}$/,
+  "must be a DNS name with a port",
+).transform((given): MemberService => {
+  const [name = "", port] = given.split(":");
+  return { name, port: Number(port) };
+});
 
 function parseDeclaredNames(given: string): DeclaredNames | undefined {
   try {
@@ -120,7 +136,10 @@ const commonFlags = {
   "cluster-name": textFlag,
   nonce: nonceFlag,
   "health-port": integerFlag(1, 65_535),
-  "map-stores": parsedFlag(readMapStores, "must be JSON that maps each map configuration name to true or false").prefault("{}"),
+  "map-stores": parsedFlag(
+    readMapStores,
+    "must be JSON that maps each map configuration name to true or false",
+  ).prefault("{}"),
   include: listFlag,
 };
 
@@ -142,7 +161,12 @@ const restoreFlags = {
   unrestorable: z.enum(["Fail", "Skip"]).default("Fail"),
 };
 
-function withOwnerAndMembers<Values extends FlagValues<typeof commonFlags>>({ namespace, name, member, ...values }: Values) {
+function withOwnerAndMembers<Values extends FlagValues<typeof commonFlags>>({
+  namespace,
+  name,
+  member,
+  ...values
+}: Values) {
   return { ...values, owner: { namespace, name }, members: member };
 }
 

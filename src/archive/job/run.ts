@@ -1,6 +1,6 @@
-import { UsageError } from "../command-line/command-table.ts";
 import type { AddressPolicy } from "../../engine/addresses.ts";
 import type { Output } from "../command/command.ts";
+import { UsageError } from "../command-line/command-table.ts";
 import { type BackupTask, parseTask, type Task } from "./arguments.ts";
 import { runBackupTask } from "./backup-task.ts";
 import { serveHealth } from "./health-server.ts";

@@ -1,6 +1,13 @@
-import { backupLimitFlags, booleanFlag, directoryFlag, integerFlag, parsedFlag, protectedGenerationFlags } from "../command-line/flags.ts";
-import { type CommandTable, defineCommand, type FlagValues, parseCommandLine } from "../command-line/command-table.ts";
 import * as z from "zod";
+import { type CommandTable, defineCommand, type FlagValues, parseCommandLine } from "../command-line/command-table.ts";
+import {
+  backupLimitFlags,
+  booleanFlag,
+  directoryFlag,
+  integerFlag,
+  parsedFlag,
+  protectedGenerationFlags,
+} from "../command-line/flags.ts";
 import type { VolumeOwner } from "../volume/volume.ts";
 import type { StorageAccess } from "./client.ts";
 import { parseLocation, type StorageLocation } from "./location.ts";
@@ -92,7 +99,10 @@ const commonFlags = {
 const transferFlags = {
   ...commonFlags,
   directory: directoryFlag,
-  name: parsedFlag(parseGenerationName, "must be a generation number from `archive list` or a generation's directory name").exactOptional(),
+  name: parsedFlag(
+    parseGenerationName,
+    "must be a generation number from `archive list` or a generation's directory name",
+  ).exactOptional(),
 };
 
 function toCommon({ location, specField, json, ca, ...access }: FlagValues<typeof commonFlags>): Common {
@@ -118,7 +128,12 @@ const storageCommands: CommandTable<StorageTask> = {
     }),
     upload: defineCommand({
       positional: "location",
-      flags: { ...transferFlags, ...protectedGenerationFlags, ...backupLimitFlags, keep: integerFlag(1, 99_999).exactOptional() },
+      flags: {
+        ...transferFlags,
+        ...protectedGenerationFlags,
+        ...backupLimitFlags,
+        keep: integerFlag(1, 99_999).exactOptional(),
+      },
       toTask({ keep, keepDays, noted, pinned, bytesPerSecond, ...values }) {
         const retention = {
           ...(keep !== undefined && { keep }),

@@ -1,4 +1,3 @@
-import { UsageError } from "../command-line/command-table.ts";
 import { readFile } from "node:fs/promises";
 import { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";

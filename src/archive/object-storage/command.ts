@@ -1,12 +1,12 @@
-import { UsageError } from "../command-line/command-table.ts";
-import { printableName } from "../../terminal/printable.ts";
 import { formatShortSize } from "../../lib/format.ts";
+import { printableName } from "../../terminal/printable.ts";
 import type { Output } from "../command/command.ts";
 import { summarizeGeneration } from "../command/generation-summary.ts";
 import { backupInventory, inventoryLine } from "../command/inventory.ts";
 import { jsonText } from "../command/json.ts";
 import { formatGenerationList } from "../command/list.ts";
 import { newestComplete, selectGeneration } from "../command/select-generation.ts";
+import { UsageError } from "../command-line/command-table.ts";
 import { ArchiveError } from "../format/errors.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { type ArchiveJobResult, buildJobResult } from "../job/result.ts";

@@ -1,5 +1,5 @@
-import { UsageError } from "../command-line/command-table.ts";
 import type { ProxyEnv } from "node:http";
+import { UsageError } from "../command-line/command-table.ts";
 
 /**
  * Returns the proxy variables for Node's HTTP agents. Node silently ignores a proxy URL without a scheme, and quotes a

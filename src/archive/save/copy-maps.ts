@@ -1,6 +1,6 @@
-import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { hasMapStore as isConfigured } from "../../api/jetcluster/maps/map-stores.ts";
 import type { ClusterMaps } from "../../engine/maps/client.ts";
+import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { inParallel, type Task } from "../async/parallel.ts";
 import { prefetchInOrder } from "../async/prefetch.ts";
 import type { SelectedMap } from "../cluster/contents.ts";

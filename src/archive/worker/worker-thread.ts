@@ -1,6 +1,6 @@
-import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { rm } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
+import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { type BlockFile, encodeSingleEntryBlock } from "../format/block-file.ts";
 import type { BlockCounts } from "../format/block-reader.ts";
 import type { FileDigests } from "../format/file-digests.ts";

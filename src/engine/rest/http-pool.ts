@@ -2,7 +2,7 @@ import { Agent, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import type { AddressPolicy, MemberAddress } from "../addresses.ts";
 import { connectionPoolSizes } from "../connection-limits.ts";
-import { handleResponse, type HttpLimits, type HttpReply, requestHeaders } from "./http-exchange.ts";
+import { type HttpLimits, type HttpReply, handleResponse, requestHeaders } from "./http-exchange.ts";
 
 /**
  * A member in steady state is polled every ten seconds. One that has not been polled for this long is assumed to be

@@ -1,9 +1,9 @@
 import type { KubeConfig } from "@kubernetes/client-node";
+import { createSemaphore } from "../../lib/semaphore.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import { type KubeList, type Resource, resourcePath } from "../objects.ts";
 import { createConnection } from "./connection.ts";
 import { buildQueryString, type Query } from "./query.ts";
-import { createSemaphore } from "../../lib/semaphore.ts";
 import { sendJson, type TransportDependencies } from "./transport.ts";
 import { watchEvents } from "./watch.ts";
 

@@ -1,10 +1,10 @@
 import type { KubeConfig } from "@kubernetes/client-node";
+import { createSemaphore } from "../../lib/semaphore.ts";
 import { systemClock } from "../clock.ts";
 import { TransportError } from "../errors.ts";
 import { resourcePath, resources } from "../objects.ts";
 import { createConnection } from "./connection.ts";
 import { buildQueryString, type Query } from "./query.ts";
-import { createSemaphore } from "../../lib/semaphore.ts";
 import { splitStreamLines } from "./split-lines.ts";
 import { openStream } from "./transport.ts";
 

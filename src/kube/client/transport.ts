@@ -1,12 +1,12 @@
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
+import type { Semaphore } from "../../lib/semaphore.ts";
 import { type Clock, sleep } from "../clock.ts";
 import { createDeadline, type Deadline } from "../deadline.ts";
 import { ApiError, apiError, NotLeaderError, type Status, TransportError } from "../errors.ts";
 import type { CallOptions, RequestObserver } from "./client.ts";
 import type { Connection } from "./connection.ts";
 import { readText, sendRequest } from "./http-request.ts";
-import type { Semaphore } from "../../lib/semaphore.ts";
 
 export interface HttpRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";

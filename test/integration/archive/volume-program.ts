@@ -1,4 +1,3 @@
-import { createMapFileWriter } from "../../unit/archive/format/map-file-writer.ts";
 import { execFileSync } from "node:child_process";
 import { randomFillSync } from "node:crypto";
 import { closeSync, openSync, readdirSync, rmSync, writeSync } from "node:fs";
@@ -16,6 +15,7 @@ import {
 import { requireVerified } from "../../../src/archive/volume/verify.ts";
 import { claimVolume } from "../../../src/archive/volume/volume.ts";
 import { sampleManifest } from "../../unit/archive/format/manifest-fixture.ts";
+import { createMapFileWriter } from "../../unit/archive/format/map-file-writer.ts";
 import { attemptRestore, attemptSave } from "../../unit/archive/job/attempt-task.ts";
 
 /**

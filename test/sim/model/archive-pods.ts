@@ -1,5 +1,5 @@
-import { UsageError } from "../../../src/archive/command-line/command-table.ts";
 import { archiveContainerName, label } from "../../../src/api/jetcluster/names.ts";
+import { UsageError } from "../../../src/archive/command-line/command-table.ts";
 import { parseTask, type Task } from "../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../src/archive/object-storage/arguments.ts";
 import { resources } from "../../../src/kube/objects.ts";

@@ -1,4 +1,3 @@
-import { createMapFileWriter } from "./map-file-writer.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,6 +5,7 @@ import { afterAll } from "vitest";
 import type { BlockFileOptions } from "../../../../src/archive/format/block-file.ts";
 import { checkMapFile, readMapFile } from "../../../../src/archive/format/block-reader.ts";
 import type { Entry, FileTotals, MapFileHeader } from "../../../../src/archive/format/map-file.ts";
+import { createMapFileWriter } from "./map-file-writer.ts";
 
 export const header: MapFileHeader = { nonce: "00112233445566ff", map: "__jet.snapshot.0000-0000-0000-0001.0" };
 

@@ -10,4 +10,3 @@ export async function createMapFileWriter(
 ): Promise<MapFileWriter> {
   return createBlockWriter(await createBlockFile(path, header, options));
 }
-

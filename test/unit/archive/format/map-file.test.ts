@@ -1,4 +1,3 @@
-import { createMapFileWriter } from "./map-file-writer.ts";
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
@@ -9,6 +8,7 @@ import { compareMapFile, readMapFile } from "../../../../src/archive/format/bloc
 import { ArchiveError } from "../../../../src/archive/format/errors.ts";
 import type { FileTotals } from "../../../../src/archive/format/map-file.ts";
 import { asText, entry, header, readAll, temporaryDirectory, writeMapFile } from "./map-file-fixture.ts";
+import { createMapFileWriter } from "./map-file-writer.ts";
 
 const directory = temporaryDirectory();
 let fileCount = 0;

@@ -1,4 +1,3 @@
-import { createMapFileWriter } from "../format/map-file-writer.ts";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { Manifest } from "../../../../src/archive/format/manifest.ts";
@@ -9,6 +8,7 @@ import {
   markVerified,
 } from "../../../../src/archive/volume/generations.ts";
 import { sampleManifest } from "../format/manifest-fixture.ts";
+import { createMapFileWriter } from "../format/map-file-writer.ts";
 
 /** Saves an archive with one map of random bytes, which do not compress. */
 export async function saveRandom(

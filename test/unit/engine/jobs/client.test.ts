@@ -1,9 +1,9 @@
-import { encodeFrames } from "../protocol/encode-frames.ts";
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
 import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
 import { clusterId, fakeMember, membersReply, memberUuid, type Reply, replyFrames, summary } from "../fake-member.ts";
+import { encodeFrames } from "../protocol/encode-frames.ts";
 
 const jobs = createEngineJobs({ addresses: podOrLoopbackAddresses() });
 const signal = new AbortController().signal;

@@ -9,4 +9,3 @@ export function encodeFrames(frames: readonly Frame[], last: number = flag.final
   }
   return bytes;
 }
-

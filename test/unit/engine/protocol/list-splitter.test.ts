@@ -1,10 +1,10 @@
-import { encodeFrames } from "./encode-frames.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EngineError, MalformedError } from "../../../../src/engine/protocol/errors.ts";
 import { flag, headerBytes, offset } from "../../../../src/engine/protocol/frames.ts";
 import { ListSplitter } from "../../../../src/engine/protocol/list-splitter.ts";
 import { FramedEntries } from "../../../../src/engine/protocol/raw-entries.ts";
+import { encodeFrames } from "./encode-frames.ts";
 
 const request = { type: 0x030800, read: () => undefined };
 const nothing = Buffer.alloc(0);

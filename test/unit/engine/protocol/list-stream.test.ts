@@ -1,4 +1,3 @@
-import { encodeFrames } from "./encode-frames.ts";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { defaultCopyLimits } from "../../../../src/engine/maps/limits.ts";
@@ -6,6 +5,7 @@ import { flag } from "../../../../src/engine/protocol/frames.ts";
 import { streamList } from "../../../../src/engine/protocol/list-stream.ts";
 import { FramedEntries } from "../../../../src/engine/protocol/raw-entries.ts";
 import { fakeMember } from "../fake-member.ts";
+import { encodeFrames } from "./encode-frames.ts";
 
 const question = { type: 0x030800, partition: 3, fields: [Buffer.from("inbox")], read: () => undefined };
 const item = Buffer.alloc(100_000, "x");
