@@ -1,4 +1,4 @@
-import { Agent, request } from "node:http";
+import { Agent, type RequestOptions, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import type { AddressPolicy, MemberAddress } from "../addresses.ts";
 import { connectionPoolSizes } from "../connection-limits.ts";
@@ -88,6 +88,29 @@ export function createHttpPool(
 
 const addressKey = ({ host, port }: MemberAddress) => `${host} ${port}`;
 
+interface PooledRequestOptions extends RequestOptions {
+  readonly connectionId: string;
+  readonly pooledSocket: Socket;
+}
+
+/**
+ * Sends each request on the socket that the request names. It never opens one itself, so a request cannot
+ * reconnect after its connection was closed. A member would count such a connection as a client during a stop.
+ */
+class PoolAgent extends Agent {
+  override getName({ connectionId }: PooledRequestOptions): string {
+    return connectionId;
+  }
+
+  override createConnection({ pooledSocket }: PooledRequestOptions): Socket {
+    return pooledSocket;
+  }
+}
+
+/** Without `keepAliveMsecs`, the agent would send a TCP keep-alive probe to every member every second. */
+const agent = new PoolAgent({ keepAlive: true, keepAliveMsecs: idleMillis, maxSockets: 1 });
+let nextConnectionId = 0;
+
 interface PendingRequest {
   readonly path: string;
   resolve(reply: HttpReply | undefined): void;
@@ -95,16 +118,13 @@ interface PendingRequest {
 
 /**
  * A connection that sends requests one at a time. It stays open as long as each request gets one valid response in time.
- * Its agent has this one socket and cannot open another, so no request that is still queued can reconnect after `close`.
- * A member would count such a connection as a client during a stop.
  */
 class PooledConnection {
   replies = 0;
   readonly #address: MemberAddress;
   readonly #limits: HttpPoolLimits;
   readonly #socket: Socket;
-  /** By default, the agent would send a TCP keep-alive probe to every member every second. */
-  readonly #agent = new Agent({ keepAlive: true, keepAliveMsecs: idleMillis, maxSockets: 1 });
+  readonly #id = String(nextConnectionId++);
   #pending: readonly PendingRequest[] = [];
   #timer: NodeJS.Timeout | undefined;
 
@@ -116,7 +136,6 @@ class PooledConnection {
     this.#socket.on("error", close).on("close", close);
     // Data that arrives between requests must not be mistaken for the next response.
     this.#socket.on("data", () => this.#pending.length === 0 && close());
-    this.#agent.createConnection = () => this.#socket;
   }
 
   get isOpen(): boolean {
@@ -143,13 +162,28 @@ class PooledConnection {
     this.#timer = undefined;
     const next = this.#pending[0];
     if (!next) return;
+    if (!this.isOpen) {
+      this.close();
+      return;
+    }
     const { promptMillis = 500, headerBytes } = this.#limits;
     // After the event loop was busy, timers run before I/O. setImmediate lets a reply that has already arrived be read
     // before the connection is closed.
     this.#timer = setTimeout(() => setImmediate(() => this.#pending[0] === next && this.close()), promptMillis);
-    const headers = requestHeaders(this.#address);
-    const clientRequest = request({ agent: this.#agent, path: next.path, headers, maxHeaderSize: headerBytes });
-    handleResponse(clientRequest, this.#limits, (reply) => (reply.known ? this.#complete(reply.value) : this.close()));
+    const options: PooledRequestOptions = {
+      agent,
+      connectionId: this.#id,
+      pooledSocket: this.#socket,
+      path: next.path,
+      headers: requestHeaders(this.#address),
+      maxHeaderSize: headerBytes,
+    };
+    const clientRequest = request(options);
+    handleResponse(clientRequest, this.#limits, (reply) => {
+      // The agent takes the socket back in the next tick. It would queue a request that is sent before then.
+      if (reply.known) process.nextTick(() => this.#complete(reply.value));
+      else this.close();
+    });
     clientRequest.on("error", () => this.close()).end();
   }
 
