@@ -1,3 +1,4 @@
+import { kindRulesOutputs } from "./generate/kind-rules.ts";
 import { join } from "node:path";
 import { apiDocsOutputs } from "./generate/api-docs.ts";
 import { crdOutputs } from "./generate/crd.ts";
@@ -16,6 +17,7 @@ import type { Output } from "./generate/output.ts";
 const outputs: readonly Output[] = [
   ...memberClassesOutputs,
   ...crdOutputs,
+  ...kindRulesOutputs,
   ...apiDocsOutputs,
   ...engineKeysOutputs,
   ...metricsDocsOutputs,

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { apiVersion, kind } from "../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../src/api/jetcluster/names.ts";
 import { createInformer } from "../../src/kube/cache/informer.ts";
 import { createKubeClient } from "../../src/kube/client/client.ts";
 import { loadKubeConfig } from "../../src/kube/client/kube-config.ts";
@@ -71,7 +71,7 @@ export async function createScaleClusters(
     const sign = `edit-${edits}`;
     const policyUpdated = new Promise<void>((seen) => waiting.set(name, { sign, seen }));
     const clients = [{ podSelector: { matchLabels: { sign } } }];
-    const body = { apiVersion, kind, metadata: { name, namespace }, spec: { network: { clients } } };
+    const body = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name, namespace }, spec: { network: { clients } } };
     const write = { fieldManager: "editor", force: true };
     await client.apply({ resource: resources.jetClusters, namespace, name }, body, write);
     const accepted = performance.now();
@@ -83,7 +83,7 @@ export async function createScaleClusters(
     check: () => node.check(),
     async create(count) {
       const make = (index: number) => {
-        const body = { apiVersion, kind, metadata: { name: clusterNameAt(index), namespace }, spec: {} };
+        const body = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name: clusterNameAt(index), namespace }, spec: {} };
         const ref = { resource: resources.jetClusters, namespace, name: "" };
         return client.create(ref, body, { fieldManager: "person" });
       };

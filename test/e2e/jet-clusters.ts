@@ -1,5 +1,6 @@
 import type { Condition, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { apiVersion, group, kind, label, version } from "../../src/api/jetcluster/names.ts";
+import { group } from "../../src/api/common/kind.ts";
+import { label, jetClusterKind } from "../../src/api/jetcluster/names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
@@ -94,13 +95,13 @@ export const startMillis = 480_000;
 /** Returns a handle without creating the JetCluster. */
 export function testedCluster(namespace: string, name: string): TestedCluster {
   const api = connect(clusterHost.kubeconfigPath);
-  const path = `/apis/${group}/${version}/namespaces/${namespace}/jetclusters/${name}`;
+  const path = `/apis/${group}/${jetClusterKind.version}/namespaces/${namespace}/jetclusters/${name}`;
   const read = async () => (await api.request("GET", path)) as JetCluster;
   const kubectl = (...args: readonly string[]) => clusterHost.kubectl(["-n", namespace, ...args]);
   const at = (collection: string, object: string) => objectPath(namespace, collection, object);
   const pods = () => listMemberPods(api, namespace, name);
   const manifest = (spec: JetClusterSpecInput) =>
-    JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, spec: withLowCpuSettings(spec) });
+    JSON.stringify({ apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name, namespace }, spec: withLowCpuSettings(spec) });
   const waitFor: TestedCluster["waitFor"] = (what, holds, timeoutMillis = startMillis) =>
     waitForStatus(`${namespace}/${name}: ${what}`, read, holds, timeoutMillis);
   return {

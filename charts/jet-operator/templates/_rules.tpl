@@ -2,18 +2,10 @@
 The operator's permissions on JetClusters and the objects it creates for them. By design it cannot access Secrets, exec
 into pods, manage roles or delete StatefulSets. It can delete PVCs only with persistentVolumeClaims.allowDelete.
 When a JetCluster is deleted, the garbage collector removes the objects that it owns.
+The rules for JetClusters themselves are in _kind-rules.tpl.
 */}}
 {{- define "jet-operator.rules" -}}
-- apiGroups: [jet-operator.io]
-  resources: [jetclusters]
-  verbs: [list, watch, patch]
-- apiGroups: [jet-operator.io]
-  resources: [jetclusters/status]
-  verbs: [patch]
-# OwnerReferencesPermissionEnforcement requires this for owner references with blockOwnerDeletion.
-- apiGroups: [jet-operator.io]
-  resources: [jetclusters/finalizers]
-  verbs: [update]
+{{ include "jet-operator.kindRules" . }}
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]

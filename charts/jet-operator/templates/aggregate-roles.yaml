@@ -10,12 +10,7 @@ metadata:
     {{- include "jet-operator.labels" . | nindent 4 }}
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
-  - apiGroups: [jet-operator.io]
-    resources: [jetclusters, jetclusters/status, jetclusters/scale]
-    verbs: [get]
-  - apiGroups: [jet-operator.io]
-    resources: [jetclusters]
-    verbs: [list, watch]
+  {{- include "jet-operator.viewRules" . | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -26,10 +21,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
-  - apiGroups: [jet-operator.io]
-    resources: [jetclusters]
-    verbs: [create, update, patch, delete]
-  - apiGroups: [jet-operator.io]
-    resources: [jetclusters/scale]
-    verbs: [update, patch]
+  {{- include "jet-operator.editRules" . | nindent 2 }}
 {{- end }}

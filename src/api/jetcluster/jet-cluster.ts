@@ -1,6 +1,8 @@
+import { type ObjectMeta } from "../common/object-meta.ts";
+import { type BlockedBy, type Condition } from "../common/status.ts";
 import type { z } from "zod";
 import { spec } from "./spec/spec.ts";
-import { type BlockedBy, type Condition, type JetClusterStatus, type MemberStatus, status } from "./status.ts";
+import { type JetClusterStatus, type MemberStatus, status } from "./status.ts";
 
 /**
  * The single source of the JetCluster API. `npm run generate` derives the CRD in `crds/`, the chart's copy and
@@ -12,19 +14,6 @@ export const jetClusterStatus = status;
 export type JetClusterSpec = z.output<typeof spec>;
 export type JetClusterSpecInput = z.input<typeof spec>;
 export type { BlockedBy, Condition, JetClusterStatus, MemberStatus };
-
-export interface ObjectMeta {
-  name: string;
-  namespace: string;
-  uid: string;
-  resourceVersion: string;
-  generation?: number;
-  creationTimestamp?: string;
-  deletionTimestamp?: string;
-  finalizers?: string[];
-  labels?: Record<string, string>;
-  annotations?: Record<string, string>;
-}
 
 /** A JetCluster as the API server returns it, with defaults applied. */
 export interface JetCluster {

@@ -1,12 +1,11 @@
 /**
- * Names that users and other programs depend on: the API group, labels, annotations, ports and derived object names.
+ * Names that users and other programs depend on: the kind, labels, annotations, ports and derived object names.
  * Never rename or remove one.
  */
-export const group = "jet-operator.io";
-export const version = "v1beta1";
-export const apiVersion = `${group}/${version}`;
-export const kind = "JetCluster";
-export const plural = "jetclusters";
+
+import { group, kindNames } from "../common/kind.ts";
+
+export const jetClusterKind = kindNames({ kind: "JetCluster", version: "v1beta1", plural: "jetclusters", shortNames: ["jet"] });
 
 /** Field managers of server-side apply. */
 export const fieldManager = "jet-operator";

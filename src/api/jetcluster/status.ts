@@ -1,36 +1,9 @@
+import { blockedBy, condition, longText, name, shortText, time } from "../common/status.ts";
 import * as z from "zod";
 import { atomic, listMap } from "../common/fields.ts";
 import { statusLimit } from "../common/limits.ts";
 
-const name = () => z.string().max(statusLimit.name);
-const longText = () => z.string().max(statusLimit.text);
-const shortText = () => z.string().max(128);
-const time = () => z.string().max(64).meta({ format: "date-time" });
 const count = () => z.int().min(0).max(2_147_483_647);
-
-const condition = z.object({
-  type: z
-    .string()
-    .max(316)
-    .regex(
-      /^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$/,
-    )
-    .describe("Type of the condition, for example Ready."),
-  status: z.enum(["True", "False", "Unknown"]).describe("Status of the condition."),
-  observedGeneration: z
-    .int()
-    .min(0)
-    .describe("The metadata.generation that the condition is based on.")
-    .exactOptional(),
-  lastTransitionTime: time().describe("When `status` last changed."),
-  reason: z
-    .string()
-    .min(1)
-    .max(1_024)
-    .regex(/^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/)
-    .describe("Machine-readable reason for the status, in CamelCase."),
-  message: z.string().max(statusLimit.message).describe("Human-readable explanation of the status."),
-});
 
 const member = z.object({
   pod: name().describe("Name of the pod."),
@@ -124,19 +97,6 @@ const notKept = z.object({
     .max(Number.MAX_SAFE_INTEGER)
     .describe("Approximate number of entries, items or tasks, or the value of a counter. Omitted if unknown.")
     .exactOptional(),
-});
-
-const blockedBy = z.object({
-  check: shortText().describe("Name of the check that failed."),
-  observed: longText().describe("What the operator observed."),
-  needed: longText().describe("What the check requires."),
-  remedy: longText().describe("What you can do to resolve it."),
-  command: longText()
-    .describe(
-      "Complete command for the remedy. Read the remedy first: it explains when to run the command and what may be lost.",
-    )
-    .exactOptional(),
-  since: time().describe("When the check first failed."),
 });
 
 export const status = z
@@ -332,5 +292,3 @@ export const status = z
 
 export type JetClusterStatus = z.output<typeof status>;
 export type MemberStatus = z.output<typeof member>;
-export type Condition = z.output<typeof condition>;
-export type BlockedBy = z.output<typeof blockedBy>;

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { hazelcastKeys } from "../../api/jetcluster/engine-keys/hazelcast.ts";
-import { apiVersion, kind } from "../../api/jetcluster/names.ts";
+import { jetClusterKind } from "../../api/jetcluster/names.ts";
 import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import { UsageError } from "../errors.ts";
 import type { Input } from "../input.ts";
@@ -42,7 +42,7 @@ export function convert(input: Input, { name, version, licenseSecret }: ImportOp
   if (isChartValues(tree)) importChart(tree, draft);
   else importEngineFiles(withRootKey(tree, input.source), draft);
   checkSpec(draft);
-  const cluster = { apiVersion, kind, metadata: { name }, spec: inReadingOrder(draft.spec) };
+  const cluster = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name }, spec: inReadingOrder(draft.spec) };
   const bytes = Buffer.byteLength(JSON.stringify(cluster));
   if (bytes > maxManifestBytes)
     draft.note("error", "spec", `has ${bytes} bytes; kubectl apply accepts about ${maxManifestBytes}`);

@@ -1,5 +1,5 @@
 import { type Document, parseAllDocuments, type Tags } from "yaml";
-import { apiVersion, kind } from "../../api/jetcluster/names.ts";
+import { jetClusterKind } from "../../api/jetcluster/names.ts";
 import { parseClusterName } from "../arguments.ts";
 import { UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
@@ -36,10 +36,10 @@ export async function readManifest(file: string, terminal: Terminal): Promise<Ma
     .flat()
     .flatMap((document) => documentToObject(place, document) ?? []);
   const kinds = objects.map((object) => (isObject(object) ? object["kind"] : undefined));
-  const [wanted, another] = objects.filter((_, index) => kinds[index] === kind);
+  const [wanted, another] = objects.filter((_, index) => kinds[index] === jetClusterKind.kind);
   if (wanted !== undefined && another === undefined) return validateManifest(place, wanted);
   const given = kinds.map((each) => (typeof each === "string" ? each : "an object without a kind"));
-  throw new UsageError(`${place} contains ${given.join(", ") || "no objects"}; expected exactly one ${kind}`);
+  throw new UsageError(`${place} contains ${given.join(", ") || "no objects"}; expected exactly one ${jetClusterKind.kind}`);
 }
 
 function documentToObject(file: string, document: Document.Parsed): unknown {
@@ -58,8 +58,8 @@ function documentToObject(file: string, document: Document.Parsed): unknown {
 
 function validateManifest(file: string, object: unknown): Manifest {
   const { metadata, ...given }: Readonly<Record<string, unknown>> = isObject(object) ? object : {};
-  if (given["apiVersion"] !== apiVersion)
-    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${apiVersion}`);
+  if (given["apiVersion"] !== jetClusterKind.apiVersion)
+    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${jetClusterKind.apiVersion}`);
   const { name, namespace } = isObject(metadata) ? metadata : {};
   if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
   parseClusterName(name);

@@ -1,6 +1,6 @@
 import type { V1ConfigMap, V1Job, V1PersistentVolumeClaim, V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { childNames, engineContainerName, kind, label, managedBy } from "../../api/jetcluster/names.ts";
+import { childNames, engineContainerName, label, managedBy, jetClusterKind } from "../../api/jetcluster/names.ts";
 import type { OperatorSettings } from "../../jetcluster/core/desired/context.ts";
 import type { ClusterObjects } from "../../jetcluster/core/forecast/initial-state.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/ownership.ts";
@@ -19,7 +19,7 @@ export async function readClusterObjects(client: KubeClient, cluster: JetCluster
     if (!object || belongsTo(metadata, object)) return object;
     // Children of a deleted JetCluster with the same name are garbage-collected, so they are not a name conflict.
     const owner = controllerOf(object);
-    if (owner?.kind !== kind || owner.name !== name) namesTaken.push(`${resource.kind}/${childName}`);
+    if (owner?.kind !== jetClusterKind.kind || owner.name !== name) namesTaken.push(`${resource.kind}/${childName}`);
     return undefined;
   };
   const listOwnedPods = async (owner: KubeObject | undefined, key: string) => {

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import { group, kind } from "../../../src/api/jetcluster/names.ts";
+import { group } from "../../../src/api/common/kind.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
 import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
 import { type JetClusterServer, jetCluster, startJetClusterServer } from "./jet-cluster-server.ts";
 
@@ -34,7 +35,7 @@ describe("the example", () => {
       const output = await api.server.kubectl(["apply", "--validate=strict", "-f", join(repositoryRoot, file)]);
       const objects = parseManifests(read(file));
       expect(output.trim().split("\n")).toEqual(objects.map(() => expect.stringMatching(/ created$/)));
-      for (const object of objects.filter((each) => each.kind === kind || each.spec?.["template"])) {
+      for (const object of objects.filter((each) => each.kind === jetClusterKind.kind || each.spec?.["template"])) {
         for (const resources of resourcesIn(object)) {
           expect(resources).toMatchObject({ limits: { cpu: expect.any(String), memory: expect.any(String) } });
         }

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { parse } from "yaml";
-import { apiVersion, group, kind, plural, version } from "../../../src/api/jetcluster/names.ts";
+import { group } from "../../../src/api/common/kind.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
@@ -49,7 +50,7 @@ export interface JetClusterServer {
   stop(): Promise<void>;
 }
 
-export const crdFile = join(import.meta.dirname, "../../../crds", `${group}_${plural}.yaml`);
+export const crdFile = join(import.meta.dirname, "../../../crds", `${group}_${jetClusterKind.plural}.yaml`);
 
 export async function startJetClusterServer(): Promise<JetClusterServer> {
   const server = await startTestApiServer();
@@ -79,7 +80,7 @@ export async function startJetClusterServer(): Promise<JetClusterServer> {
   };
 }
 
-export const jetCluster = (name: string, spec: Json): Json => ({ apiVersion, kind, metadata: { name }, spec });
+export const jetCluster = (name: string, spec: Json): Json => ({ apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name }, spec });
 
 function createAdminAgent(server: TestApiServer): Agent {
   const { users } = parse(readFileSync(server.kubeconfig, "utf8"));
@@ -91,7 +92,7 @@ function createAdminAgent(server: TestApiServer): Agent {
 }
 
 async function sendRequest(url: string, agent: Agent, call: ApiRequest): Promise<ApiResponse> {
-  const path = `/apis/${group}/${version}/namespaces/default/${plural}${call.path ? `/${call.path}` : ""}`;
+  const path = `/apis/${group}/${jetClusterKind.version}/namespaces/default/${jetClusterKind.plural}${call.path ? `/${call.path}` : ""}`;
   const response = await request(`${url}${path}?${new URLSearchParams(call.query)}`, {
     dispatcher: agent,
     method: call.method,

@@ -1,5 +1,6 @@
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { jetClusterSchema } from "../../../scripts/generate/crd.ts";
+import { objectSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 import { crdFile, type JetClusterServer, startJetClusterServer } from "./jet-cluster-server.ts";
 import { acceptedSpecs, rejectedCases } from "./rule-cases.ts";
@@ -95,7 +96,7 @@ function collectRules(schema: Structural, at: string): RuleAtPath[] {
 
 test("every validation rule of the spec is violated by at least one test case", () => {
   const violations = [...rejectedCases, ...rejectedTransitions];
-  const { spec } = jetClusterSchema().properties!;
+  const { spec } = objectSchema(jetClusterDescriptor).properties!;
   const rules = collectRules(spec!, "spec");
   expect(rules.length).toBeGreaterThan(100);
   const template = (says: string) => says.replace(/\[".*"\]$/, "%s");

@@ -1,4 +1,4 @@
-import { apiVersion } from "../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
 import { until } from "../../cluster/run.ts";
 
 /**
@@ -6,6 +6,6 @@ import { until } from "../../cluster/run.ts";
  * fails immediately on a CRD that has no conditions yet.
  */
 export async function waitForJetClusterApi(kubectl: (args: readonly string[]) => Promise<string>): Promise<void> {
-  const list = () => kubectl(["get", "--raw", `/apis/${apiVersion}/jetclusters`]);
+  const list = () => kubectl(["get", "--raw", `/apis/${jetClusterKind.apiVersion}/jetclusters`]);
   await until("JetClusters to be served", list, { timeoutMillis: 60_000 });
 }

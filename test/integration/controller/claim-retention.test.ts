@@ -1,7 +1,7 @@
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { apiVersion, kind } from "../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
 import { type ExecutionContext, execute } from "../../../src/jetcluster/controller/apply/execute.ts";
 import { ensurePvcs } from "../../../src/jetcluster/controller/apply/pvcs.ts";
 import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
@@ -64,7 +64,7 @@ const allPvcNames = ["data-orders-0", "data-orders-1", "data-orders-2"];
 async function createCluster(namespace: string, policy: Policy): Promise<JetCluster> {
   await server.kubectl(["create", "namespace", namespace]);
   const spec = { ...hotRestart, replicas: 3, persistentVolumeClaimRetentionPolicy: policy };
-  const body = { apiVersion, kind, metadata: { name: "orders", namespace }, spec };
+  const body = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name: "orders", namespace }, spec };
   const cluster = JSON.parse(await server.kubectl(["create", "-o", "json", "-f", "-"], JSON.stringify(body)));
   for (const name of allPvcNames) await createPvc(namespace, name);
   const context = { ...desiredContext({ spec: hotRestart }), cluster };

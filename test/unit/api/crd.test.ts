@@ -1,5 +1,6 @@
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 import { describe, expect, test } from "vitest";
-import { crdOutputs, customResourceDefinition, jetClusterSchema } from "../../../scripts/generate/crd.ts";
+import { crdOutputs, customResourceDefinition, objectSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 
 interface SchemaNode {
@@ -26,7 +27,7 @@ function flattenSchema(schema: Structural, at: Omit<SchemaNode, "schema">): Sche
   return [{ ...at, schema }, ...properties, ...items, ...values];
 }
 
-const root = jetClusterSchema();
+const root = objectSchema(jetClusterDescriptor);
 const all = flattenSchema(root, { path: "", property: false, uncorrelated: false });
 /** The nodes below spec and status. Kubernetes itself bounds and describes the others. */
 const own = all.filter(({ path }) => path.startsWith(".spec") || path.startsWith(".status"));
@@ -127,7 +128,7 @@ function isOwnedKey(schema: Structural): boolean {
 }
 
 describe("the CustomResourceDefinition", () => {
-  const { metadata, spec } = customResourceDefinition();
+  const { metadata, spec } = customResourceDefinition(jetClusterDescriptor);
   const [version] = spec.versions;
 
   test("has the names that users type", () => {
@@ -157,7 +158,7 @@ describe("the CustomResourceDefinition", () => {
 
   test("fits into the 256 KiB of annotations, where a client-side apply stores a copy of it", () => {
     // kubectl encodes JSON with Go, which writes each of these characters as a six-byte escape. CEL rules have many of them.
-    const applied = `${JSON.stringify(customResourceDefinition())}\n`.replace(/[<>&]/g, "\\u0000");
+    const applied = `${JSON.stringify(customResourceDefinition(jetClusterDescriptor))}\n`.replace(/[<>&]/g, "\\u0000");
     const annotations = { ...metadata.annotations, "kubectl.kubernetes.io/last-applied-configuration": applied };
     expect(Buffer.byteLength(Object.entries(annotations).flat().join(""))).toBeLessThanOrEqual(256 * 1_024);
   });

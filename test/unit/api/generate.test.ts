@@ -1,3 +1,5 @@
+import { kindRulesOutputs } from "../../../scripts/generate/kind-rules.ts";
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -5,7 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { apiDocsOutputs } from "../../../scripts/generate/api-docs.ts";
-import { crdOutputs, jetClusterSchema } from "../../../scripts/generate/crd.ts";
+import { crdOutputs, objectSchema } from "../../../scripts/generate/crd.ts";
 import { digestsFile, matchesDigest, recordDigest } from "../../../scripts/generate/digests.ts";
 import { engineKeysOutputs } from "../../../scripts/generate/engine-keys-docs.ts";
 import { staleFiles, writeGeneratedFile } from "../../../scripts/generate/files.ts";
@@ -16,7 +18,7 @@ const repositoryRoot = join(import.meta.dirname, "../../..");
 
 test("the generated files in the repository are up to date", async () => {
   const stale = await staleFiles(
-    [...crdOutputs, ...apiDocsOutputs, ...engineKeysOutputs, ...metricsDocsOutputs],
+    [...crdOutputs, ...kindRulesOutputs, ...apiDocsOutputs, ...engineKeysOutputs, ...metricsDocsOutputs],
     repositoryRoot,
   );
   expect(stale.map(({ file, why }) => `${file} ${why}`)).toEqual([]);
@@ -108,7 +110,7 @@ describe("docs/api.md", () => {
   }
 
   test.each(["spec", "status"])("has a row for every field of %s", (part) => {
-    const all = fieldPaths(jetClusterSchema().properties![part]!, "");
+    const all = fieldPaths(objectSchema(jetClusterDescriptor).properties![part]!, "");
     expect(all.length).toBeGreaterThan(40);
     expect(all.filter((path) => !page.includes(`| \`${path}\` |`))).toEqual([]);
   });
@@ -122,6 +124,6 @@ describe("docs/api.md", () => {
   }
 
   test("has the message of every rule", () => {
-    expect(ruleMessages(jetClusterSchema()).filter((message) => !page.includes(`\`: ${message}`))).toEqual([]);
+    expect(ruleMessages(objectSchema(jetClusterDescriptor)).filter((message) => !page.includes(`\`: ${message}`))).toEqual([]);
   });
 });

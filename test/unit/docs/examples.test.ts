@@ -2,13 +2,13 @@ import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { minMapBackupCount } from "../../../src/api/jetcluster/maps/partition-backups.ts";
-import { kind } from "../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
 import { exampleManifests, read } from "./pages.ts";
 
 const clusters = exampleManifests().flatMap((file) =>
   parseAllDocuments(read(file))
     .map((document) => document.toJS())
-    .filter((object) => object.kind === kind)
+    .filter((object) => object.kind === jetClusterKind.kind)
     .map((object) => ({ file, spec: jetClusterSpec.parse(object.spec) })),
 );
 

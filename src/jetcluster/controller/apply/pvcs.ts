@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
-import { annotation, apiVersion, childNames, fieldManager, kind } from "../../../api/jetcluster/names.ts";
+import { annotation, childNames, fieldManager, jetClusterKind } from "../../../api/jetcluster/names.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { KubeClient } from "../../../kube/client/client.ts";
 import { type KubeObject, resources } from "../../../kube/objects.ts";
@@ -145,7 +145,7 @@ function buildPvcPatch(
       namespace,
       uid: claim.uid,
       annotations: { [annotation.stamp]: JSON.stringify(stamp), ...(sharesIdentity && sharedIdentity) },
-      ...(tied && { ownerReferences: [{ apiVersion, kind, name, uid, controller: false, blockOwnerDeletion: false }] }),
+      ...(tied && { ownerReferences: [{ apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, name, uid, controller: false, blockOwnerDeletion: false }] }),
     },
     ...(requested !== undefined && { spec: { resources: { requests: { storage: requested } } } }),
   };

@@ -1,5 +1,6 @@
 import type { V1Service, V1ServiceSpec } from "@kubernetes/client-node";
-import { annotation, childNames, group, port } from "../../../api/jetcluster/names.ts";
+import { group } from "../../../api/common/kind.ts";
+import { annotation, childNames, port } from "../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "./context.ts";
 import { contentHash } from "./hash.ts";
 import { childMetadata, selectorLabels } from "./metadata.ts";

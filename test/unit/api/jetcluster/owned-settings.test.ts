@@ -1,5 +1,6 @@
+import { jetClusterDescriptor } from "../../../../src/api/jetcluster/descriptor.ts";
 import { describe, expect, test } from "vitest";
-import { jetClusterSchema } from "../../../../scripts/generate/crd.ts";
+import { objectSchema } from "../../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../../scripts/generate/structural.ts";
 import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import {
@@ -16,7 +17,7 @@ import { restartHash } from "../../../../src/jetcluster/core/desired/spec-hash.t
 import { desiredContext } from "../../jetcluster/core/desired/desired-fixture.ts";
 import { agreeingSpecs } from "./agreeing-specs.ts";
 
-const { spec } = jetClusterSchema().properties!;
+const { spec } = objectSchema(jetClusterDescriptor).properties!;
 const { config } = spec!.properties!;
 
 const configSections: readonly [string, readonly OwnedKey[]][] = [
@@ -52,7 +53,7 @@ test("every rejection of a managed key or property tells the user what to do", (
 });
 
 test("validation rules can access keys that are not CEL identifiers", () => {
-  const rules = jetClusterSchema()["x-kubernetes-validations"]!;
+  const rules = objectSchema(jetClusterDescriptor)["x-kubernetes-validations"]!;
   expect(rules.find(({ message }) => message.startsWith("config.hazelcast.jet.backup-count "))).toMatchObject({
     rule: expect.stringContaining("self.spec.config.hazelcast.jet.backup__dash__count == self.spec.backupCount"),
     fieldPath: ".spec.config.hazelcast.jet['backup-count']",

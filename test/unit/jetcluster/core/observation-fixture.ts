@@ -4,7 +4,7 @@ import {
   jetClusterSpec,
   type ObjectMeta,
 } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { apiVersion, kind } from "../../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../../src/api/jetcluster/names.ts";
 import { type Ledger, type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
 import type {
@@ -83,8 +83,8 @@ export function observe(scenario: Case = {}): Observation {
   return {
     now,
     cluster: {
-      apiVersion,
-      kind,
+      apiVersion: jetClusterKind.apiVersion,
+      kind: jetClusterKind.kind,
       metadata: {
         name: "orders",
         namespace: "shop",

@@ -1,4 +1,5 @@
-import { group, operatorNamePrefix } from "../../../../api/jetcluster/names.ts";
+import { group } from "../../../../api/common/kind.ts";
+import { operatorNamePrefix } from "../../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "../context.ts";
 import { engineOverrides, podOverrides } from "./pod-overrides.ts";
 import type { PodPart } from "./pod-part.ts";

@@ -1,5 +1,5 @@
 import { type JetClusterSpecInput, jetClusterSpec } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { apiVersion, kind } from "../../../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../../../src/api/jetcluster/names.ts";
 import { nonDisruptiveChildren } from "../../../../../src/jetcluster/core/desired/children.ts";
 import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
 import { statefulSet } from "../../../../../src/jetcluster/core/desired/stateful-set.ts";
@@ -17,8 +17,8 @@ interface Case extends Partial<Omit<DesiredContext, "cluster" | "engine">> {
 export function desiredContext({ spec = {}, version = "5.7.0", ...rest }: Case = {}): DesiredContext {
   return {
     cluster: {
-      apiVersion,
-      kind,
+      apiVersion: jetClusterKind.apiVersion,
+      kind: jetClusterKind.kind,
       metadata: { name: "orders", namespace: "shop", uid: "uid-of-orders", resourceVersion: "7", generation: 1 },
       spec: jetClusterSpec.parse({ losslessRestart: { mode: "Disabled" }, ...spec }),
     },
