@@ -1,3 +1,5 @@
+import { jetClusterKind } from "../api/jetcluster/names.ts";
+import { refersToKind } from "../api/common/kind.ts";
 import { parseArgs } from "node:util";
 import { maxNameLength, namePattern } from "../api/common/limits.ts";
 import type { Command, Option, Options } from "./command.ts";
@@ -131,15 +133,26 @@ function checkPositionals({ name, words: wanted }: Command, words: readonly stri
 }
 
 /**
- * Validates the name of a JetCluster. Also accepts the form that `kubectl get -o name` prints:
- * `jetcluster.jet-operator.io/orders`.
- * @throws UsageError
+ * Returns the name in `NAME` or `TYPE/NAME`. The type may have any form that kubectl accepts, including the one that
+ * `kubectl get -o name` prints: `jetcluster.jet-operator.io/orders`.
+ * @throws UsageError if the name is invalid or the type is another kind
  */
 export function parseClusterName(word: string): string {
-  const name = word.replace(/^(jet|jetclusters?(\.jet-operator\.io)?)\//, "");
-  if (name.length <= maxNameLength && new RegExp(namePattern).test(name)) return name;
+  const [, type, name = word] = /^([^/]+)\/([^/]*)$/.exec(word) ?? [];
+  if (type !== undefined && !refersToKind(type, jetClusterKind)) {
+    throw new UsageError(
+      `"${word}" is not a JetCluster: use NAME or ${jetClusterKind.singular}/NAME, and -n to select a namespace`,
+    );
+  }
+  checkClusterName(name);
+  return name;
+}
+
+/** @throws UsageError */
+export function checkClusterName(name: string): void {
+  if (name.length <= maxNameLength && new RegExp(namePattern).test(name)) return;
   throw new UsageError(
-    `invalid JetCluster name "${word}": use at most ${maxNameLength} characters (a-z, 0-9 and "-"), starting with a letter`,
+    `invalid JetCluster name "${name}": use at most ${maxNameLength} characters (a-z, 0-9 and "-"), starting with a letter`,
   );
 }
 

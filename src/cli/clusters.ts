@@ -1,4 +1,4 @@
-import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { ApiError, NotFoundError } from "../kube/errors.ts";
 import { resources } from "../kube/objects.ts";
 import { parseClusterName } from "./arguments.ts";
@@ -9,10 +9,6 @@ const resource = resources.jetClusters;
 
 /** Returns `namespace/name`. Kubernetes validates both parts, so the result is safe to print. */
 export const namespacedName = ({ metadata }: JetCluster) => `${metadata.namespace}/${metadata.name}`;
-
-export function findCondition({ status }: JetCluster, type: string): Condition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type);
-}
 
 /**
  * @param word the name as the user typed it

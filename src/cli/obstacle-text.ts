@@ -4,8 +4,8 @@ import { wrap } from "../terminal/wrap.ts";
 import { namespacedName } from "./clusters.ts";
 import type { Session } from "./session.ts";
 import { colorize, formatAge, type Terminal } from "./terminal.ts";
-import { acceptanceCommand, offeredAcceptances } from "./views/acceptances.ts";
-import type { Obstacle } from "./views/obstacles.ts";
+import { acceptanceCommand, offeredAcceptances } from "../views/acceptances.ts";
+import type { Obstacle } from "../views/obstacles.ts";
 
 /**
  * Returns a function that adds the user's connection flags to the kubectl commands in a message. Messages also contain

@@ -1,11 +1,13 @@
+import { jetClusterKind } from "../api/jetcluster/names.ts";
+import { refersToKind } from "../api/common/kind.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request.ts";
 import { resources } from "../kube/objects.ts";
-import { commandOptions, findSubcommands, parseArguments } from "./arguments.ts";
+import { commandOptions, findSubcommands, parseArguments, parseClusterName } from "./arguments.ts";
 import type { Command, Options } from "./command.ts";
 import { listClusterPods } from "./pods.ts";
 import type { Session, Target } from "./session.ts";
-import { actionDescriptions } from "./views/acceptances.ts";
+import { actionDescriptions } from "../views/acceptances.ts";
 
 /**
  * The candidates for shell completion, each with an optional description, and whether the shell should complete file
@@ -70,7 +72,7 @@ async function findChoices(
   if (typed.startsWith("-"))
     return { choices: Object.entries(options).map(([name, { about }]) => [`--${name}`, about]) };
   if (!known) return { choices: commandChoices(commands) };
-  return completePositional(known, words, sources, target);
+  return completePositional(known, words, typed, sources, target);
 }
 
 function commandChoices(commands: readonly Command[]): Completion["choices"] {
@@ -123,6 +125,7 @@ const completionTimeout = { timeoutMillis: 2_000 };
 async function completePositional(
   { name, words: wanted }: Command,
   words: readonly string[],
+  typed: string,
   sources: CompletionSources,
   target: Target,
 ): Promise<Completion> {
@@ -133,7 +136,7 @@ async function completePositional(
   if (positional.name === "ACTION") return { choices: Object.entries(actionDescriptions) };
   const session = sources.connect(target);
   if (name === "logs" && positional.name === "POD") {
-    const pods = await listClusterPods(session, session.namespace, words[0] ?? "");
+    const pods = await listClusterPods(session, session.namespace, parseClusterName(words[0] ?? ""));
     return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !words.includes(pod)) };
   }
   const { items } = await session.client.list<JetCluster>(
@@ -141,5 +144,7 @@ async function completePositional(
     { namespace: session.namespace },
     completionTimeout,
   );
-  return { choices: items.map(({ metadata }) => metadata.name) };
+  const [type = ""] = typed.split("/");
+  const prefix = typed.includes("/") && refersToKind(type, jetClusterKind) ? `${type}/` : "";
+  return { choices: items.map(({ metadata }) => prefix + metadata.name) };
 }

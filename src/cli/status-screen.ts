@@ -1,9 +1,10 @@
+import { summarizeHealth, summarizeJobs } from "../views/summaries.ts";
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
 import { formatShortSize } from "../lib/format.ts";
 import { printableName, printableText } from "../terminal/printable.ts";
 import type { Cell } from "../terminal/table.ts";
-import { findCondition, namespacedName } from "./clusters.ts";
-import { jobRows } from "./commands/jobs.ts";
+import { namespacedName } from "./clusters.ts";
+import { jobRow } from "./commands/jobs.ts";
 import {
   coloredCell,
   colorize,
@@ -14,20 +15,18 @@ import {
   renderCell,
   type Terminal,
 } from "./terminal.ts";
-import { findObstacles, findRisks } from "./views/obstacles.ts";
+import { findObstacles, findRisks } from "../views/obstacles.ts";
 
 const maxJobsShown = 10;
+const healthColors = { Healthy: "green", Progressing: "yellow", NeedsUser: "red" } as const;
 
 /**
  * Returns the value of the STATUS column of `kubectl get`. It is green if the cluster is healthy, and red if the user
  * must act.
  */
 export function statusCell(terminal: Terminal, cluster: JetCluster): Cell {
-  const ready = findCondition(cluster, "Ready");
-  const statusReason = ready?.reason ?? "Unknown";
-  if (ready?.status === "True") return coloredCell(terminal, statusReason === "Ready" ? "green" : "red", statusReason);
-  const isStuck = findCondition(cluster, "Stalled")?.status === "True";
-  return coloredCell(terminal, isStuck ? "red" : "yellow", statusReason);
+  const { reason, level } = summarizeHealth(cluster);
+  return coloredCell(terminal, healthColors[level], reason);
 }
 
 type PluginCommandFormatter = (rest: string) => string;
@@ -44,7 +43,7 @@ export function formatStatusScreen(
 ): string {
   const { namespace, name } = cluster.metadata;
   const obstacles = findObstacles(cluster);
-  const jobs = jobRows([cluster]);
+  const jobs = summarizeJobs(cluster).map(jobRow);
   const risks = findRisks(cluster).map(({ type, reason }) => [printableText(type), printableText(reason)]);
   const more = jobs.length - maxJobsShown;
   const parts = [

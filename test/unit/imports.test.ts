@@ -31,7 +31,8 @@ const allowed: Record<string, readonly string[]> = {
   engine: ["hazelcast"],
   archive: ["api", "engine", "hazelcast", "terminal"],
   terminal: [],
-  cli: ["api", "config", "jetcluster/core", "kube", "observability", "terminal"],
+  cli: ["api", "config", "jetcluster/core", "kube", "observability", "terminal", "views"],
+  views: ["api", "jetcluster/core"],
   http: ["observability"],
   observability: ["kube"],
 };
@@ -55,7 +56,7 @@ test("only one file compares the lossless restart mode; all others use its deriv
   expect(comparing).toEqual(["api/jetcluster/spec/lossless-restart.ts"]);
 });
 
-const pureFiles = files.filter((file) => ["jetcluster/core", "lib"].includes(partForFile(file)));
+const pureFiles = files.filter((file) => ["jetcluster/core", "lib", "views"].includes(partForFile(file)));
 
 test("every listed part exists", () => {
   expect([...new Set(files.map(partForFile))].sort()).toEqual(Object.keys(allowed).sort());

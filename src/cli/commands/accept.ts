@@ -6,7 +6,7 @@ import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
 import { printEditResult } from "../edit-result.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { formatJson, formatTable } from "../terminal.ts";
-import { actionDescriptions, isAction, type OfferedAcceptance, offeredAcceptances } from "../views/acceptances.ts";
+import { actionDescriptions, isAction, type OfferedAcceptance, offeredAcceptances } from "../../views/acceptances.ts";
 
 const actions = Object.entries(actionDescriptions);
 

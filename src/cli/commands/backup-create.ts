@@ -1,3 +1,4 @@
+import { findCondition } from "../../views/summaries.ts";
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, progressLinePrefix, uploadContainerName } from "../../api/jetcluster/names.ts";
@@ -16,7 +17,7 @@ import {
   readLog,
 } from "../backup/helper-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../backup/polling.ts";
-import { findCondition, namespacedName, readCluster } from "../clusters.ts";
+import { namespacedName, readCluster } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { Refused } from "../errors.ts";
 import type { Session } from "../session.ts";

@@ -1,3 +1,4 @@
+import { findCondition } from "../../views/summaries.ts";
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../api/jetcluster/names.ts";
 import { type Ledger, readLedger } from "../../jetcluster/core/ledger/ledger.ts";
@@ -15,7 +16,7 @@ import { buildCatalog, checkBackupId, fromOption, hasId, parsePlace, resolveId }
 import { ignoreNotFound } from "../backup/helper-job.ts";
 import { findCopies } from "../backup/inventory-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../backup/polling.ts";
-import { findCondition, namespacedName, readCluster } from "../clusters.ts";
+import { namespacedName, readCluster } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
 import { Refused } from "../errors.ts";

@@ -1,4 +1,4 @@
-import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { type JobSummary, summarizeJobs } from "../../views/summaries.ts";
 import { printableName, printableText } from "../../terminal/printable.ts";
 import { selectClusters } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
@@ -24,8 +24,7 @@ export const jobs = defineCommand({
     }
     const rows = clusters.flatMap((cluster) => {
       const { namespace, name } = cluster.metadata;
-      const ids = cluster.status?.jobs?.map(({ id }) => printableName(id)) ?? [];
-      return jobRows([cluster]).map((row, index) => [namespace, name, ids[index] ?? "", ...row]);
+      return summarizeJobs(cluster).map((job) => [namespace, name, printableName(job.id), ...jobRow(job)]);
     });
     if (rows.length === 0) terminal.complain("No active streaming jobs.\n");
     else
@@ -36,24 +35,7 @@ export const jobs = defineCommand({
   },
 });
 
-/** Returns one row per job, with its name, status, protection and reason. */
-export function jobRows(clusters: readonly JetCluster[]): string[][] {
-  return clusters.flatMap(({ status }) =>
-    (status?.jobs ?? []).map(({ id, name, status: jobStatus, protected: isProtected, quorum, reason, snapshot }) => {
-      const damage = snapshot?.state === "Incomplete" ? "its snapshots are incomplete" : undefined;
-      const why = [reason, damage].filter((each) => each !== undefined).join("; ");
-      return [
-        printableName(name ?? id),
-        printableText(jobStatus),
-        protectionText(isProtected, quorum),
-        printableText(why),
-      ];
-    }),
-  );
-}
-
-function protectionText(isProtected: boolean | undefined, quorum: number | undefined): string {
-  if (isProtected === undefined) return "";
-  if (!isProtected) return "no";
-  return quorum === undefined ? "yes" : `needs ${quorum} members`;
+/** Returns the cells for a job's name, status, protection and reason. */
+export function jobRow({ name, status, protection, problems }: JobSummary): string[] {
+  return [printableName(name), printableText(status), protection, printableText(problems)];
 }

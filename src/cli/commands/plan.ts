@@ -13,7 +13,7 @@ import { type Manifest, readManifest } from "../plan/manifest.ts";
 import { inferOperatorSettings, readClusterObjects } from "../plan/objects.ts";
 import type { Session } from "../session.ts";
 import { colorize, formatJson, type Terminal } from "../terminal.ts";
-import { findObstacles, type Obstacle } from "../views/obstacles.ts";
+import { findObstacles, type Obstacle } from "../../views/obstacles.ts";
 
 export const plan = defineCommand({
   name: "plan",

@@ -1,10 +1,11 @@
+import { summarizeCluster } from "../../views/summaries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { printableText } from "../../terminal/printable.ts";
 import { selectClusters } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { formatStatusScreen, statusCell } from "../status-screen.ts";
 import { formatJson, formatTable, type Terminal } from "../terminal.ts";
-import { findObstacles } from "../views/obstacles.ts";
+import { findObstacles } from "../../views/obstacles.ts";
 
 export const status = defineCommand({
   name: "status",
@@ -19,7 +20,7 @@ export const status = defineCommand({
     const session = call.connect();
     const clusters = await selectClusters(session, call);
     if (json) {
-      await terminal.print(formatJson({ clusters: clusters.map(toJson) }));
+      await terminal.print(formatJson({ clusters: clusters.map(summarizeCluster) }));
     } else if (words.length === 0) {
       await terminal.print(clusters.length === 0 ? "" : formatOverview(terminal, clusters, call.allNamespaces));
       if (clusters.length === 0)
@@ -30,13 +31,6 @@ export const status = defineCommand({
     return 0;
   },
 });
-
-/** Builds the output for `-o json`: the status as `kubectl get -o json` shows it, without the rest of the object. */
-function toJson(cluster: JetCluster) {
-  const { namespace, name, generation } = cluster.metadata;
-  const { replicas, suspend } = cluster.spec;
-  return { namespace, name, generation, replicas, suspend, status: cluster.status ?? {} };
-}
 
 function formatOverview(terminal: Terminal, clusters: readonly JetCluster[], allNamespaces: boolean): string {
   const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITS FOR"];

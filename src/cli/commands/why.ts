@@ -9,7 +9,7 @@ import {
   withConnectionFlags,
 } from "../obstacle-text.ts";
 import { colorize, formatJson, type Terminal } from "../terminal.ts";
-import { findObstacles, findRisks, type Obstacle } from "../views/obstacles.ts";
+import { findObstacles, findRisks, type Obstacle } from "../../views/obstacles.ts";
 
 export const why = defineCommand({
   name: "why",

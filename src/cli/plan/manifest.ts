@@ -1,6 +1,6 @@
 import { type Document, parseAllDocuments, type Tags } from "yaml";
 import { jetClusterKind } from "../../api/jetcluster/names.ts";
-import { parseClusterName } from "../arguments.ts";
+import { checkClusterName } from "../arguments.ts";
 import { UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
 import type { Terminal } from "../terminal.ts";
@@ -62,7 +62,7 @@ function validateManifest(file: string, object: unknown): Manifest {
     throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${jetClusterKind.apiVersion}`);
   const { name, namespace } = isObject(metadata) ? metadata : {};
   if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
-  parseClusterName(name);
+  checkClusterName(name);
   if (namespace !== undefined && typeof namespace !== "string")
     throw new UsageError(`${file}: metadata.namespace is ${formatValue(namespace)}; expected a namespace name`);
   return object as Manifest;

@@ -25,6 +25,11 @@ const invalidArguments: readonly (readonly [argv: readonly string[], given: stri
   [["stop", "orders", "stock"], '"stock"', "NAME"],
   [["stop", "Orders"], '"Orders"', "a-z"],
   [["stop", "orders/../../secrets"], '"orders/../../secrets"', "a-z"],
+  [["stop", "statefulset/orders"], '"statefulset/orders" is not a JetCluster', "jetcluster/NAME"],
+  [["why", "shop/orders"], '"shop/orders" is not a JetCluster', "-n"],
+  [["logs", "jetcluster.example.com/orders"], "is not a JetCluster", "jetcluster/NAME"],
+  [["backup", "list", "pod/orders-0"], '"pod/orders-0" is not a JetCluster', "jetcluster/NAME"],
+  [["stop", "jetcluster/"], '""', "a-z"],
   [["stop", "orders", "--force"], "--force", "--namespace"],
   [["stop", "orders", "-A"], "-A", "--namespace"],
   [["status", "orders", "-A"], "status", "--all-namespaces"],
@@ -61,6 +66,19 @@ test.each(invalidArguments)(
     expect(api.requests.slice(before)).toEqual([]);
   },
 );
+
+test.each([
+  "jetcluster",
+  "jetclusters",
+  "jet",
+  "JetCluster",
+  "jetcluster.jet-operator.io",
+  "jetclusters.v1beta1.jet-operator.io",
+])("%s/orders selects the same cluster as its name alone", async (type) => {
+  const expected = await api.plugin("status", "orders");
+  expect(expected.code).toBe(0);
+  expect(await api.plugin("status", `${type}/orders`)).toEqual(expected);
+});
 
 describe("help", () => {
   test("lists all commands and exit codes", async () => {

@@ -8,7 +8,7 @@ import { annotation, childNames } from "../../../src/api/jetcluster/names.ts";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import { commands } from "../../../src/cli/command-list.ts";
 import { exitCodes } from "../../../src/cli/help.ts";
-import { actionDescriptions } from "../../../src/cli/views/acceptances.ts";
+import { actionDescriptions } from "../../../src/views/acceptances.ts";
 import { codeBlocks, inlineCode, read, repositoryRoot, tableRows, userPages } from "./pages.ts";
 
 /**

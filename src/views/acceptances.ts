@@ -1,6 +1,6 @@
-import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../api/jetcluster/names.ts";
-import type { AcceptedAction } from "../../jetcluster/core/model/spec/acceptance.ts";
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../api/jetcluster/names.ts";
+import type { AcceptedAction } from "../jetcluster/core/model/spec/acceptance.ts";
 
 /** The description of each action, shown to the user who is about to accept it. */
 export const actionDescriptions: Record<AcceptedAction, string> = {

@@ -1,5 +1,5 @@
-import type { BlockedBy, Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { findCondition } from "../clusters.ts";
+import { findCondition } from "./summaries.ts";
+import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { acceptanceCommand, offeredAcceptances } from "./acceptances.ts";
 
 /** A problem that keeps a JetCluster from matching its spec, or keeps its jobs from running. */
