@@ -1,4 +1,3 @@
-import { kindRulesOutputs } from "./generate/kind-rules.ts";
 import { join } from "node:path";
 import { apiDocsOutputs } from "./generate/api-docs.ts";
 import { crdOutputs } from "./generate/crd.ts";
@@ -6,6 +5,7 @@ import { dashboardOutputs } from "./generate/dashboard.ts";
 import { matchesDigest, recordDigest } from "./generate/digests.ts";
 import { engineKeysOutputs } from "./generate/engine-keys-docs.ts";
 import { staleFiles, writeGeneratedFile } from "./generate/files.ts";
+import { kindRulesOutputs } from "./generate/kind-rules.ts";
 import { manifestOutputs } from "./generate/manifests.ts";
 import { memberClassesOutputs } from "./generate/member-classes.ts";
 import { metricsDocsOutputs } from "./generate/metrics-docs.ts";

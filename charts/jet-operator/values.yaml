@@ -92,8 +92,8 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # Creates the operator's roles and bindings. If false, create them yourself from templates/_rules.tpl and
-  # templates/rbac.yaml.
+  # Creates the operator's roles and bindings. If false, create them yourself from templates/_rules.tpl,
+  # templates/_kind-rules.tpl and templates/rbac.yaml.
   create: true
   # Adds JetClusters to the built-in view, edit and admin roles. You need permission to create ClusterRoles.
   aggregate: true

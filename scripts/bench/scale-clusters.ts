@@ -71,7 +71,12 @@ export async function createScaleClusters(
     const sign = `edit-${edits}`;
     const policyUpdated = new Promise<void>((seen) => waiting.set(name, { sign, seen }));
     const clients = [{ podSelector: { matchLabels: { sign } } }];
-    const body = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name, namespace }, spec: { network: { clients } } };
+    const body = {
+      apiVersion: jetClusterKind.apiVersion,
+      kind: jetClusterKind.kind,
+      metadata: { name, namespace },
+      spec: { network: { clients } },
+    };
     const write = { fieldManager: "editor", force: true };
     await client.apply({ resource: resources.jetClusters, namespace, name }, body, write);
     const accepted = performance.now();
@@ -83,7 +88,12 @@ export async function createScaleClusters(
     check: () => node.check(),
     async create(count) {
       const make = (index: number) => {
-        const body = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name: clusterNameAt(index), namespace }, spec: {} };
+        const body = {
+          apiVersion: jetClusterKind.apiVersion,
+          kind: jetClusterKind.kind,
+          metadata: { name: clusterNameAt(index), namespace },
+          spec: {},
+        };
         const ref = { resource: resources.jetClusters, namespace, name: "" };
         return client.create(ref, body, { fieldManager: "person" });
       };

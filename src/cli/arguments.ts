@@ -1,7 +1,7 @@
-import { jetClusterKind } from "../api/jetcluster/names.ts";
-import { refersToKind } from "../api/common/kind.ts";
 import { parseArgs } from "node:util";
+import { refersToKind } from "../api/common/kind.ts";
 import { maxNameLength, namePattern } from "../api/common/limits.ts";
+import { jetClusterKind } from "../api/jetcluster/names.ts";
 import type { Command, Option, Options } from "./command.ts";
 import { UsageError } from "./errors.ts";
 

@@ -1,11 +1,11 @@
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { printableLine, printableText } from "../terminal/printable.ts";
 import { wrap } from "../terminal/wrap.ts";
+import { acceptanceCommand, offeredAcceptances } from "../views/acceptances.ts";
+import type { Obstacle } from "../views/obstacles.ts";
 import { namespacedName } from "./clusters.ts";
 import type { Session } from "./session.ts";
 import { colorize, formatAge, type Terminal } from "./terminal.ts";
-import { acceptanceCommand, offeredAcceptances } from "../views/acceptances.ts";
-import type { Obstacle } from "../views/obstacles.ts";
 
 /**
  * Returns a function that adds the user's connection flags to the kubectl commands in a message. Messages also contain

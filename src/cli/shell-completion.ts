@@ -1,13 +1,13 @@
-import { jetClusterKind } from "../api/jetcluster/names.ts";
 import { refersToKind } from "../api/common/kind.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { jetClusterKind } from "../api/jetcluster/names.ts";
 import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request.ts";
 import { resources } from "../kube/objects.ts";
+import { actionDescriptions } from "../views/acceptances.ts";
 import { commandOptions, findSubcommands, parseArguments, parseClusterName } from "./arguments.ts";
 import type { Command, Options } from "./command.ts";
 import { listClusterPods } from "./pods.ts";
 import type { Session, Target } from "./session.ts";
-import { actionDescriptions } from "../views/acceptances.ts";
 
 /**
  * The candidates for shell completion, each with an optional description, and whether the shell should complete file

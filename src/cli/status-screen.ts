@@ -1,8 +1,9 @@
-import { summarizeHealth, summarizeJobs } from "../views/summaries.ts";
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
 import { formatShortSize } from "../lib/format.ts";
 import { printableName, printableText } from "../terminal/printable.ts";
 import type { Cell } from "../terminal/table.ts";
+import { findObstacles, findRisks } from "../views/obstacles.ts";
+import { summarizeHealth, summarizeJobs } from "../views/summaries.ts";
 import { namespacedName } from "./clusters.ts";
 import { jobRow } from "./commands/jobs.ts";
 import {
@@ -15,7 +16,6 @@ import {
   renderCell,
   type Terminal,
 } from "./terminal.ts";
-import { findObstacles, findRisks } from "../views/obstacles.ts";
 
 const maxJobsShown = 10;
 const healthColors = { Healthy: "green", Progressing: "yellow", NeedsUser: "red" } as const;

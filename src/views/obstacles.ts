@@ -1,6 +1,6 @@
-import { findCondition } from "./summaries.ts";
 import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { acceptanceCommand, offeredAcceptances } from "./acceptances.ts";
+import { findCondition } from "./summaries.ts";
 
 /** A problem that keeps a JetCluster from matching its spec, or keeps its jobs from running. */
 export interface Obstacle {

@@ -1,6 +1,6 @@
-import type { Condition, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { group } from "../../src/api/common/kind.ts";
-import { label, jetClusterKind } from "../../src/api/jetcluster/names.ts";
+import type { Condition, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { jetClusterKind, label } from "../../src/api/jetcluster/names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
@@ -101,7 +101,12 @@ export function testedCluster(namespace: string, name: string): TestedCluster {
   const at = (collection: string, object: string) => objectPath(namespace, collection, object);
   const pods = () => listMemberPods(api, namespace, name);
   const manifest = (spec: JetClusterSpecInput) =>
-    JSON.stringify({ apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name, namespace }, spec: withLowCpuSettings(spec) });
+    JSON.stringify({
+      apiVersion: jetClusterKind.apiVersion,
+      kind: jetClusterKind.kind,
+      metadata: { name, namespace },
+      spec: withLowCpuSettings(spec),
+    });
   const waitFor: TestedCluster["waitFor"] = (what, holds, timeoutMillis = startMillis) =>
     waitForStatus(`${namespace}/${name}: ${what}`, read, holds, timeoutMillis);
   return {

@@ -24,5 +24,7 @@ export function kindNames(names: Omit<KindNames, "apiVersion" | "singular">): Ki
  */
 export function refersToKind(type: string, { singular, plural, shortNames, version }: KindNames): boolean {
   const suffixes = ["", `.${group}`, `.${version}.${group}`];
-  return [singular, plural, ...shortNames].some((name) => suffixes.some((suffix) => type.toLowerCase() === name + suffix));
+  return [singular, plural, ...shortNames].some((name) =>
+    suffixes.some((suffix) => type.toLowerCase() === name + suffix),
+  );
 }

@@ -42,7 +42,8 @@ const printerColumns: readonly PrinterColumn[] = [
 
 export const jetClusterDescriptor: KindDescriptor = {
   names: jetClusterKind,
-  description: "A Hazelcast Jet cluster. The operator keeps the number of members odd and preserves the state of streaming jobs.",
+  description:
+    "A Hazelcast Jet cluster. The operator keeps the number of members odd and preserves the state of streaming jobs.",
   spec: jetClusterSpec,
   status: jetClusterStatus,
   rules: [nameRule, ...ownedKeyAgreementRules],

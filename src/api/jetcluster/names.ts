@@ -5,7 +5,12 @@
 
 import { group, kindNames } from "../common/kind.ts";
 
-export const jetClusterKind = kindNames({ kind: "JetCluster", version: "v1beta1", plural: "jetclusters", shortNames: ["jet"] });
+export const jetClusterKind = kindNames({
+  kind: "JetCluster",
+  version: "v1beta1",
+  plural: "jetclusters",
+  shortNames: ["jet"],
+});
 
 /** Field managers of server-side apply. */
 export const fieldManager = "jet-operator";

@@ -1,4 +1,3 @@
-import { findCondition } from "../../views/summaries.ts";
 import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../api/jetcluster/names.ts";
@@ -6,6 +5,7 @@ import { belongsTo } from "../../jetcluster/core/model/pods/ownership.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { NotFoundError } from "../../kube/errors.ts";
 import { resources } from "../../kube/objects.ts";
+import { findCondition } from "../../views/summaries.ts";
 import { namespacedName } from "../clusters.ts";
 import { Refused } from "../errors.ts";
 import type { Session } from "../session.ts";

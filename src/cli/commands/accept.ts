@@ -1,12 +1,12 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../api/jetcluster/names.ts";
+import { actionDescriptions, isAction, type OfferedAcceptance, offeredAcceptances } from "../../views/acceptances.ts";
 import { namespacedName, readCluster } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
 import { printEditResult } from "../edit-result.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { formatJson, formatTable } from "../terminal.ts";
-import { actionDescriptions, isAction, type OfferedAcceptance, offeredAcceptances } from "../../views/acceptances.ts";
 
 const actions = Object.entries(actionDescriptions);
 

@@ -1,4 +1,3 @@
-import { findCondition } from "../../views/summaries.ts";
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, progressLinePrefix, uploadContainerName } from "../../api/jetcluster/names.ts";
@@ -7,6 +6,7 @@ import { backupFacts } from "../../jetcluster/core/model/archive/kubernetes-obje
 import { fullBackupId } from "../../jetcluster/core/model/archive/restore-request.ts";
 import { formatCount, formatSize } from "../../lib/format.ts";
 import { printableText } from "../../terminal/printable.ts";
+import { findCondition } from "../../views/summaries.ts";
 import {
   containerState,
   createJob,

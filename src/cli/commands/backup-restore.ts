@@ -1,4 +1,3 @@
-import { findCondition } from "../../views/summaries.ts";
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../api/jetcluster/names.ts";
 import { type Ledger, readLedger } from "../../jetcluster/core/ledger/ledger.ts";
@@ -12,6 +11,7 @@ import {
 } from "../../jetcluster/core/model/archive/restore-request.ts";
 import { annotationPath } from "../../kube/client/annotation-path.ts";
 import { type KubeObject, resources } from "../../kube/objects.ts";
+import { findCondition } from "../../views/summaries.ts";
 import { buildCatalog, checkBackupId, fromOption, hasId, parsePlace, resolveId } from "../backup/catalog.ts";
 import { ignoreNotFound } from "../backup/helper-job.ts";
 import { findCopies } from "../backup/inventory-job.ts";

@@ -1,5 +1,5 @@
-import { type JobSummary, summarizeJobs } from "../../views/summaries.ts";
 import { printableName, printableText } from "../../terminal/printable.ts";
+import { type JobSummary, summarizeJobs } from "../../views/summaries.ts";
 import { selectClusters } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { formatJson, formatTable } from "../terminal.ts";

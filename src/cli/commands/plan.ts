@@ -3,6 +3,7 @@ import { annotation } from "../../api/jetcluster/names.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/forecast.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/initial-state.ts";
 import { printableText } from "../../terminal/printable.ts";
+import { findObstacles, type Obstacle } from "../../views/obstacles.ts";
 import { namespacedName } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { Refused, UsageError } from "../errors.ts";
@@ -13,7 +14,6 @@ import { type Manifest, readManifest } from "../plan/manifest.ts";
 import { inferOperatorSettings, readClusterObjects } from "../plan/objects.ts";
 import type { Session } from "../session.ts";
 import { colorize, formatJson, type Terminal } from "../terminal.ts";
-import { findObstacles, type Obstacle } from "../../views/obstacles.ts";
 
 export const plan = defineCommand({
   name: "plan",

@@ -1,11 +1,11 @@
-import { summarizeCluster } from "../../views/summaries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { printableText } from "../../terminal/printable.ts";
+import { findObstacles } from "../../views/obstacles.ts";
+import { summarizeCluster } from "../../views/summaries.ts";
 import { selectClusters } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import { formatStatusScreen, statusCell } from "../status-screen.ts";
 import { formatJson, formatTable, type Terminal } from "../terminal.ts";
-import { findObstacles } from "../../views/obstacles.ts";
 
 export const status = defineCommand({
   name: "status",

@@ -1,5 +1,5 @@
-import { findCondition } from "../../views/summaries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { findCondition } from "../../views/summaries.ts";
 import { defineCommand } from "../command.ts";
 import { editCluster, pausedNotice } from "../edit-cluster.ts";
 import { printEditResult } from "../edit-result.ts";

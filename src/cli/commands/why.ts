@@ -1,4 +1,5 @@
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { findObstacles, findRisks, type Obstacle } from "../../views/obstacles.ts";
 import { namespacedName, selectClusters } from "../clusters.ts";
 import { defineCommand } from "../command.ts";
 import {
@@ -9,7 +10,6 @@ import {
   withConnectionFlags,
 } from "../obstacle-text.ts";
 import { colorize, formatJson, type Terminal } from "../terminal.ts";
-import { findObstacles, findRisks, type Obstacle } from "../../views/obstacles.ts";
 
 export const why = defineCommand({
   name: "why",

@@ -42,7 +42,12 @@ export function convert(input: Input, { name, version, licenseSecret }: ImportOp
   if (isChartValues(tree)) importChart(tree, draft);
   else importEngineFiles(withRootKey(tree, input.source), draft);
   checkSpec(draft);
-  const cluster = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name }, spec: inReadingOrder(draft.spec) };
+  const cluster = {
+    apiVersion: jetClusterKind.apiVersion,
+    kind: jetClusterKind.kind,
+    metadata: { name },
+    spec: inReadingOrder(draft.spec),
+  };
   const bytes = Buffer.byteLength(JSON.stringify(cluster));
   if (bytes > maxManifestBytes)
     draft.note("error", "spec", `has ${bytes} bytes; kubectl apply accepts about ${maxManifestBytes}`);

@@ -39,7 +39,9 @@ export async function readManifest(file: string, terminal: Terminal): Promise<Ma
   const [wanted, another] = objects.filter((_, index) => kinds[index] === jetClusterKind.kind);
   if (wanted !== undefined && another === undefined) return validateManifest(place, wanted);
   const given = kinds.map((each) => (typeof each === "string" ? each : "an object without a kind"));
-  throw new UsageError(`${place} contains ${given.join(", ") || "no objects"}; expected exactly one ${jetClusterKind.kind}`);
+  throw new UsageError(
+    `${place} contains ${given.join(", ") || "no objects"}; expected exactly one ${jetClusterKind.kind}`,
+  );
 }
 
 function documentToObject(file: string, document: Document.Parsed): unknown {
@@ -59,7 +61,9 @@ function documentToObject(file: string, document: Document.Parsed): unknown {
 function validateManifest(file: string, object: unknown): Manifest {
   const { metadata, ...given }: Readonly<Record<string, unknown>> = isObject(object) ? object : {};
   if (given["apiVersion"] !== jetClusterKind.apiVersion)
-    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${jetClusterKind.apiVersion}`);
+    throw new UsageError(
+      `${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${jetClusterKind.apiVersion}`,
+    );
   const { name, namespace } = isObject(metadata) ? metadata : {};
   if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
   checkClusterName(name);

@@ -1,6 +1,6 @@
 import type { V1ConfigMap, V1Job, V1PersistentVolumeClaim, V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { childNames, engineContainerName, label, managedBy, jetClusterKind } from "../../api/jetcluster/names.ts";
+import { childNames, engineContainerName, jetClusterKind, label, managedBy } from "../../api/jetcluster/names.ts";
 import type { OperatorSettings } from "../../jetcluster/core/desired/context.ts";
 import type { ClusterObjects } from "../../jetcluster/core/forecast/initial-state.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/ownership.ts";

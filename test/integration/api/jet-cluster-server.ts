@@ -80,7 +80,12 @@ export async function startJetClusterServer(): Promise<JetClusterServer> {
   };
 }
 
-export const jetCluster = (name: string, spec: Json): Json => ({ apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name }, spec });
+export const jetCluster = (name: string, spec: Json): Json => ({
+  apiVersion: jetClusterKind.apiVersion,
+  kind: jetClusterKind.kind,
+  metadata: { name },
+  spec,
+});
 
 function createAdminAgent(server: TestApiServer): Agent {
   const { users } = parse(readFileSync(server.kubeconfig, "utf8"));

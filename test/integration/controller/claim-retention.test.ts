@@ -64,7 +64,12 @@ const allPvcNames = ["data-orders-0", "data-orders-1", "data-orders-2"];
 async function createCluster(namespace: string, policy: Policy): Promise<JetCluster> {
   await server.kubectl(["create", "namespace", namespace]);
   const spec = { ...hotRestart, replicas: 3, persistentVolumeClaimRetentionPolicy: policy };
-  const body = { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, metadata: { name: "orders", namespace }, spec };
+  const body = {
+    apiVersion: jetClusterKind.apiVersion,
+    kind: jetClusterKind.kind,
+    metadata: { name: "orders", namespace },
+    spec,
+  };
   const cluster = JSON.parse(await server.kubectl(["create", "-o", "json", "-f", "-"], JSON.stringify(body)));
   for (const name of allPvcNames) await createPvc(namespace, name);
   const context = { ...desiredContext({ spec: hotRestart }), cluster };

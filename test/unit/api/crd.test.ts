@@ -1,7 +1,7 @@
-import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 import { describe, expect, test } from "vitest";
 import { crdOutputs, customResourceDefinition, objectSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 
 interface SchemaNode {
   readonly path: string;
@@ -148,7 +148,7 @@ describe("the CustomResourceDefinition", () => {
       statusReplicasPath: ".status.replicas",
       labelSelectorPath: ".status.selector",
     });
-    for (const path of Object.values(version!.subresources.scale)) expect(nodePaths(own)).toContain(path);
+    for (const path of Object.values(version!.subresources.scale ?? {})) expect(nodePaths(own)).toContain(path);
   });
 
   test("has printer columns whose paths exist", () => {

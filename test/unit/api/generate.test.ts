@@ -1,5 +1,3 @@
-import { kindRulesOutputs } from "../../../scripts/generate/kind-rules.ts";
-import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,8 +9,10 @@ import { crdOutputs, objectSchema } from "../../../scripts/generate/crd.ts";
 import { digestsFile, matchesDigest, recordDigest } from "../../../scripts/generate/digests.ts";
 import { engineKeysOutputs } from "../../../scripts/generate/engine-keys-docs.ts";
 import { staleFiles, writeGeneratedFile } from "../../../scripts/generate/files.ts";
+import { kindRulesOutputs } from "../../../scripts/generate/kind-rules.ts";
 import { metricsDocsOutputs } from "../../../scripts/generate/metrics-docs.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
 
 const repositoryRoot = join(import.meta.dirname, "../../..");
 
@@ -124,6 +124,8 @@ describe("docs/api.md", () => {
   }
 
   test("has the message of every rule", () => {
-    expect(ruleMessages(objectSchema(jetClusterDescriptor)).filter((message) => !page.includes(`\`: ${message}`))).toEqual([]);
+    expect(
+      ruleMessages(objectSchema(jetClusterDescriptor)).filter((message) => !page.includes(`\`: ${message}`)),
+    ).toEqual([]);
   });
 });

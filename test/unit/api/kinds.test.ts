@@ -15,7 +15,12 @@ const widget: KindDescriptor = {
   status: z.object({ observedGeneration: z.int().describe("Generation.") }).describe("Observed state."),
   rules: [],
   printerColumns: [],
-  reference: { file: "docs/widget.md", introduction: "", example: "", children: { title: "", introduction: "", objects: [] } },
+  reference: {
+    file: "docs/widget.md",
+    introduction: "",
+    example: "",
+    children: { title: "", introduction: "", objects: [] },
+  },
 };
 
 test("a second kind gets its own CRD", () => {

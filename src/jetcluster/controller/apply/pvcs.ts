@@ -145,7 +145,18 @@ function buildPvcPatch(
       namespace,
       uid: claim.uid,
       annotations: { [annotation.stamp]: JSON.stringify(stamp), ...(sharesIdentity && sharedIdentity) },
-      ...(tied && { ownerReferences: [{ apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, name, uid, controller: false, blockOwnerDeletion: false }] }),
+      ...(tied && {
+        ownerReferences: [
+          {
+            apiVersion: jetClusterKind.apiVersion,
+            kind: jetClusterKind.kind,
+            name,
+            uid,
+            controller: false,
+            blockOwnerDeletion: false,
+          },
+        ],
+      }),
     },
     ...(requested !== undefined && { spec: { resources: { requests: { storage: requested } } } }),
   };

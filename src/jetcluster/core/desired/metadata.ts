@@ -1,6 +1,6 @@
 import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
 import { group } from "../../../api/common/kind.ts";
-import { annotation, label, managedBy, jetClusterKind } from "../../../api/jetcluster/names.ts";
+import { annotation, jetClusterKind, label, managedBy } from "../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "./context.ts";
 
 type Strings = Readonly<Record<string, string>>;
@@ -16,7 +16,14 @@ export function childMetadata(context: DesiredContext, name: string): V1ObjectMe
 /** Marks the JetCluster as the controller of the child. */
 function ownerReference({ cluster }: DesiredContext): V1OwnerReference {
   const { name, uid } = cluster.metadata;
-  return { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, name, uid, controller: true, blockOwnerDeletion: true };
+  return {
+    apiVersion: jetClusterKind.apiVersion,
+    kind: jetClusterKind.kind,
+    name,
+    uid,
+    controller: true,
+    blockOwnerDeletion: true,
+  };
 }
 
 /** These labels are constant for the life of a cluster. They do not depend on the version or the configuration. */

@@ -1,7 +1,7 @@
-import { jetClusterDescriptor } from "../../../../src/api/jetcluster/descriptor.ts";
 import { describe, expect, test } from "vitest";
 import { objectSchema } from "../../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../../scripts/generate/structural.ts";
+import { jetClusterDescriptor } from "../../../../src/api/jetcluster/descriptor.ts";
 import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import {
   type OwnedKey,
