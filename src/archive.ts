@@ -5,7 +5,7 @@ import { runArchiveJob } from "./archive/job/run.ts";
 
 const output = {
   print: (text: string) => process.stdout.write(text),
-  complain: (text: string) => process.stderr.write(text),
+  printError: (text: string) => process.stderr.write(text),
 };
 
 /** The kubelet copies this file into the pod's status as the termination message. */

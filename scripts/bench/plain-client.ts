@@ -54,7 +54,7 @@ async function write(maps: ClusterMaps, { map, streams, first, end }: PlainTask,
 async function runRawClient(task: PlainTask): Promise<number> {
   const members = task.members.map((host) => ({ host, port: 5701 }));
   const maps = await openClusterMaps({ clusterName: task.clusterName, members, signal });
-  if (task.does === "write") await maps.makeProxy(task.map);
+  if (task.does === "write") await maps.createProxy(task.map);
   const count = task.does === "write" ? task.streams : 0;
   const sources = Array.from({ length: count }, () => batchSource({ valueBytes: task.valueBytes }));
   const began = performance.now();

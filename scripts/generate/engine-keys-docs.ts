@@ -30,7 +30,7 @@ const stateAfter = {
 /** Returns one table row for each group of keys with the same outcome and reason. */
 function fullRestartRows(): string[] {
   const all = [...clusterWideKeys(hazelcastKeys, "hazelcast"), ...clusterWideKeys(hazelcastJetKeys, "hazelcastJet")];
-  const groups = Map.groupBy(all, ({ decision }) => `${stateAfter[decision.state]} | ${decision.because}`);
+  const groups = Map.groupBy(all, ({ decision }) => `${stateAfter[decision.state]} | ${decision.reason}`);
   return [...groups].map(([text, same]) => `| ${bySection(same.map(({ key }) => key))} | ${text} |`);
 }
 
@@ -46,7 +46,7 @@ function managedRows(): string[] {
   return Object.entries({ hazelcast: hazelcastKeys, hazelcastJet: hazelcastJetKeys }).flatMap(([file, keys]) =>
     listOwnedKeys(keys).map(({ path, decision }) => {
       const accepted = acceptedText(decision)?.replace(/\{.*\}/, "`$&`") ?? "never";
-      return `| \`${[file, ...path].join(".")}\` | ${accepted} | ${decision.instead} |`;
+      return `| \`${[file, ...path].join(".")}\` | ${accepted} | ${decision.alternative} |`;
     }),
   );
 }

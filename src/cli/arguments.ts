@@ -6,24 +6,29 @@ import type { Command, Option, Options } from "./command.ts";
 import { UsageError } from "./errors.ts";
 
 const targetOptions = {
-  namespace: { type: "string", short: "n", value: "NAMESPACE", about: "namespace; default: from the context" },
-  context: { type: "string", value: "CONTEXT", about: "kubeconfig context to use" },
-  kubeconfig: { type: "string", value: "FILE", about: "kubeconfig file; default: same as kubectl" },
+  namespace: { type: "string", short: "n", value: "NAMESPACE", description: "namespace; default: from the context" },
+  context: { type: "string", value: "CONTEXT", description: "kubeconfig context to use" },
+  kubeconfig: { type: "string", value: "FILE", description: "kubeconfig file; default: same as kubectl" },
 } as const satisfies Options;
-const allNamespaces = { type: "boolean", short: "A", about: "all namespaces" } as const satisfies Option;
-const output = { type: "string", short: "o", value: "json", about: "print JSON output" } as const satisfies Option;
-const help = { type: "boolean", short: "h", about: "show this help" } as const satisfies Option;
+const allNamespaces = { type: "boolean", short: "A", description: "all namespaces" } as const satisfies Option;
+const output = {
+  type: "string",
+  short: "o",
+  value: "json",
+  description: "print JSON output",
+} as const satisfies Option;
+const help = { type: "boolean", short: "h", description: "show this help" } as const satisfies Option;
 
 /** Options that may also precede the command name, provided that the command accepts them. */
 const globalOptions = { ...targetOptions, "all-namespaces": allNamespaces, output, help };
 
 /** Returns all options that a command accepts, in the order in which its help lists them. */
-export function commandOptions({ options, takes }: Command): Options {
+export function commandOptions({ options, accepts }: Command): Options {
   return {
     ...options,
-    ...(takes.target !== false && targetOptions),
-    ...(takes.allNamespaces && { "all-namespaces": allNamespaces }),
-    ...(takes.json && { output }),
+    ...(accepts.target !== false && targetOptions),
+    ...(accepts.allNamespaces && { "all-namespaces": allNamespaces }),
+    ...(accepts.json && { output }),
     help,
   };
 }
@@ -124,7 +129,7 @@ function formatOptionNames(options: Options): string {
 }
 
 function checkPositionals({ name, words: wanted }: Command, words: readonly string[]): void {
-  const missing = wanted.find((word, index) => word.needed && words[index] === undefined);
+  const missing = wanted.find((word, index) => word.required && words[index] === undefined);
   if (missing) throw new UsageError(`${name}: ${missing.name} is missing`);
   const extra = wanted.at(-1)?.many ? undefined : words[wanted.length];
   if (extra === undefined) return;

@@ -6,7 +6,7 @@ export interface Option {
   readonly short?: string;
   /** The placeholder that `--help` shows for the value. */
   readonly value?: string;
-  readonly about: string;
+  readonly description: string;
 }
 
 export type Options = Readonly<Record<string, Option>>;
@@ -22,7 +22,7 @@ type OptionValues<O extends Options> = {
 /** A positional argument. */
 export interface Positional {
   readonly name: string;
-  readonly needed: boolean;
+  readonly required: boolean;
   /** The argument may be repeated. Only valid for the last argument. */
   readonly many?: true;
 }
@@ -47,14 +47,14 @@ export interface Invocation<O extends Options = Options> {
 export interface Command<O extends Options = Options> {
   readonly name: string;
   /** A one-line summary. */
-  readonly about: string;
+  readonly description: string;
   /** Additional lines of help text. */
   readonly details?: string;
   readonly words: readonly Positional[];
   readonly options: O;
   readonly examples: readonly string[];
   /** Which of the shared options the command accepts. */
-  readonly takes: { readonly allNamespaces?: true; readonly json?: true; readonly target?: false };
+  readonly accepts: { readonly allNamespaces?: true; readonly json?: true; readonly target?: false };
   /** @returns the exit code */
   run(invocation: Invocation<O>): Promise<number>;
 }

@@ -25,6 +25,6 @@ export async function printEditResult(
   const { namespace, name, generation } = cluster.metadata;
   if (json) await terminal.print(formatJson({ namespace, name, generation, changed, notes }));
   else await terminal.print(`${namespacedName(cluster)}: ${says}\n`);
-  if (!json) for (const note of notes) terminal.complain(`${printableText(note)}\n`);
+  if (!json) for (const note of notes) terminal.printError(`${printableText(note)}\n`);
   return 0;
 }

@@ -15,7 +15,7 @@ export function formatOverviewHelp(commands: readonly Command[]): string {
 
 Inspects and operates the Hazelcast Jet clusters that jet-operator manages.
 
-${commands.map(({ name, about }) => `  ${name.padEnd(width)}  ${about}\n`).join("")}
+${commands.map(({ name, description }) => `  ${name.padEnd(width)}  ${description}\n`).join("")}
 Run kubectl jet COMMAND --help for details on a command, or kubectl jet --version for the version.
 
 Exit codes:
@@ -23,14 +23,14 @@ ${exitCodes.map(([code, meaning]) => `  ${code}  ${meaning}\n`).join("")}`;
 }
 
 export function formatCommandHelp(command: Command): string {
-  const { name, about, details, words, examples } = command;
+  const { name, description, details, words, examples } = command;
   const options = Object.entries(commandOptions(command)).map(
-    ([long, option]) => [formatFlag(long, option), option.about] as const,
+    ([long, option]) => [formatFlag(long, option), option.description] as const,
   );
   const width = Math.max(...options.map(([flag]) => flag.length));
   return `Usage: ${["kubectl jet", name, ...words.map(formatPositional), "[options]"].join(" ")}
 
-${about[0]?.toUpperCase()}${about.slice(1)}.
+${description[0]?.toUpperCase()}${description.slice(1)}.
 ${details === undefined ? "" : `\n${details}\n`}
 Options:
 ${options.map(([flag, says]) => `  ${flag.padEnd(width)}  ${says}\n`).join("")}
@@ -38,8 +38,8 @@ Examples:
 ${examples.map((example) => `  ${example}\n`).join("")}`;
 }
 
-function formatPositional({ name, needed, many }: Positional): string {
-  return `${needed ? name : `[${name}]`}${many ? " …" : ""}`;
+function formatPositional({ name, required, many }: Positional): string {
+  return `${required ? name : `[${name}]`}${many ? " …" : ""}`;
 }
 
 function formatFlag(long: string, { short, value }: Option): string {

@@ -37,12 +37,12 @@ export async function runPlugin(argv: readonly string[], cliContext: CliContext)
     return await runCommand(argv, cliContext, connections.connect);
   } catch (error) {
     if (error instanceof UsageError) {
-      terminal.complain(`${printableText(error.message)}\nRun kubectl jet --help for usage.\n`);
+      terminal.printError(`${printableText(error.message)}\nRun kubectl jet --help for usage.\n`);
       return 2;
     }
     const text = expectedErrorMessage(error);
     if (text === undefined) throw error;
-    terminal.complain(`${printableText(text)}\n`);
+    terminal.printError(`${printableText(text)}\n`);
     return 1;
   } finally {
     await connections.close();

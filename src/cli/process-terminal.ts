@@ -14,11 +14,11 @@ export function processTerminal(): Terminal {
   });
   return {
     columns: stdout.isTTY ? stdout.columns : undefined,
-    colours: stdout.isTTY && stdout.hasColors(),
+    colors: stdout.isTTY && stdout.hasColors(),
     async print(text) {
       if (!stdout.write(text)) await once(stdout, "drain");
     },
-    complain: (text) => void stderr.write(text),
+    printError: (text) => void stderr.write(text),
     input: () => process.stdin,
   };
 }

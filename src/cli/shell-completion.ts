@@ -14,7 +14,7 @@ import type { Session, Target } from "./session.ts";
  * names.
  */
 export interface Completion {
-  readonly choices: readonly (string | readonly [word: string, about: string])[];
+  readonly choices: readonly (string | readonly [word: string, description: string])[];
   readonly files?: true;
 }
 
@@ -58,7 +58,7 @@ async function findChoices(
   const known = commands.find(({ name }) => name.split(" ").every((word) => before.includes(word)));
   const subcommands = known ? [] : before.flatMap((word) => findSubcommands(word, commands));
   if (subcommands.length > 0)
-    return { choices: subcommands.map(({ name, about }) => [name.split(" ")[1] ?? "", about]) };
+    return { choices: subcommands.map(({ name, description }) => [name.split(" ")[1] ?? "", description]) };
   const options = known ? commandOptions(known) : {};
   const pendingOption = optionAwaitingValue(before, options);
   // Drop a trailing option that still lacks its value, so that the rest can be parsed.
@@ -70,15 +70,15 @@ async function findChoices(
   } as Target;
   if (pendingOption !== undefined) return { ...(await completeOptionValue(pendingOption, target, sources)) };
   if (typed.startsWith("-"))
-    return { choices: Object.entries(options).map(([name, { about }]) => [`--${name}`, about]) };
+    return { choices: Object.entries(options).map(([name, { description }]) => [`--${name}`, description]) };
   if (!known) return { choices: commandChoices(commands) };
   return completePositional(known, words, typed, sources, target);
 }
 
 function commandChoices(commands: readonly Command[]): Completion["choices"] {
-  const choices = commands.map(({ name, about }) => {
+  const choices = commands.map(({ name, description }) => {
     const [first = name, second] = name.split(" ");
-    return [first, second === undefined ? about : `the ${first} commands`] as const;
+    return [first, second === undefined ? description : `the ${first} commands`] as const;
   });
   return [...new Map(choices)];
 }

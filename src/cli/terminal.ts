@@ -9,23 +9,23 @@ export interface Terminal {
    * tables.
    */
   readonly columns: number | undefined;
-  readonly colours: boolean;
+  readonly colors: boolean;
   /** Writes the command's result to standard output. Resolves when the stream can accept more. */
   print(text: string): Promise<void> | void;
   /** Writes errors and notes to standard error. */
-  complain(text: string): void;
+  printError(text: string): void;
   /** The bytes of standard input. */
   input(): AsyncIterable<Uint8Array>;
 }
 
 type Color = "green" | "yellow" | "red" | "bold" | "dim";
 
-export function coloredCell({ colours }: Terminal, color: Color, text: string): Cell {
-  return colours ? { text, paint: (part) => styleText(color, part, { validateStream: false }) } : text;
+export function coloredCell({ colors }: Terminal, color: Color, text: string): Cell {
+  return colors ? { text, paint: (part) => styleText(color, part, { validateStream: false }) } : text;
 }
 
 export function colorize(terminal: Terminal, color: Color, text: string): string {
-  return terminal.colours ? styleText(color, text, { validateStream: false }) : text;
+  return terminal.colors ? styleText(color, text, { validateStream: false }) : text;
 }
 
 export const renderCell = (cell: Cell) => (typeof cell === "string" ? cell : cell.paint(cell.text));

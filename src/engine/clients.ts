@@ -39,13 +39,13 @@ export function createEngineClients(addresses: AddressPolicy = podAddressPolicy(
     },
     async disconnect(target, signal) {
       const disconnected = await ask(target, signal, async (session) => {
-        await session.ask(admitClients([clientName]));
-        await session.ask(admitClients(undefined));
+        await session.request(admitClients([clientName]));
+        await session.request(admitClients(undefined));
       });
       if (disconnected.known) return known("Done");
       // The filter must not stay in place. A client that the filter rejects does not retry, unlike one that the network
       // blocks.
-      const filterRemoved = await ask(target, signal, (session) => session.ask(admitClients(undefined)));
+      const filterRemoved = await ask(target, signal, (session) => session.request(admitClients(undefined)));
       return filterRemoved.known ? disconnected : filterRemoved;
     },
   };

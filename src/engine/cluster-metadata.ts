@@ -17,7 +17,7 @@ interface ClusterMetadata {
 interface Connection {
   readonly address: MemberAddress;
   readonly peer: Authenticated;
-  ask<T>(message: Message<T>): Promise<T>;
+  request<T>(message: Message<T>): Promise<T>;
 }
 
 /**
@@ -26,7 +26,7 @@ interface Connection {
  * the authentication response.
  * @throws EngineError, MalformedError, NoAnswerError
  */
-export async function readClusterMetadata({ address, peer, ask }: Connection): Promise<ClusterMetadata> {
+export async function readClusterMetadata({ address, peer, request: ask }: Connection): Promise<ClusterMetadata> {
   try {
     const { state, memberVersion, jetVersion } = await ask(clusterMetadata);
     return { state: clusterStateFromOrdinal(state), memberVersion, jetVersion };

@@ -109,7 +109,7 @@ async function describeSnapshotCompleteness(target: Target, id: string): Promise
 async function sendUnknownMessage(target: Target): Promise<string> {
   const message: Message<string> = { type: 0xfe7700, read: () => "an answer" };
   const limits = { connectMillis: 3_000, totalMillis: 10_000, receivedBytes: 1 << 20 };
-  return withSession({ ...memberTarget(target), limits, signal }, (session) => session.ask(message)).catch(
+  return withSession({ ...memberTarget(target), limits, signal }, (session) => session.request(message)).catch(
     (error: unknown) =>
       error instanceof Error ? `${"kind" in error ? error.kind : error.name}: ${error.message}` : String(error),
   );

@@ -3,29 +3,29 @@ import { inParallel } from "./parallel.ts";
 
 export interface WatchdogOptions {
   /** Throws if the work should be aborted. */
-  look(): Promise<void>;
+  check(): Promise<void>;
   /** The interval between checks, in milliseconds. */
-  readonly every: number;
+  readonly intervalMillis: number;
   readonly signal: AbortSignal;
 }
 
 /**
  * Runs long work and periodically checks whether it is still useful. If the work completes although a check has failed,
  * its result is still returned for the caller to judge, because its output would otherwise be left behind.
- * @throws the error of `look`, after the work has ended
+ * @throws the error of `check`, after the work has ended
  */
 export async function withWatchdog<T>(
   work: (signal: AbortSignal) => Promise<T>,
-  { look, every, signal }: WatchdogOptions,
+  { check, intervalMillis, signal }: WatchdogOptions,
 ): Promise<T> {
   const workFinished = new AbortController();
   const results: T[] = [];
   const watch = async (stop: AbortSignal) => {
     const stopWatching = AbortSignal.any([stop, workFinished.signal]);
     while (!stopWatching.aborted) {
-      await pause(every, undefined, { signal: stopWatching }).catch(() => {});
+      await pause(intervalMillis, undefined, { signal: stopWatching }).catch(() => {});
       if (!stopWatching.aborted)
-        await look().catch((error: unknown) => workFinished.signal.aborted || Promise.reject(error));
+        await check().catch((error: unknown) => workFinished.signal.aborted || Promise.reject(error));
     }
   };
   const runAndRecord = async (stop: AbortSignal) => {

@@ -22,23 +22,23 @@ const reportIntervalMillis = 1_000;
 export class ProgressMeter {
   readonly #step: string;
   readonly #entriesTotal: number;
-  readonly #tell: OnProgress;
-  readonly #began = performance.now();
-  #told = performance.now();
+  readonly #onProgress: OnProgress;
+  readonly #startedAt = performance.now();
+  #reportedAt = performance.now();
   #entries = 0;
   #bytes = 0;
 
   constructor(step: string, entriesTotal: number, onProgress: OnProgress) {
     this.#step = step;
     this.#entriesTotal = entriesTotal;
-    this.#tell = onProgress;
+    this.#onProgress = onProgress;
     this.#report();
   }
 
   add({ entries, bytes }: { readonly entries: number; readonly bytes: number }): void {
     this.#entries += entries;
     this.#bytes += bytes;
-    if (performance.now() - this.#told >= reportIntervalMillis) this.#report();
+    if (performance.now() - this.#reportedAt >= reportIntervalMillis) this.#report();
   }
 
   end(): void {
@@ -47,10 +47,10 @@ export class ProgressMeter {
 
   #report(): void {
     const now = performance.now();
-    this.#told = now;
-    const millis = now - this.#began;
+    this.#reportedAt = now;
+    const millis = now - this.#startedAt;
     const entriesLeft = Math.max(0, this.#entriesTotal - this.#entries);
-    this.#tell({
+    this.#onProgress({
       step: this.#step,
       entries: this.#entries,
       entriesTotal: this.#entriesTotal,

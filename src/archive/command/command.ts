@@ -18,7 +18,7 @@ export interface Output {
   /** Writes the command's result. */
   print(text: string): void;
   /** Writes errors and diagnostics. */
-  complain(text: string): void;
+  printError(text: string): void;
 }
 
 /**
@@ -37,11 +37,11 @@ export async function runCommand(argv: readonly string[], output: Output): Promi
     return await handlers[parsed.command](parsed, output);
   } catch (error) {
     if (error instanceof UsageError) {
-      output.complain(`${printableName(error.message)}\n\n${usage}`);
+      output.printError(`${printableName(error.message)}\n\n${usage}`);
       return 2;
     }
     if (!(error instanceof ArchiveError)) throw error;
-    output.complain(`${printableName(error.message)}\n`);
+    output.printError(`${printableName(error.message)}\n`);
     return 1;
   }
 }

@@ -23,7 +23,7 @@ export interface BlockFileOptions {
   /** The approximate size of a block before compression. A larger entry gets a block of its own. */
   readonly blockBytes?: number;
   /** The most memory, in bytes, that pending writes may still hold when `store` resolves. */
-  readonly behindBytes?: number;
+  readonly maxPendingBytes?: number;
   /** Records the file's digest, so that the file can be verified faster when it is read back. */
   readonly digests?: FileDigests;
 }
@@ -32,7 +32,7 @@ export interface BlockFileOptions {
  * With these defaults, the writer waits for each full block. Eight concurrent files already keep a disk busy, and each
  * additional pending block per file would cost another eight megabytes (docs/decisions/0021).
  */
-const defaults = { blockBytes: 1024 * 1024, behindBytes: 1024 * 1024 };
+const defaults = { blockBytes: 1024 * 1024, maxPendingBytes: 1024 * 1024 };
 /**
  * Writeback is started after this many bytes. Otherwise the kernel would cache the data for seconds while the disk is
  * idle, and all streams would wait for the disk at the end.
@@ -101,9 +101,9 @@ class OpenBlockFile implements LocalBlockFile {
   /** The most recent write. Writes are chained so that they run in order. This promise never rejects. */
   #tail: Promise<void> = Promise.resolve();
   /** The pending writes, oldest first. */
-  #behind: { readonly bytes: number; readonly written: Promise<void> }[] = [];
+  #pendingWrites: { readonly bytes: number; readonly written: Promise<void> }[] = [];
   /** The number of bytes written since the last writeback was started. */
-  #held = 0;
+  #bytesSinceWriteback = 0;
   /** The writeback in progress. This promise never rejects. */
   #writingBack: Promise<void> | undefined;
   #failure: ArchiveError | undefined;
@@ -113,7 +113,7 @@ class OpenBlockFile implements LocalBlockFile {
     this.#path = path;
     this.#handle = handle;
     this.#options = options;
-    this.#digest = options.digests.ofWritten(path);
+    this.#digest = options.digests.forWrite(path);
   }
 
   begin(header: Buffer): void {
@@ -143,7 +143,7 @@ class OpenBlockFile implements LocalBlockFile {
     const parts = [encodeRecordHead({ kind: "block", entries, ...size, crc: crc32(stored) }), stored];
     for (const part of parts) this.#digest.update(part);
     this.#enqueue(parts);
-    await this.#room();
+    await this.#waitForCapacity();
   }
 
   async finish(content: FileContent): Promise<FileTotals> {
@@ -192,7 +192,7 @@ class OpenBlockFile implements LocalBlockFile {
       parts.forEach(releaseMemory);
     };
     this.#tail = write().catch(this.#fail);
-    this.#behind.push({ bytes, written: this.#tail });
+    this.#pendingWrites.push({ bytes, written: this.#tail });
   }
 
   /**
@@ -200,9 +200,9 @@ class OpenBlockFile implements LocalBlockFile {
    * write only once.
    */
   #writeBack(written: readonly Buffer[]): void {
-    this.#held += totalLength(written);
-    if (this.#writingBack || this.#held < writeBackBytes) return;
-    this.#held = 0;
+    this.#bytesSinceWriteback += totalLength(written);
+    if (this.#writingBack || this.#bytesSinceWriteback < writeBackBytes) return;
+    this.#bytesSinceWriteback = 0;
     this.#writingBack = this.#handle
       .datasync()
       .catch(this.#fail)
@@ -215,10 +215,10 @@ class OpenBlockFile implements LocalBlockFile {
     this.#failure ??= ioError(this.#path, "cannot be written", error);
   };
 
-  /** Waits until the pending writes hold no more than `behindBytes` of memory. */
-  async #room(): Promise<void> {
-    while (this.#behind.reduce((sum, block) => sum + block.bytes, 0) > this.#options.behindBytes) {
-      await this.#behind.shift()?.written;
+  /** Waits until the pending writes hold no more than `maxPendingBytes` of memory. */
+  async #waitForCapacity(): Promise<void> {
+    while (this.#pendingWrites.reduce((sum, block) => sum + block.bytes, 0) > this.#options.maxPendingBytes) {
+      await this.#pendingWrites.shift()?.written;
     }
     this.#throwFailure();
   }

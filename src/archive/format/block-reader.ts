@@ -157,7 +157,7 @@ class BlockReader {
     this.#path = path;
     this.#handle = handle;
     this.#expected = expected;
-    this.#digest = digests.ofRead(path);
+    this.#digest = digests.forRead(path);
   }
 
   /** Reads and checks the file header, and reads the head of the first record. */
@@ -196,7 +196,7 @@ class BlockReader {
     while (this.#head?.kind === "block") {
       const head = this.#head;
       const bytes = await this.#withNextHead(head);
-      const counts = this.#pass(head, bytes);
+      const counts = this.#advance(head, bytes);
       releaseMemory(bytes);
       yield counts;
     }
@@ -207,7 +207,7 @@ class BlockReader {
     const bytes = await this.#withNextHead(head);
     const payload = bytes.subarray(0, head.storedBytes);
     if (needsChecksum) checkCrc(this.#path, at, head.crc, payload);
-    this.#pass(head, bytes);
+    this.#advance(head, bytes);
     const raw = this.#unpacked(head, payload, at);
     releaseMemory(bytes);
     return { raw, rawBytes: head.rawBytes, entries: head.entries, offset: at };
@@ -219,7 +219,7 @@ class BlockReader {
   }
 
   /** Adds the block to the digest and the totals, and advances to the next record. */
-  #pass({ entries, rawBytes, storedBytes }: RecordHead, withNextHead: Buffer): BlockCounts {
+  #advance({ entries, rawBytes, storedBytes }: RecordHead, withNextHead: Buffer): BlockCounts {
     this.#digest.update(withNextHead.subarray(0, storedBytes));
     this.#takeHead(withNextHead.subarray(storedBytes));
     const bytes = rawBytes - entries * entryHeadBytes;

@@ -39,13 +39,13 @@ export class FileDigests {
   }
 
   /** @param path the path under which the file will later be read */
-  ofWritten(path: string): NewFileDigest {
+  forWrite(path: string): NewFileDigest {
     return new FirstDigest((file) => this.add(path, file));
   }
 
-  ofRead(path: string): FileDigest {
+  forRead(path: string): FileDigest {
     const known = this.#known.get(path);
-    return known ? new RepeatedDigest(known) : this.ofWritten(path);
+    return known ? new RepeatedDigest(known) : this.forWrite(path);
   }
 }
 

@@ -37,7 +37,7 @@ export async function waitUntilQuiesced(
   for (let polls = 0; ; polls += 1) {
     const isDue = polls % (polls < initialPolls ? pollsBetweenLists.atFirst : pollsBetweenLists.later) === 0;
     const isListed = isDue || isQuiesced(await cluster.maps.state(), busy);
-    const state = isListed ? (await cluster.maps.look()).state : undefined;
+    const state = isListed ? (await cluster.maps.readView()).state : undefined;
     // List the jobs after reading the state, because a PASSIVE cluster accepts no new jobs. A failed list is not an
     // error yet: the copy rejects any job that appeared in no list.
     for (const job of isListed ? await recordJobs(cluster).catch(() => []) : []) {

@@ -37,14 +37,14 @@ export async function runArchiveJob(
     return 0;
   } catch (error) {
     const text = formatTerminationMessage(error);
-    options.output.complain(`${text}\n`);
+    options.output.printError(`${text}\n`);
     await writeTerminationMessage(options.lastWords, text, options.output);
     return error instanceof UsageError ? 2 : 1;
   }
 }
 
 async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOptions) {
-  const log = given.does === "backup" ? progressLog(output.complain) : undefined;
+  const log = given.does === "backup" ? progressLog(output.printError) : undefined;
   await using health = await serveHealth(given.healthPort, log);
   const task = given.does === "backup" ? await withResolvedMembers(given) : given;
   const access = { clusterName: task.clusterName, members: task.members, ...(addresses && { addresses }) };

@@ -91,7 +91,7 @@ async function prepareAndWaitForStop(task: SaveTask, { access, health, signal }:
   using cluster = await openCluster(access, signal);
   const { maps } = cluster;
   const writeBehindOptions = {
-    patienceMillis: task.storePatienceMillis,
+    timeoutMillis: task.storePatienceMillis,
     awaitsProgress: task.unwritten === "Fail",
     signal,
   };

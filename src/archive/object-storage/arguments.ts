@@ -106,7 +106,7 @@ const transferFlags = {
 };
 
 function toCommon({ location, specField, json, ca, ...access }: FlagValues<typeof commonFlags>): Common {
-  return { location, specField, json, access: { ...access, ...(ca !== undefined && { authorities: ca }) } };
+  return { location, specField, json, access: { ...access, ...(ca !== undefined && { caFile: ca }) } };
 }
 
 function toTransfer({ directory, name, ...values }: FlagValues<typeof transferFlags>): Transfer {

@@ -33,7 +33,7 @@ export interface StoredObject {
 export interface UnfinishedUpload {
   readonly key: string;
   readonly id: string;
-  readonly begunAt: Date;
+  readonly startedAt: Date;
 }
 
 /** A download fails after this many consecutive connection losses without any new bytes. */
@@ -49,18 +49,18 @@ const abortTimeoutMillis = 5_000;
 export class Bucket {
   readonly name: string;
   readonly #client: S3Client;
-  readonly #pace: Throttle | undefined;
-  readonly #silenceMillis: number;
+  readonly #throttle: Throttle | undefined;
+  readonly #idleTimeoutMillis: number;
 
   /** @param pace limits the upload rate */
-  constructor(name: string, client: S3Client, pace?: Throttle, silenceMillis = defaultIdleTimeoutMillis) {
+  constructor(name: string, client: S3Client, throttle?: Throttle, idleTimeoutMillis = defaultIdleTimeoutMillis) {
     this.name = name;
     this.#client = client;
-    this.#pace = pace;
-    this.#silenceMillis = silenceMillis;
+    this.#throttle = throttle;
+    this.#idleTimeoutMillis = idleTimeoutMillis;
   }
 
-  placeOf(key: string): string {
+  objectUrl(key: string): string {
     return `s3://${this.name}/${key}`;
   }
 
@@ -72,10 +72,10 @@ export class Bucket {
     let token: string | undefined;
     do {
       const input = { Bucket: this.name, Prefix: prefix, ...(token !== undefined && { ContinuationToken: token }) };
-      const page = await this.#ask(prefix, signal, (options) =>
+      const page = await this.#request(prefix, signal, (options) =>
         this.#client.send(new ListObjectsV2Command(input), options),
       );
-      requireListing(page, this.placeOf(prefix));
+      requireListing(page, this.objectUrl(prefix));
       for (const { Key: key = "", Size: bytes = 0, LastModified: changedAt = new Date(0) } of page.Contents ?? []) {
         yield { key, bytes, changedAt };
       }
@@ -91,11 +91,11 @@ export class Bucket {
     let after: Pick<ListMultipartUploadsCommandInput, "KeyMarker" | "UploadIdMarker"> | undefined = {};
     while (after) {
       const input: ListMultipartUploadsCommandInput = { Bucket: this.name, Prefix: prefix, ...after };
-      const page: ListMultipartUploadsCommandOutput = await this.#ask(prefix, signal, (options) =>
+      const page: ListMultipartUploadsCommandOutput = await this.#request(prefix, signal, (options) =>
         this.#client.send(new ListMultipartUploadsCommand(input), options),
       );
-      for (const { Key: key = "", UploadId: id = "", Initiated: begunAt = new Date(0) } of page.Uploads ?? []) {
-        yield { key, id, begunAt };
+      for (const { Key: key = "", UploadId: id = "", Initiated: startedAt = new Date(0) } of page.Uploads ?? []) {
+        yield { key, id, startedAt };
       }
       const { IsTruncated: isMore, NextKeyMarker: KeyMarker, NextUploadIdMarker: UploadIdMarker } = page;
       after = isMore && KeyMarker ? { KeyMarker, ...(UploadIdMarker && { UploadIdMarker }) } : undefined;
@@ -107,9 +107,9 @@ export class Bucket {
    * @throws StorageError
    */
   async put(key: string, bytes: Buffer | string, signal: AbortSignal): Promise<void> {
-    await this.#pace?.(bytes.length, signal);
+    await this.#throttle?.(bytes.length, signal);
     const object = { Bucket: this.name, Key: key, ...checkedBody(bytes) };
-    await this.#ask(key, signal, (options) => this.#client.send(new PutObjectCommand(object), options));
+    await this.#request(key, signal, (options) => this.#client.send(new PutObjectCommand(object), options));
   }
 
   /**
@@ -123,9 +123,9 @@ export class Bucket {
     try {
       const done: CompletedPart[] = [];
       for await (const bytes of parts) {
-        await this.#pace?.(bytes.length, signal);
+        await this.#throttle?.(bytes.length, signal);
         const part = { Bucket: this.name, Key: key, UploadId: id, PartNumber: done.length + 1, ...checkedBody(bytes) };
-        const { ETag } = await this.#ask(key, signal, (options) =>
+        const { ETag } = await this.#request(key, signal, (options) =>
           this.#client.send(new UploadPartCommand(part), options),
         );
         done.push({ PartNumber: part.PartNumber, ETag });
@@ -141,7 +141,7 @@ export class Bucket {
   /** @throws StorageError */
   async abort({ key, id }: Pick<UnfinishedUpload, "key" | "id">, signal: AbortSignal): Promise<void> {
     const upload = { Bucket: this.name, Key: key, UploadId: id };
-    await this.#ask(key, signal, (options) =>
+    await this.#request(key, signal, (options) =>
       this.#client.send(new AbortMultipartUploadCommand(upload), options),
     ).catch(ignoreMissing);
   }
@@ -157,12 +157,12 @@ export class Bucket {
     while (!whole || received < whole.bytes) {
       const rest = received === 0 ? {} : { Range: `bytes=${received}-`, ...(whole?.tag && { IfMatch: whole.tag }) };
       const input = { Bucket: this.name, Key: key, ...rest };
-      const response = await this.#ask(key, signal, (options) =>
+      const response = await this.#request(key, signal, (options) =>
         this.#client.send(new GetObjectCommand(input), options),
       );
       whole ??= { bytes: response.ContentLength ?? 0, tag: response.ETag };
       try {
-        for await (const bytes of withIdleTimeout(response.Body as Readable, this.#silenceMillis)) {
+        for await (const bytes of withIdleTimeout(response.Body as Readable, this.#idleTimeoutMillis)) {
           received += bytes.length;
           losses = 0;
           yield bytes;
@@ -183,14 +183,14 @@ export class Bucket {
    */
   async remove(key: string, signal: AbortSignal): Promise<void> {
     const object = { Bucket: this.name, Key: key };
-    await this.#ask(key, signal, (options) => this.#client.send(new DeleteObjectCommand(object), options)).catch(
+    await this.#request(key, signal, (options) => this.#client.send(new DeleteObjectCommand(object), options)).catch(
       ignoreMissing,
     );
   }
 
   async #begin(key: string, signal: AbortSignal): Promise<string> {
     const upload = { Bucket: this.name, Key: key };
-    const { UploadId: id = "" } = await this.#ask(key, signal, (options) =>
+    const { UploadId: id = "" } = await this.#request(key, signal, (options) =>
       this.#client.send(new CreateMultipartUploadCommand(upload), options),
     );
     return id;
@@ -199,7 +199,9 @@ export class Bucket {
   async #complete(key: string, id: string, parts: CompletedPart[], signal: AbortSignal): Promise<void> {
     const upload = { Bucket: this.name, Key: key, UploadId: id, MultipartUpload: { Parts: parts } };
     try {
-      await this.#ask(key, signal, (options) => this.#client.send(new CompleteMultipartUploadCommand(upload), options));
+      await this.#request(key, signal, (options) =>
+        this.#client.send(new CompleteMultipartUploadCommand(upload), options),
+      );
     } catch (error) {
       // NoSuchUpload is expected if the first request succeeded, its response was lost, and the SDK retried. The object
       // listing confirms this later.
@@ -207,7 +209,7 @@ export class Bucket {
     }
   }
 
-  async #ask<T>(
+  async #request<T>(
     key: string,
     signal: AbortSignal,
     request: (options: { abortSignal: AbortSignal }) => Promise<T>,
@@ -224,7 +226,7 @@ export class Bucket {
     const known = await this.#client.config.credentials().catch(() => undefined);
     const { accessKeyId, secretAccessKey, sessionToken } = known ?? {};
     const secrets = [accessKeyId, secretAccessKey, sessionToken].filter((secret) => secret);
-    return storageError(this.placeOf(key), error, secrets as string[]);
+    return storageError(this.objectUrl(key), error, secrets as string[]);
   }
 }
 

@@ -15,7 +15,7 @@ export interface StorageAccess {
   /** Whether the bucket name is the first path segment instead of part of the host name. */
   readonly pathStyle?: boolean;
   /** A PEM file with the CA certificates for the store. Defaults to Node's built-in CAs. */
-  readonly authorities?: string;
+  readonly caFile?: string;
   /**
    * A directory, such as a mounted Secret, with the files `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and optionally
    * `AWS_SESSION_TOKEN`. By default, the SDK finds credentials in environment variables or through the pod's identity.
@@ -23,7 +23,7 @@ export interface StorageAccess {
   readonly credentials?: string;
   /** Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those variables into every pod. */
   readonly envProxy?: boolean;
-  readonly patience?: RetryPolicy;
+  readonly retryPolicy?: RetryPolicy;
 }
 
 const connectionTimeout = 10_000;
@@ -40,7 +40,7 @@ const credentialsLifetimeMillis = 60_000;
  * @throws ArchiveError if the CA file cannot be read, UsageError for an invalid proxy URL
  */
 export async function openClient(access: StorageAccess): Promise<S3Client> {
-  const { endpoint, pathStyle = false, credentials: directory, patience = defaultRetryPolicy } = access;
+  const { endpoint, pathStyle = false, credentials: directory, retryPolicy = defaultRetryPolicy } = access;
   // Every signature names a region, even for stores that have none.
   const region = { current: access.region ?? (process.env["AWS_REGION"] || "us-east-1") };
   const client = new S3Client({
@@ -48,8 +48,8 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
     ...(directory !== undefined && { credentials: () => readCredentials(directory) }),
     region: async () => region.current,
     forcePathStyle: pathStyle,
-    maxAttempts: patience.attempts,
-    retryStrategy: createRetryStrategy(patience),
+    maxAttempts: retryPolicy.attempts,
+    retryStrategy: createRetryStrategy(retryPolicy),
     // Many stores reject the SDK's x-amz-checksum headers. `Bucket` sends Content-MD5 instead.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",
@@ -57,7 +57,7 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
     expectContinueHeader: false,
     requestHandler: {
       connectionTimeout,
-      socketTimeout: patience.silenceMillis ?? defaultIdleTimeoutMillis,
+      socketTimeout: retryPolicy.idleTimeoutMillis ?? defaultIdleTimeoutMillis,
       ...(await createAgents(access)),
     },
   });
@@ -66,9 +66,9 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
 }
 
 /** These must be instances. Given plain options, the SDK sends some requests on a new agent without our CA and proxy. */
-async function createAgents({ authorities, envProxy }: StorageAccess) {
+async function createAgents({ caFile, envProxy }: StorageAccess) {
   const options = { keepAlive: true, ...(envProxy && { proxyEnv: proxyVariables(process.env) }) };
-  const ca = authorities === undefined ? undefined : await readTrimmedFile(authorities);
+  const ca = caFile === undefined ? undefined : await readTrimmedFile(caFile);
   return {
     httpAgent: new HttpAgent(options),
     httpsAgent: new HttpsAgent({ ...options, ...(ca !== undefined && { ca }) }),

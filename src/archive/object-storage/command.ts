@@ -80,7 +80,7 @@ export async function runStorageCommand(argv: readonly string[], options: Storag
     const problem = task?.specField
       ? withFieldNames(formatTerminationMessage(error), task.specField)
       : formatTerminationMessage(error);
-    output.complain(isUsage ? `${problem}\n\n${storageUsage}` : `${problem}\n`);
+    output.printError(isUsage ? `${problem}\n\n${storageUsage}` : `${problem}\n`);
     await reportTermination(problem);
     if (signal.aborted) return interruptedExitCode;
     return isUsage ? 2 : 1;
@@ -96,9 +96,9 @@ async function runStorageTask(
   const { location, json } = task;
   const client = await openClient(task.access);
   try {
-    const pace =
+    const throttle =
       task.does === "upload" && task.bytesPerSecond !== undefined ? createThrottle(task.bytesPerSecond) : undefined;
-    const storage = { bucket: new Bucket(location.bucket, client, pace), prefix: location.prefix };
+    const storage = { bucket: new Bucket(location.bucket, client, throttle), prefix: location.prefix };
     if (task.does === "list") {
       await list(storage, json, output, signal);
       return undefined;
@@ -146,7 +146,7 @@ async function uploadFrom(storage: Storage, task: StorageTask & { does: "upload"
 async function downloadTo(storage: Storage, task: StorageTask & { does: "download" }, signal: AbortSignal) {
   const startedAt = performance.now();
   const { directory, name } = task;
-  const place = storage.bucket.placeOf(storage.prefix);
+  const place = storage.bucket.objectUrl(storage.prefix);
   const found = await listStored(storage, signal);
   if (task.allowEmpty && name === undefined && found.length === 0) return confirmEmpty(storage, signal);
   const chosen = name === undefined ? newestComplete(place, found) : selectGeneration(place, found, name, "--name");
@@ -163,7 +163,7 @@ async function downloadTo(storage: Storage, task: StorageTask & { does: "downloa
  * @throws ArchiveError
  */
 async function confirmEmpty({ bucket, prefix }: Storage, signal: AbortSignal): Promise<NoBackup> {
-  const location = bucket.placeOf(prefix);
+  const location = bucket.objectUrl(prefix);
   for await (const { key } of bucket.objects(prefix, signal)) {
     // Web consoles create such objects to represent folders.
     if (key.endsWith("/")) continue;
@@ -179,7 +179,7 @@ function transferResult(
   startedAt: number,
 ): TransferResult {
   const name = { ...manifest.generation, digest };
-  const location = storage.bucket.placeOf(`${storage.prefix}${generationDirectory(name)}`);
+  const location = storage.bucket.objectUrl(`${storage.prefix}${generationDirectory(name)}`);
   return { ...buildJobResult({ ...name, manifest }, startedAt), location };
 }
 

@@ -26,7 +26,7 @@ export async function downloadFile(
       await wrapWriteError(file.appendFile(bytes));
     }
     if (received !== storedBytes) {
-      throw new ArchiveError(bucket.placeOf(key), `does not have the ${storedBytes} bytes recorded in the manifest`);
+      throw new ArchiveError(bucket.objectUrl(key), `does not have the ${storedBytes} bytes recorded in the manifest`);
     }
     await wrapWriteError(file.datasync());
   } finally {

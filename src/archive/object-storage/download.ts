@@ -29,7 +29,7 @@ export async function download(
   signal: AbortSignal,
 ): Promise<ReadManifest> {
   const { content } = stored;
-  const place = storage.bucket.placeOf(objectKey(storage, stored, ""));
+  const place = storage.bucket.objectUrl(objectKey(storage, stored, ""));
   if (content.kind === "unreadable") throw content.error;
   if (content.kind === "interrupted") throw new ArchiveError(place, "has no manifest: the upload did not finish");
   const { manifest, digest } = content;

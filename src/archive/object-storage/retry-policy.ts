@@ -7,7 +7,7 @@ export interface RetryPolicy {
   /** The delay before the first retry. It doubles with each retry, up to 20 seconds. */
   readonly firstPauseMillis: number;
   /** A connection is closed after it has been idle for this long. */
-  readonly silenceMillis?: number;
+  readonly idleTimeoutMillis?: number;
 }
 
 /**

@@ -42,7 +42,7 @@ export async function storageOwner({ bucket, prefix }: Storage, signal: AbortSig
   for await (const object of bucket.objects(key, signal)) {
     if (object.key !== key) continue;
     try {
-      return decodeOwnerFile(bucket.placeOf(key), await downloadText(bucket, key, maxIdentityBytes, signal));
+      return decodeOwnerFile(bucket.objectUrl(key), await downloadText(bucket, key, maxIdentityBytes, signal));
     } catch (error) {
       if (!(error instanceof StorageError && singleObjectErrorCodes.includes(error.code))) throw error;
     }
@@ -63,7 +63,7 @@ export async function checkOwner(
   cluster: Manifest["cluster"],
   signal: AbortSignal,
 ): Promise<boolean> {
-  const place = storage.bucket.placeOf(`${storage.prefix}${ownerFileName}`);
+  const place = storage.bucket.objectUrl(`${storage.prefix}${ownerFileName}`);
   const remedy = "give each JetCluster its own prefix";
   const found = await storageOwner(storage, signal);
   if (found) {
@@ -162,7 +162,7 @@ async function readStoredContent(
 ): Promise<GenerationContent> {
   const key = objectKey(storage, name, manifestName);
   if (!objects.some((object) => object.key === key)) return { kind: "interrupted" };
-  const place = storage.bucket.placeOf(key);
+  const place = storage.bucket.objectUrl(key);
   let read: ReadManifest;
   try {
     read = parseGenerationManifest(name, place, await downloadManifestText(storage, name, signal));
@@ -175,7 +175,7 @@ async function readStoredContent(
   const missing = findMissingObject(storage, read.manifest, objects);
   if (missing === undefined) return { kind: "complete", verified: true, ...read };
   const problem = "missing, or its size does not match the manifest";
-  return { kind: "unreadable", error: new ArchiveError(storage.bucket.placeOf(missing), problem) };
+  return { kind: "unreadable", error: new ArchiveError(storage.bucket.objectUrl(missing), problem) };
 }
 
 async function downloadText(bucket: Bucket, key: string, maxBytes: number, signal: AbortSignal): Promise<string> {
@@ -183,7 +183,7 @@ async function downloadText(bucket: Bucket, key: string, maxBytes: number, signa
   let bytes = 0;
   for await (const chunk of bucket.read(key, signal)) {
     bytes += chunk.length;
-    if (bytes > maxBytes) throw new ArchiveError(bucket.placeOf(key), `has more than ${maxBytes} bytes`);
+    if (bytes > maxBytes) throw new ArchiveError(bucket.objectUrl(key), `has more than ${maxBytes} bytes`);
     all.push(chunk);
   }
   return Buffer.concat(all).toString("utf8");

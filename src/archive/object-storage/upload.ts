@@ -82,7 +82,7 @@ export async function upload(
 async function abortUnfinished(storage: Storage, generation: FoundGeneration, signal: AbortSignal): Promise<void> {
   const own = objectKey(storage, generation, "");
   for await (const unfinished of storage.bucket.unfinishedUploads(`${storage.prefix}generation-`, signal)) {
-    const isOld = Date.now() - unfinished.begunAt.getTime() > abandonedAfterMillis;
+    const isOld = Date.now() - unfinished.startedAt.getTime() > abandonedAfterMillis;
     if (isOld || unfinished.key.startsWith(own)) await storage.bucket.abort(unfinished, signal);
   }
 }
@@ -154,7 +154,7 @@ async function requireAllUploaded(
   const missing = findMissingObject(storage, manifest, objects);
   if (missing === undefined) return;
   throw new ArchiveError(
-    storage.bucket.placeOf(missing),
+    storage.bucket.objectUrl(missing),
     "is missing or incomplete, although the store accepted the upload",
   );
 }

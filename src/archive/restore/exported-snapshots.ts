@@ -73,7 +73,7 @@ export async function loadSnapshots(
   snapshots: readonly ExportedSnapshot[],
   options: LoadOptions,
 ): Promise<void> {
-  if (snapshots.length > 0) await maps.makeProxy(exportedSnapshotsList);
+  if (snapshots.length > 0) await maps.createProxy(exportedSnapshotsList);
   for (const { name, map } of snapshots) {
     const target = exportedSnapshotMap(name);
     // Remove leftovers of another archive or of a partial restore.

@@ -126,7 +126,7 @@ async function tryListJobs(cluster: OpenCluster): Promise<readonly Job[] | undef
   try {
     return await liveJobs(cluster);
   } catch {
-    await cluster.maps.look();
+    await cluster.maps.readView();
     return undefined;
   }
 }

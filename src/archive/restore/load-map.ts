@@ -44,7 +44,7 @@ export async function loadMap(
   target: LoadTarget = map,
 ): Promise<void> {
   const { name } = target;
-  if (needsProxyOnRestore(name)) await maps.makeProxy(name);
+  if (needsProxyOnRestore(name)) await maps.createProxy(name);
   const expiring = options.generation.manifest.structures?.find(
     (each) => each.kind === expiringKind && each.name === map.name,
   );
@@ -86,7 +86,7 @@ async function isSizeDifferenceExpected(
 ): Promise<boolean> {
   if (kind === "results") return found > entries;
   if (kind !== "user") return false;
-  if (found < entries) return await maps.forgetsEntries(name);
+  if (found < entries) return await maps.expiresOrEvicts(name);
   return createConfigLookup(await maps.configs())("map", name)?.settings["map-store@enabled"] === "true";
 }
 

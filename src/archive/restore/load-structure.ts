@@ -22,7 +22,7 @@ export async function loadStructure(
   const { structures } = maps;
   const { directory, manifest, digests } = generation;
   const written = new ContentChecksum();
-  await structures.makeEmpty(archived);
+  await structures.createEmpty(archived);
   for (const file of archived.files) {
     const expected = { nonce: manifest.generation.nonce, map: archived.name, ...file };
     for await (using stored of readMapFile(join(directory, file.path), expected, digests)) {

@@ -125,7 +125,7 @@ export async function restoreInto(
  * @throws ArchiveRefusedError
  */
 async function checkTargetCluster({ maps }: OpenCluster, manifest: Manifest, jobs: RestoredAs): Promise<string> {
-  const { clusterId, state, engineVersion } = await maps.look();
+  const { clusterId, state, engineVersion } = await maps.readView();
   if (state !== "ACTIVE") {
     throw new ArchiveRefusedError(
       "ClusterState",

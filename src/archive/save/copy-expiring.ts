@@ -40,7 +40,7 @@ export async function copyByExpiry(
       const entries = batch.permanent.length + batch.expiring.length + batch.expired;
       const bytes = bytesWritten() - before;
       options.meter.add({ entries, bytes });
-      await options.pace?.(Math.max(bytes, largeEntryBytes * entries), options.signal);
+      await options.throttle?.(Math.max(bytes, largeEntryBytes * entries), options.signal);
     }
     return {
       permanent: { path: to.permanent.path, ...(await permanent.finish()) },

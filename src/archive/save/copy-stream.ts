@@ -13,7 +13,7 @@ export interface CopyOptions {
   readonly signal: AbortSignal;
   readonly meter: ProgressMeter;
   /** Limits the copy rate. By default it is unlimited. */
-  readonly pace?: Throttle;
+  readonly throttle?: Throttle;
   /** Transforms entries before they are archived. It must not change their keys. */
   readonly archived?: (name: string, entries: RawEntries) => RawEntries;
   /** Called with every batch of entries. */
@@ -52,7 +52,7 @@ export async function copyStream(
       await options.onEntries(to.name, archived);
       const bytes = writer.bytes - before;
       options.meter.add({ entries: entries.length, bytes });
-      await options.pace?.(bytes, options.signal);
+      await options.throttle?.(bytes, options.signal);
     }
     return { path: to.path, ...(await writer.finish()) };
   } catch (error) {

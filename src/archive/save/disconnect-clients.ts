@@ -18,15 +18,15 @@ interface DisconnectTimings {
    */
   readonly closing: number;
   /** The time within which a client reconnects if the network does not block it. */
-  readonly back: number;
+  readonly reconnectMillis: number;
   /**
    * The interval between polls of the connection count. Several polls are needed, because probes and the operator's
    * requests connect briefly.
    */
-  readonly look: number;
+  readonly pollMillis: number;
 }
 
-const defaultTimings: DisconnectTimings = { closing: 10_000, back: 3_000, look: 250 };
+const defaultTimings: DisconnectTimings = { closing: 10_000, reconnectMillis: 3_000, pollMillis: 250 };
 const maxPolls = 20;
 
 /**
@@ -45,7 +45,7 @@ export async function disconnectClients(
   // If a member refuses the request, its connection count reveals that later.
   for (const address of access.members) await engine.disconnect({ address, clusterName: access.clusterName }, signal);
   if (clients === "Any") return;
-  await pause(times.back, undefined, { signal });
+  await pause(times.reconnectMillis, undefined, { signal });
   await requireNoClients(cluster, times);
 }
 
@@ -63,7 +63,7 @@ export async function requireNoClients(cluster: OpenCluster, times = defaultTimi
 /** Returns the hosts of the members that still have a client connected. */
 async function membersWithClients(
   { access, signal }: OpenCluster,
-  { look: every }: DisconnectTimings,
+  { pollMillis: every }: DisconnectTimings,
 ): Promise<string[]> {
   const engine = createEngineClients(access.addresses);
   const hasNoOtherClients = async (address: MemberAddress) => {

@@ -15,7 +15,7 @@ export interface SampleOptions {
   readonly expiresByDefault?: boolean;
   readonly signal: AbortSignal;
   /** Limits the read rate. By default it is unlimited. */
-  readonly pace?: Throttle;
+  readonly throttle?: Throttle;
 }
 
 /**
@@ -28,7 +28,7 @@ export interface SampleOptions {
 export async function mayExpire(
   maps: ClusterMaps,
   { name, size }: { readonly name: string; readonly size: number },
-  { expiresByDefault = false, signal, pace }: SampleOptions,
+  { expiresByDefault = false, signal, throttle }: SampleOptions,
 ): Promise<boolean> {
   if (size <= sampleSize || expiresByDefault) return true;
   const expiry = maps.expiry(name);
@@ -42,7 +42,7 @@ export async function mayExpire(
       if (expiring.length + expired > 0) needsEntryReads = true;
       entries += permanent.length;
       for (const { key, value } of permanent) bytes += key.length + value.length;
-      await pace?.(largeEntryBytes * permanent.length, stop);
+      await throttle?.(largeEntryBytes * permanent.length, stop);
       if (needsEntryReads || entries >= perPartition) break;
     }
     // The entries are too large to read thousands of them at once.

@@ -38,7 +38,7 @@ export interface LiveBackupRequest extends CopyRequest {
   readonly snapshots: "Whole" | "Any";
   readonly times?: Partial<SnapshotTimings>;
   /** The interval between checks of the cluster, in milliseconds. Defaults to 10 seconds. */
-  readonly every?: number;
+  readonly checkIntervalMillis?: number;
 }
 
 /**
@@ -72,8 +72,8 @@ export async function copyRunningFrom(
   const checkIgnoringTimeouts = () =>
     checkCluster().catch((error: unknown) => (error instanceof NoAnswerError ? undefined : Promise.reject(error)));
   return await withWatchdog(copy, {
-    look: checkIgnoringTimeouts,
-    every: request.every ?? 10_000,
+    check: checkIgnoringTimeouts,
+    intervalMillis: request.checkIntervalMillis ?? 10_000,
     signal: request.signal,
   });
 }
@@ -89,12 +89,12 @@ async function copyAll(
   const listed = (await liveJobs(cluster)).filter(({ light }) => !light);
   const ids = listed.map(({ id }) => id);
   const meter = new ProgressMeter("copying", await estimateEntryCount(maps, ids, choice), request.onProgress);
-  const pace = bytesPerSecond === undefined ? {} : { pace: createThrottle(bytesPerSecond) };
-  const copier = new Copier(maps, { generation, files, streams, signal, meter, isRunning: true, ...pace });
+  const throttle = bytesPerSecond === undefined ? {} : { throttle: createThrottle(bytesPerSecond) };
+  const copier = new Copier(maps, { generation, files, streams, signal, meter, isRunning: true, ...throttle });
   // Copy the jobs first. Everything that a job wrote before its snapshot is then in the copied maps, and it repeats
   // later writes after a restore.
   const jobs = await copyJobs(maps, listed, { copier, signal, snapshots: needed, ...(times && { times }) });
-  const others = await copyDataAndResults(maps, jobs.copied, { copier, choice, signal, ...pace });
+  const others = await copyDataAndResults(maps, jobs.copied, { copier, choice, signal, ...throttle });
   const records = await copyRecords(maps, jobs, { copier, ended: others.ended });
   meter.end();
   const snapshots = jobs.copied.flatMap(({ snapshot }) => snapshot ?? []);
@@ -128,7 +128,7 @@ async function copyAll(
  * @throws ArchiveRefusedError if the cluster is not ACTIVE
  */
 async function requireActive(maps: ClusterMaps): Promise<ClusterView> {
-  const view = await maps.look();
+  const view = await maps.readView();
   if (view.state === "ACTIVE") return view;
   const remedy = "the next backup runs when it is ACTIVE again";
   throw new ArchiveRefusedError("ClusterState", `the cluster is ${view.state}, not ACTIVE`, remedy);

@@ -40,22 +40,22 @@ export interface SnapshotTimings {
    * How long to wait for a job's next snapshot, because the time available for copying is longest right after one.
    * After this wait, the latest snapshot is copied.
    */
-  readonly patience: number;
+  readonly snapshotWaitMillis: number;
   /** The interval between polls of the execution records while waiting for a new snapshot. */
-  readonly look: number;
+  readonly pollMillis: number;
   /** The interval between polls of the execution record while a snapshot is being copied. */
   readonly check: number;
 }
 
 /** The wait covers the default snapshot interval of 10 seconds. */
-const defaultTimings: SnapshotTimings = { patience: 15_000, look: 200, check: 1_000 };
+const defaultTimings: SnapshotTimings = { snapshotWaitMillis: 15_000, pollMillis: 200, check: 1_000 };
 const maxAttempts = 5;
 
 interface PendingJob {
   readonly job: Job;
-  readonly tries: number;
+  readonly attempts: number;
   /** The snapshot that was current when the wait began. */
-  readonly seen: string | undefined;
+  readonly initialSnapshot: string | undefined;
   readonly since: number;
 }
 
@@ -83,31 +83,32 @@ export async function copyJobs(
   const leftOut = new Map<JobId, OmittedItem>();
   const began = performance.now();
   const pending = new Map<JobId, PendingJob>(
-    jobs.map((job) => [job.id, { job, tries: 0, seen: undefined, since: began }]),
+    jobs.map((job) => [job.id, { job, attempts: 0, initialSnapshot: undefined, since: began }]),
   );
   while (pending.size > 0) {
-    for (const [id, { job, tries, seen, since }] of pending) {
+    for (const [id, { job, attempts, initialSnapshot, since }] of pending) {
       const record = await fetchExecutionRecord(maps, id);
       const found = record && snapshotIdentity(readExecutionRecord(record.value));
-      const isDue = job.status === "SUSPENDED" || performance.now() - since >= times.patience;
-      if (record && !isDue && (seen === undefined || seen === found)) {
-        pending.set(id, { job, tries, seen: found, since });
+      const isDue = job.status === "SUSPENDED" || performance.now() - since >= times.snapshotWaitMillis;
+      if (record && !isDue && (initialSnapshot === undefined || initialSnapshot === found)) {
+        pending.set(id, { job, attempts, initialSnapshot: found, since });
         continue;
       }
-      const outcome = record && (await copyJob(maps, job, { record, copier, every: times.check, signal }));
+      const outcome =
+        record && (await copyJob(maps, job, { record, copier, checkIntervalMillis: times.check, signal }));
       pending.delete(id);
       if (!outcome) continue;
       if ("archived" in outcome) copied.push(outcome);
-      else if (outcome.reason === "SnapshotIncomplete" && tries + 1 < maxAttempts) {
+      else if (outcome.reason === "SnapshotIncomplete" && attempts + 1 < maxAttempts) {
         // The job's next snapshot may be complete.
-        pending.set(id, { job, tries: tries + 1, seen: undefined, since: performance.now() });
+        pending.set(id, { job, attempts: attempts + 1, initialSnapshot: undefined, since: performance.now() });
       } else {
         const refusal = new ArchiveRefusedError(outcome.reason, outcome.observed, outcome.remedy, id);
         if (snapshots === "Whole") throw refusal;
         leftOut.set(id, { name: job.name ?? id, kind: "job", reason: refusal.message });
       }
     }
-    if (pending.size > 0) await pause(times.look, undefined, { signal });
+    if (pending.size > 0) await pause(times.pollMillis, undefined, { signal });
   }
   return { copied, leftOut };
 }
@@ -122,7 +123,7 @@ interface JobCopyProblem {
 interface JobCopyOptions {
   readonly record: RawEntry;
   readonly copier: Copier;
-  readonly every: number;
+  readonly checkIntervalMillis: number;
   readonly signal: AbortSignal;
 }
 
@@ -134,7 +135,7 @@ async function copyJob(
 ): Promise<CopiedJob | JobCopyProblem | undefined> {
   const { id, name = id } = job;
   let now = record;
-  for (let tries = 1; ; tries += 1) {
+  for (let attempts = 1; ; attempts += 1) {
     const known = readExecutionRecord(now.value);
     const snapshot = await copySnapshot(maps, known, { id, ...options });
     const after = await fetchExecutionRecord(maps, id);
@@ -146,7 +147,7 @@ async function copyJob(
     }
     await options.copier.discard(snapshot ? [snapshot] : []);
     if (!after) return undefined;
-    if (tries === maxAttempts) return supersededProblem(name, known, readExecutionRecord(after.value));
+    if (attempts === maxAttempts) return supersededProblem(name, known, readExecutionRecord(after.value));
     now = after;
   }
 }
@@ -161,20 +162,20 @@ function remedyFor({ status }: Job): string {
 async function copySnapshot(
   maps: ClusterMaps,
   known: ExecutionRecord,
-  { id, copier, every, signal }: Omit<JobCopyOptions, "record"> & { readonly id: JobId },
+  { id, copier, checkIntervalMillis, signal }: Omit<JobCopyOptions, "record"> & { readonly id: JobId },
 ): Promise<ArchivedMap | undefined> {
   const name = lastSnapshotMap(id, known);
   if (name === undefined) return undefined;
   const size = await maps.size(name);
   const supersededError = new Error("overtaken");
   // Abort as soon as the snapshot is superseded. The rest of it is useless, and the new one is best copied immediately.
-  const look = async () => {
+  const check = async () => {
     const now = await fetchExecutionRecord(maps, id);
     if (!now || snapshotIdentity(readExecutionRecord(now.value)) !== snapshotIdentity(known)) throw supersededError;
   };
   const copy = (stop: AbortSignal) => copier.maps([{ name, kind: "snapshot", size }], { signal: stop });
   try {
-    const [copied] = await withWatchdog(copy, { look, every, signal });
+    const [copied] = await withWatchdog(copy, { check, intervalMillis: checkIntervalMillis, signal });
     return copied?.archived;
   } catch (error) {
     if (error === supersededError) return undefined;

@@ -157,7 +157,7 @@ export function isQuiesced(state: ClusterState, busy: readonly JobId[]): boolean
 
 /** @throws ArchiveRefusedError if the cluster's state still allows client writes or partition migration */
 async function requireQuiesced(maps: ClusterMaps, { busy }: SaveRequest): Promise<ClusterView> {
-  const view = await maps.look();
+  const view = await maps.readView();
   if (!isQuiesced(view.state, busy)) {
     const needed = busy.length > 0 ? "NO_MIGRATION" : "PASSIVE";
     throw new ArchiveRefusedError(

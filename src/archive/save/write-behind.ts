@@ -14,7 +14,7 @@ const maxAwaitedDelayMillis = 60_000;
 const pollMillis = 500;
 
 export interface WriteBehindOptions {
-  readonly patienceMillis: number;
+  readonly timeoutMillis: number;
   /** Whether a queue is awaited for as long as it gets shorter. A deletion must not spend its timeout on a slow store. */
   readonly awaitsProgress: boolean;
   readonly signal: AbortSignal;
@@ -63,12 +63,12 @@ export async function drainQueues(maps: ClusterMaps, options: WriteBehindOptions
 async function flush(maps: ClusterMaps, chosen: readonly WriteBehindMap[], options: WriteBehindOptions) {
   const unwritten = new Map<string, number>();
   const queued = async (name: string) => (await maps.dirtyEntries()).entries.get(name) ?? 0;
-  const patienceMillis = options.awaitsProgress
-    ? options.patienceMillis
-    : Math.ceil(options.patienceMillis / chosen.length);
+  const timeoutMillis = options.awaitsProgress
+    ? options.timeoutMillis
+    : Math.ceil(options.timeoutMillis / chosen.length);
   for (const { name } of chosen) {
     let before = await queued(name);
-    while (!(await maps.flush(name, patienceMillis))) {
+    while (!(await maps.flush(name, timeoutMillis))) {
       const now = await queued(name);
       if (now >= before || !options.awaitsProgress) {
         unwritten.set(name, now);
@@ -81,7 +81,7 @@ async function flush(maps: ClusterMaps, chosen: readonly WriteBehindMap[], optio
 }
 
 async function awaitEmptyQueues(maps: ClusterMaps, awaited: readonly WriteBehindMap[], options: WriteBehindOptions) {
-  const limitMillis = Math.max(...awaited.map(({ delayMillis }) => delayMillis)) + options.patienceMillis;
+  const limitMillis = Math.max(...awaited.map(({ delayMillis }) => delayMillis)) + options.timeoutMillis;
   // Members collect their metrics every few seconds, so the first ones may predate the last write.
   const { collectedAt: stale } = await maps.dirtyEntries();
   let [shortest, deadline] = [Number.POSITIVE_INFINITY, performance.now() + limitMillis];

@@ -40,7 +40,7 @@ export function startWorkerThread(): FileProcessor & AsyncDisposable {
     },
     async check(path, expected, digests, onBlock) {
       if (isMainThreadChecking) {
-        await thread.ask({ does: "check", path, expected, known: digests.find(path) }, { onBlock });
+        await thread.request({ does: "check", path, expected, known: digests.find(path) }, { onBlock });
         return;
       }
       isMainThreadChecking = true;
@@ -62,7 +62,7 @@ interface PendingRequest {
 
 class WorkerConnection {
   readonly #worker = new Worker(workerEntryPoint);
-  readonly #asked = new Map<number, PendingRequest>();
+  readonly #pendingRequests = new Map<number, PendingRequest>();
   #questions = 0;
   #failure: Error | undefined;
 
@@ -72,7 +72,7 @@ class WorkerConnection {
     this.#worker.on("exit", () => this.#fail(new Error("the thread that writes the archive's files has ended")));
   }
 
-  ask(
+  request(
     question: WorkerRequest,
     {
       onBlock,
@@ -85,7 +85,7 @@ class WorkerConnection {
         return;
       }
       const number = this.#questions++;
-      this.#asked.set(number, { onBlock, resolve, reject });
+      this.#pendingRequests.set(number, { onBlock, resolve, reject });
       this.#worker.postMessage({ number, question }, [...transfer]);
     });
   }
@@ -95,26 +95,26 @@ class WorkerConnection {
   }
 
   #take(reply: WorkerMessage): void {
-    const pending = this.#asked.get(reply.number);
+    const pending = this.#pendingRequests.get(reply.number);
     if (!pending) return;
     if ("counts" in reply) {
       try {
         pending.onBlock?.(reply.counts);
       } catch (error) {
-        this.#asked.delete(reply.number);
+        this.#pendingRequests.delete(reply.number);
         pending.reject(error);
       }
       return;
     }
-    this.#asked.delete(reply.number);
+    this.#pendingRequests.delete(reply.number);
     if ("error" in reply) pending.reject(deserializeError(reply.error));
     else pending.resolve(reply.value);
   }
 
   #fail(error: Error): void {
     this.#failure ??= error;
-    for (const { reject } of this.#asked.values()) reject(this.#failure);
-    this.#asked.clear();
+    for (const { reject } of this.#pendingRequests.values()) reject(this.#failure);
+    this.#pendingRequests.clear();
   }
 }
 
@@ -149,7 +149,7 @@ class WorkerBlockFile implements BlockFile {
   async create(header: MapFileHeader): Promise<void> {
     const { path } = this.#shared;
     try {
-      await this.#thread.ask({ does: "create", file: this.#file, path, header });
+      await this.#thread.request({ does: "create", file: this.#file, path, header });
     } catch (error) {
       this.#release();
       throw error;
@@ -159,7 +159,7 @@ class WorkerBlockFile implements BlockFile {
   async store(bytes: number, entries: number): Promise<void> {
     const given = this.block.buffer as ArrayBuffer;
     const request = { does: "store", file: this.#file, block: given, bytes, entries } as const;
-    const { block = given } = await this.#thread.ask(request, { transfer: [given] });
+    const { block = given } = await this.#thread.request(request, { transfer: [given] });
     this.block = Buffer.from(block);
   }
 
@@ -167,14 +167,14 @@ class WorkerBlockFile implements BlockFile {
     const release = await this.#shared.large.acquire();
     try {
       const block = encodeSingleEntryBlock(entry).buffer as ArrayBuffer;
-      await this.#thread.ask({ does: "storeLarge", file: this.#file, block }, { transfer: [block] });
+      await this.#thread.request({ does: "storeLarge", file: this.#file, block }, { transfer: [block] });
     } finally {
       release();
     }
   }
 
   async finish(content: Parameters<BlockFile["finish"]>[0]) {
-    const { totals, known } = await this.#thread.ask({ does: "finish", file: this.#file, content });
+    const { totals, known } = await this.#thread.request({ does: "finish", file: this.#file, content });
     this.#release();
     if (!totals) throw new Error("internal error: the worker returned no totals");
     const { path, digests } = this.#shared;
@@ -185,7 +185,7 @@ class WorkerBlockFile implements BlockFile {
   async abort(): Promise<void> {
     // The worker no longer tracks a file that it has finished.
     if (!this.#isOpen) return rm(this.#shared.path, { force: true });
-    await this.#thread.ask({ does: "abort", file: this.#file });
+    await this.#thread.request({ does: "abort", file: this.#file });
     this.#release();
   }
 

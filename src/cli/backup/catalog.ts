@@ -21,7 +21,7 @@ export interface CatalogEntry extends BackupName {
 export const fromOption = {
   type: "string",
   value: "PLACE",
-  about: "use only the volume or only the bucket; default: both",
+  description: "use only the volume or only the bucket; default: both",
 } as const satisfies Option;
 
 /** @throws UsageError */

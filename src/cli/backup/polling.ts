@@ -21,6 +21,6 @@ export function createProgressPrinter(terminal: Terminal): ShowProgress {
   return (line) => {
     if (line === undefined || line === previous) return;
     previous = line;
-    terminal.complain(`${printableText(line)}\n`);
+    terminal.printError(`${printableText(line)}\n`);
   };
 }

@@ -12,18 +12,18 @@ const actions = Object.entries(actionDescriptions);
 
 export const accept = defineCommand({
   name: "accept",
-  about: "gives one-time consent to an action that requires it",
+  description: "gives one-time consent to an action that requires it",
   details: `Sets the annotation ${annotation.accept}. Without an action, lists the pending actions and changes nothing.
 You can only accept an action that the operator has requested, and only for the current version of the spec.
 
 ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("\n")}`,
   words: [
-    { name: "NAME", needed: true },
-    { name: "ACTION", needed: false },
+    { name: "NAME", required: true },
+    { name: "ACTION", required: false },
   ],
   options: {},
   examples: ["kubectl jet accept orders", "kubectl jet accept orders restore-archive"],
-  takes: { json: true },
+  accepts: { json: true },
   async run(call) {
     const [name = "", action] = call.words;
     if (action !== undefined && !isAction(action)) {

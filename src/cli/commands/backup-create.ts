@@ -25,12 +25,12 @@ import { formatJson } from "../terminal.ts";
 
 export const backupCreate = defineCommand({
   name: "backup create",
-  about: "makes a backup of the running cluster and waits for the result",
+  description: "makes a backup of the running cluster and waits for the result",
   details: "The backup is uploaded if spec.backup.to is set. It continues if you interrupt this command.",
-  words: [{ name: "NAME", needed: true }],
+  words: [{ name: "NAME", required: true }],
   options: {},
   examples: ["kubectl jet backup create orders"],
-  takes: { json: true },
+  accepts: { json: true },
   async run({ connect, words: [word = ""], terminal, json }) {
     const session = connect();
     const { cluster, cronJob } = await waitUntilReadyForBackup(session, word);

@@ -11,12 +11,12 @@ const columns = ["ID", "TIME", "WHERE", "ENGINE", "JOBS", "ENTRIES", "SIZE"];
 
 export const backupList = defineCommand({
   name: "backup list",
-  about: "lists the backups and stop archives on the volume and in the bucket",
+  description: "lists the backups and stop archives on the volume and in the bucket",
   details: "Runs a short-lived Job that reads the manifests. Fails if the volume or the bucket cannot be read.",
-  words: [{ name: "NAME", needed: true }],
+  words: [{ name: "NAME", required: true }],
   options: { from: fromOption },
   examples: ["kubectl jet backup list orders", "kubectl jet backup list orders --from=volume -o json"],
-  takes: { json: true },
+  accepts: { json: true },
   async run({ connect, words: [word = ""], given, terminal, json }) {
     const place = parsePlace(given.from);
     const session = connect();
@@ -27,10 +27,10 @@ export const backupList = defineCommand({
       await terminal.print(formatJson({ namespace, name, backups: catalog.map(toJson) }));
       return 0;
     }
-    if (catalog.length === 0) terminal.complain(`No backups or archives of ${namespacedName(cluster)} were found.\n`);
+    if (catalog.length === 0) terminal.printError(`No backups or archives of ${namespacedName(cluster)} were found.\n`);
     else await terminal.print(formatTable(terminal, [columns, ...catalog.map(toRow)]));
     for (const { problem } of catalog.flatMap(({ copies }) => copies)) {
-      if (problem !== undefined) terminal.complain(`${printableText(problem)}\n`);
+      if (problem !== undefined) terminal.printError(`${printableText(problem)}\n`);
     }
     return 0;
   },

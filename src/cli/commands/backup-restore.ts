@@ -25,17 +25,17 @@ import { formatJson } from "../terminal.ts";
 
 export const backupRestore = defineCommand({
   name: "backup restore",
-  about: "stops the cluster and starts it from a backup or a stop archive",
+  description: "stops the cluster and starts it from a backup or a stop archive",
   details: `The stop saves the current state as an archive, which you can restore to undo this command.
 Clients are disconnected, and jobs repeat the work that they did after the backup.
 If the command fails or is interrupted, run it again to continue.`,
   words: [
-    { name: "NAME", needed: true },
-    { name: "ID", needed: true },
+    { name: "NAME", required: true },
+    { name: "ID", required: true },
   ],
   options: { from: fromOption },
   examples: ["kubectl jet backup restore orders backup-7", "kubectl jet backup restore orders backup-7 --from=bucket"],
-  takes: { json: true },
+  accepts: { json: true },
   async run({ connect, words: [word = "", id = ""], given, terminal, json }) {
     checkBackupId(id);
     const place = parsePlace(given.from);

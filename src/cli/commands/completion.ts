@@ -2,13 +2,13 @@ import { defineCommand } from "../command.ts";
 
 export const completion = defineCommand({
   name: "completion",
-  about: "prints the bash completion script for kubectl-jet",
+  description: "prints the bash completion script for kubectl-jet",
   details: `kubectl jet does not need the script, because kubectl calls kubectl_complete-jet, which is installed with this plugin.
 To use the script in zsh, first run: autoload -U +X bashcompinit && bashcompinit`,
   words: [],
   options: {},
   examples: ["source <(kubectl jet completion)"],
-  takes: { target: false },
+  accepts: { target: false },
   async run({ terminal }) {
     await terminal.print(script);
     return 0;

@@ -12,29 +12,29 @@ const maxMebibytes = 1;
 
 export const importCommand = defineCommand({
   name: "import",
-  about: "converts a hazelcast.yaml or the values of Hazelcast's Helm chart to a JetCluster",
+  description: "converts a hazelcast.yaml or the values of Hazelcast's Helm chart to a JetCluster",
   details: `Prints the JetCluster on standard output, and explains every moved or dropped key on standard error.
 If the file has errors, it lists all of them and prints no JetCluster. It does not contact Kubernetes.
 FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
-  words: [{ name: "FILE", needed: true }],
+  words: [{ name: "FILE", required: true }],
   options: {
-    name: { type: "string", value: "NAME", about: `name of the JetCluster; default: ${defaultName}` },
+    name: { type: "string", value: "NAME", description: `name of the JetCluster; default: ${defaultName}` },
     "engine-version": {
       type: "string",
       value: "VERSION",
-      about: `Hazelcast version to check against and to run; default: the chart's image tag, or ${newestVersion}`,
+      description: `Hazelcast version to check against and to run; default: the chart's image tag, or ${newestVersion}`,
     },
     "license-secret": {
       type: "string",
       value: "SECRET",
-      about: 'Secret that has a Hazelcast Enterprise license in its key "key"',
+      description: 'Secret that has a Hazelcast Enterprise license in its key "key"',
     },
   },
   examples: [
     "kubectl jet import hazelcast.yaml --name=orders > orders.yaml",
     "helm get values my-release -o yaml | kubectl jet import - --name=orders",
   ],
-  takes: { target: false },
+  accepts: { target: false },
   async run({ words: [file = ""], given, terminal }) {
     const options = {
       name: parseClusterName(given.name ?? defaultName),
@@ -46,7 +46,7 @@ FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
     // command.
     const { convert } = await import("../import/convert.ts");
     const { manifest, notes } = convert(input, options);
-    terminal.complain(notes.map(formatNote).join(""));
+    terminal.printError(notes.map(formatNote).join(""));
     if (manifest === undefined) throw new Refused(`${input.source} was not converted; correct the errors above`);
     await terminal.print(manifest);
     return 0;

@@ -6,12 +6,12 @@ import { formatJson, formatTable } from "../terminal.ts";
 
 export const jobs = defineCommand({
   name: "jobs",
-  about: "lists the active streaming jobs, and why a job is not running",
+  description: "lists the active streaming jobs, and why a job is not running",
   details: "Shows up to 100 jobs per JetCluster, read from its status. Without a name, covers all JetClusters.",
-  words: [{ name: "NAME", needed: false }],
+  words: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet jobs orders", "kubectl jet jobs -A -o json"],
-  takes: { allNamespaces: true, json: true },
+  accepts: { allNamespaces: true, json: true },
   async run(call) {
     const { terminal, json } = call;
     const clusters = await selectClusters(call.connect(), call);
@@ -26,7 +26,7 @@ export const jobs = defineCommand({
       const { namespace, name } = cluster.metadata;
       return summarizeJobs(cluster).map((job) => [namespace, name, printableName(job.id), ...jobRow(job)]);
     });
-    if (rows.length === 0) terminal.complain("No active streaming jobs.\n");
+    if (rows.length === 0) terminal.printError("No active streaming jobs.\n");
     else
       await terminal.print(
         formatTable(terminal, [["NAMESPACE", "CLUSTER", "ID", "JOB", "STATUS", "PROTECTED", "REASON"], ...rows]),

@@ -14,20 +14,20 @@ const defaultTail = 100;
 
 export const logs = defineCommand({
   name: "logs",
-  about: "prints the logs of all members, merged in time order",
+  description: "prints the logs of all members, merged in time order",
   details: "Includes the pods that save or restore an archive. Name pods to see only their logs.",
   words: [
-    { name: "NAME", needed: true },
-    { name: "POD", needed: false, many: true },
+    { name: "NAME", required: true },
+    { name: "POD", required: false, many: true },
   ],
   options: {
-    follow: { type: "boolean", short: "f", about: "stream new log lines" },
-    tail: { type: "string", value: "N", about: `number of recent lines per pod; default: ${defaultTail}` },
-    since: { type: "string", value: "TIME", about: "only lines newer than a duration, such as 30s, 10m or 2h" },
-    previous: { type: "boolean", short: "p", about: "show the previous logs of restarted containers" },
+    follow: { type: "boolean", short: "f", description: "stream new log lines" },
+    tail: { type: "string", value: "N", description: `number of recent lines per pod; default: ${defaultTail}` },
+    since: { type: "string", value: "TIME", description: "only lines newer than a duration, such as 30s, 10m or 2h" },
+    previous: { type: "boolean", short: "p", description: "show the previous logs of restarted containers" },
   },
   examples: ["kubectl jet logs orders", "kubectl jet logs orders orders-1 --since=10m", "kubectl jet logs orders -f"],
-  takes: {},
+  accepts: {},
   async run(call) {
     const [name = "", ...wanted] = call.words;
     const { follow, previous, tail, since } = call.given;
@@ -83,7 +83,7 @@ async function readEach(terminal: Terminal, pods: readonly Pod[], read: (pod: Po
       } catch (error) {
         if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
         const errorMessage = error instanceof ApiError ? error.said : error.message;
-        terminal.complain(`${pod.metadata.name}: ${printableText(errorMessage)}\n`);
+        terminal.printError(`${pod.metadata.name}: ${printableText(errorMessage)}\n`);
         return false;
       }
     }),

@@ -17,7 +17,7 @@ import { colorize, formatJson, type Terminal } from "../terminal.ts";
 
 export const plan = defineCommand({
   name: "plan",
-  about: "previews what an edited manifest would do, before you apply it",
+  description: "previews what an edited manifest would do, before you apply it",
   details: `Lists the steps that the operator would take if nothing fails: which members are removed or replaced, which jobs are
 suspended or restarted, and when clients are blocked. If the change is blocked, shows why and exits with code 3.
 The API server validates the manifest in a dry run of kubectl apply. Objects of other kinds in the file are ignored.`,
@@ -27,14 +27,14 @@ The API server validates the manifest in a dry run of kubectl apply. Objects of 
       type: "string",
       short: "f",
       value: "FILE",
-      about: "file with the manifest of one JetCluster; - reads standard input",
+      description: "file with the manifest of one JetCluster; - reads standard input",
     },
   },
   examples: [
     "kubectl jet plan -f orders.yaml",
     "kubectl get jetcluster orders -o yaml | sed 's/replicas: 3/replicas: 5/' | kubectl jet plan -f -",
   ],
-  takes: { json: true },
+  accepts: { json: true },
   async run(call) {
     const { terminal, json, now } = call;
     const file = call.given.filename;

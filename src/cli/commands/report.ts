@@ -16,22 +16,22 @@ const defaultTail = 5_000;
 
 export const report = defineCommand({
   name: "report",
-  about: "writes a support bundle, without secrets",
+  description: "writes a support bundle, without secrets",
   details: `Writes a .tar.gz file with the JetCluster, its child objects, events, pods, and the member and operator logs.
 Secrets and ConfigMaps are not read. Values of environment variables, and anything whose name or format suggests a
 secret, are masked, including in logs. Jobs and the engine can log anything, so review the logs before you share them.`,
-  words: [{ name: "NAME", needed: true }],
+  words: [{ name: "NAME", required: true }],
   options: {
-    file: { type: "string", value: "FILE", about: "file to write; it must not exist" },
-    tail: { type: "string", value: "N", about: `number of recent lines per log; default: ${defaultTail}` },
+    file: { type: "string", value: "FILE", description: "file to write; it must not exist" },
+    tail: { type: "string", value: "N", description: `number of recent lines per log; default: ${defaultTail}` },
     "operator-namespace": {
       type: "string",
       value: "NAMESPACE",
-      about: "the operator's namespace, if you cannot list pods in all namespaces",
+      description: "the operator's namespace, if you cannot list pods in all namespaces",
     },
   },
   examples: ["kubectl jet report orders", "kubectl jet report orders --file=orders.tar.gz"],
-  takes: { json: true },
+  accepts: { json: true },
   async run(call) {
     const { given, now, terminal, json } = call;
     const { file: asked, tail, "operator-namespace": operatorNamespace } = given;
@@ -48,12 +48,12 @@ secret, are masked, including in logs. Jobs and the engine can log anything, so 
       operatorNamespace,
     });
     const at = new Date(now).toISOString();
-    const about = [
+    const description = [
       `${namespacedName(cluster)} at ${at}`,
       `kubectl-jet ${operatorVersion}`,
       ...missing.map((each) => `missing: ${each}`),
     ];
-    files.set("about.txt", about.map((line) => `${line}\n`).join(""));
+    files.set("about.txt", description.map((line) => `${line}\n`).join(""));
     const file =
       asked ??
       `jet-report-${cluster.metadata.namespace}-${cluster.metadata.name}-${at.replace(/[-:]|\.\d+/g, "")}.tar.gz`;
@@ -61,7 +61,7 @@ secret, are masked, including in logs. Jobs and the engine can log anything, so 
     writeNewFile(file, gzipSync(createTar(tarEntries, now)));
     if (json) await terminal.print(formatJson({ file, files: [...files.keys()], missing }));
     else await terminal.print(`${printableName(file)}\n`);
-    for (const each of json ? [] : missing) terminal.complain(`Not included: ${printableText(each)}\n`);
+    for (const each of json ? [] : missing) terminal.printError(`Not included: ${printableText(each)}\n`);
     return 0;
   },
 });

@@ -7,13 +7,13 @@ import { Refused } from "../errors.ts";
 
 export const restart = defineCommand({
   name: "restart",
-  about: "restarts the members one at a time, while the jobs continue",
+  description: "restarts the members one at a time, while the jobs continue",
   details: `Sets the annotation ${annotation.restartAt}. The restart also applies pending changes to the pod template.
 A JetCluster with one member is saved, stopped and started again.`,
-  words: [{ name: "NAME", needed: true }],
+  words: [{ name: "NAME", required: true }],
   options: {},
   examples: ["kubectl jet restart orders"],
-  takes: { json: true },
+  accepts: { json: true },
   async run(call) {
     const session = call.connect();
     const at = new Date(call.now).toISOString();

@@ -12,14 +12,14 @@ import { waitNote } from "./stop.ts";
 
 export const start = defineCommand({
   name: "start",
-  about: "starts a stopped JetCluster from its saved state",
+  description: "starts a stopped JetCluster from its saved state",
   details: "Sets spec.suspend to false. Use --replicas to start with a different size.",
-  words: [{ name: "NAME", needed: true }],
+  words: [{ name: "NAME", required: true }],
   options: {
-    replicas: { type: "string", value: "N", about: `number of members, which must be odd; default: the previous size` },
+    replicas: { type: "string", value: "N", description: `number of members, which must be odd; default: the previous size` },
   },
   examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5"],
-  takes: { json: true },
+  accepts: { json: true },
   async run(call) {
     const { replicas: given } = call.given;
     const replicas = given === undefined ? undefined : parseIntegerFlag("replicas", given, 1, maxReplicas);

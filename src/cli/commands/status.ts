@@ -9,12 +9,12 @@ import { formatJson, formatTable, type Terminal } from "../terminal.ts";
 
 export const status = defineCommand({
   name: "status",
-  about: "shows members, quorum, jobs, the current operation and any blockers",
+  description: "shows members, quorum, jobs, the current operation and any blockers",
   details: "Without a name, prints one line for each JetCluster.",
-  words: [{ name: "NAME", needed: false }],
+  words: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet status orders", "kubectl jet status -A", "kubectl jet status orders -o json"],
-  takes: { allNamespaces: true, json: true },
+  accepts: { allNamespaces: true, json: true },
   async run(call) {
     const { terminal, json, now, words } = call;
     const session = call.connect();
@@ -24,7 +24,7 @@ export const status = defineCommand({
     } else if (words.length === 0) {
       await terminal.print(clusters.length === 0 ? "" : formatOverview(terminal, clusters, call.allNamespaces));
       if (clusters.length === 0)
-        terminal.complain(`No JetClusters found${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);
+        terminal.printError(`No JetClusters found${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);
     } else {
       for (const cluster of clusters) await terminal.print(formatStatusScreen(terminal, cluster, now, session.plugin));
     }

@@ -7,13 +7,13 @@ import type { Session } from "../session.ts";
 
 export const stop = defineCommand({
   name: "stop",
-  about: "saves the state of jobs and maps, then stops all members",
+  description: "saves the state of jobs and maps, then stops all members",
   details: `Sets spec.suspend to true. If the state cannot be saved, no member is stopped, and kubectl jet why shows the reason.
 kubectl jet start reverses the stop, even while it is in progress.`,
-  words: [{ name: "NAME", needed: true }],
+  words: [{ name: "NAME", required: true }],
   options: {},
   examples: ["kubectl jet stop orders"],
-  takes: { json: true },
+  accepts: { json: true },
   async run(call) {
     const session = call.connect();
     const { cluster, changed } = await editCluster(session, call.words[0] ?? "", ({ spec }) =>

@@ -13,13 +13,13 @@ import { colorize, formatJson, type Terminal } from "../terminal.ts";
 
 export const why = defineCommand({
   name: "why",
-  about: "explains what blocks a cluster, and which command resolves it",
+  description: "explains what blocks a cluster, and which command resolves it",
   details: `Before you run a suggested command, read the explanation of when it helps and what its consequences are.
 Exits with code 3 if there is a blocker. Without a name, checks all JetClusters.`,
-  words: [{ name: "NAME", needed: false }],
+  words: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet why orders", "kubectl jet why -A"],
-  takes: { allNamespaces: true, json: true },
+  accepts: { allNamespaces: true, json: true },
   async run(call) {
     const { terminal, json, now } = call;
     const session = call.connect();

@@ -39,7 +39,7 @@ export function takeManagedKeys(config: Tree, managed: readonly OwnedKey[], pref
   }
 }
 
-function handleKey(key: string, value: unknown, { path, accepts, instead }: OwnedKey, draft: Draft): void {
+function handleKey(key: string, value: unknown, { path, accepts, alternative }: OwnedKey, draft: Draft): void {
   const name = path.join(".");
   const [field, warning] = [specFieldByKey[name], warningByKey[name]];
   const isOff = parseBoolean(isTree(value) ? value["enabled"] : value) === false;
@@ -47,18 +47,18 @@ function handleKey(key: string, value: unknown, { path, accepts, instead }: Owne
   else if (name === "license-key") moveLicense(key, draft);
   else if (name === "properties" && isTree(value)) moveProperties(key, value, draft);
   else if (name === "properties") draft.note("error", key, "must be a section with one key for each property");
-  else if (["import", "hazelcast", "hazelcast-jet"].includes(name)) draft.note("error", key, instead);
+  else if (["import", "hazelcast", "hazelcast-jet"].includes(name)) draft.note("error", key, alternative);
   else if ((accepts && agrees(accepts, value)) || (warning && isOff)) {
     draft.note("dropped", key, "it agrees with what the operator sets");
   } else if (warning) draft.note("warning", key, warning);
-  else draft.note("dropped", key, dropReason(instead));
+  else draft.note("dropped", key, dropReason(alternative));
 }
 
 /** Turns the CRD's advice to remove a key into the reason why the key was dropped. */
-export const dropReason = (instead: string) =>
-  instead.startsWith("remove it, because ")
-    ? instead.slice("remove it, because ".length)
-    : `the operator manages it; ${instead}`;
+export const dropReason = (alternative: string) =>
+  alternative.startsWith("remove it, because ")
+    ? alternative.slice("remove it, because ".length)
+    : `the operator manages it; ${alternative}`;
 
 /** The license key itself is never printed. */
 export function moveLicense(key: string, draft: Draft): void {

@@ -164,21 +164,21 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
       ),
     exportedSnapshots: (target, signal) =>
       ask(target, signal, async (session) =>
-        (await session.ask(mapKeys(exportedSnapshotsList))).flatMap((key) => objectReader(key).textObject() ?? []),
+        (await session.request(mapKeys(exportedSnapshotsList))).flatMap((key) => objectReader(key).textObject() ?? []),
       ),
     suspend: (target, id, signal) =>
       ask(target, signal, async (session) => {
-        await session.ask(suspendJob(parseJobId(id), isPlatform(session.peer.serverVersion)));
+        await session.request(suspendJob(parseJobId(id), isPlatform(session.peer.serverVersion)));
         return "Asked" as const;
       }),
     resume: (target, id, signal) =>
       ask(target, signal, async (session) => {
-        await session.ask(resumeJob(parseJobId(id)));
+        await session.request(resumeJob(parseJobId(id)));
         return "Asked" as const;
       }),
     setProtection: (target, id, protection, signal) =>
       ask(target, signal, async (session) =>
-        readJobConfig(await session.ask(updateJobConfig(parseJobId(id), protectionChange(protection === "On")))),
+        readJobConfig(await session.request(updateJobConfig(parseJobId(id), protectionChange(protection === "On")))),
       ),
     metadata: (target, signal) => ask(target, signal, readMetadata),
     checkSnapshot: (target, id, { snapshots, watchMillis }, signal) => {
@@ -214,7 +214,7 @@ export function createPooledJobsClient(options: EngineJobsOptions = {}): PooledJ
   const addresses = options.addresses ?? podAddressPolicy();
   // Check an address only before connecting to it, because the check costs as much as a request.
   const refusal = (address: MemberAddress) => (pool.has(address) ? undefined : addresses.refusal(address));
-  const ask = requester({ refusal }, limits, pool.converse);
+  const ask = requester({ refusal }, limits, pool.withSession);
   return {
     list: (target, signal) => ask(target, signal, listJobsAndMembers),
     details: (target, ids, signal) => ask(target, signal, (session) => readDetails(session, ids)),
@@ -264,7 +264,7 @@ async function readDetails(session: ProtocolSession, ids: readonly JobId[]): Pro
 
 async function readJobDetails(session: ProtocolSession, id: bigint): Promise<JobDetails> {
   const [config, record] = await Promise.all([
-    toAnswer(async () => readJobConfig(await session.ask(jobConfig(id, isPlatform(session.peer.serverVersion))))),
+    toAnswer(async () => readJobConfig(await session.request(jobConfig(id, isPlatform(session.peer.serverVersion))))),
     toAnswer(() => fetchExecutionRecord(session, id)),
   ]);
   return { config, record };
@@ -276,19 +276,19 @@ async function readJobDetails(session: ProtocolSession, id: bigint): Promise<Job
  */
 async function fetchExecutionRecord(session: ProtocolSession, id: bigint): Promise<ExecutionRecord | undefined> {
   const key = serializeLong(id);
-  const data = await session.ask(
+  const data = await session.request(
     mapGet("__jet.executionRecords", key, partitionForKey(key, session.peer.partitionCount)),
   );
   return data && readExecutionRecord(data);
 }
 
 async function countStoredEntries(session: ProtocolSession, id: JobId): Promise<number> {
-  const sizes = [0, 1].map((index) => session.ask(mapSize(`__jet.snapshot.${id}.${index}`)));
+  const sizes = [0, 1].map((index) => session.request(mapSize(`__jet.snapshot.${id}.${index}`)));
   return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
 }
 
 async function readMetadata(session: ProtocolSession): Promise<ClusterMetadata> {
-  const { state, memberVersion } = await session.ask(clusterMetadata);
+  const { state, memberVersion } = await session.request(clusterMetadata);
   return { clusterId: session.peer.clusterId, state: clusterStateFromOrdinal(state), memberVersion };
 }
 
@@ -314,9 +314,10 @@ async function checkSnapshot(
   const watch = new SnapshotWatch();
   const pauseMillis = Math.max(minRecordPollMillis, (until - performance.now()) / maxRecordPolls);
   for (let round = 0; performance.now() < until; round++) {
-    if (round % recordPollsPerMetricsPoll === 0) watch.sawMetrics(readJobMetrics(await session.ask(jobMetrics(id))));
+    if (round % recordPollsPerMetricsPoll === 0)
+      watch.recordMetrics(readJobMetrics(await session.request(jobMetrics(id))));
     const stats = (await fetchExecutionRecord(session, id))?.snapshot?.stats;
-    if (stats) watch.sawSnapshot(stats);
+    if (stats) watch.recordSnapshot(stats);
     found = watch.result() ?? found;
     if (found && (comparedSnapshotCount(found) >= snapshots || found.stored !== found.emitted)) return found;
     await session.pause(pauseMillis);

@@ -82,13 +82,13 @@ export async function listJobsAndMembers(session: ProtocolSession): Promise<Jobs
 }
 
 async function listMemberUuids(session: ProtocolSession): Promise<string[]> {
-  await session.ask(membersListener);
+  await session.request(membersListener);
   return readMembers(await session.event(membersEvent)).map(({ uuid }) => uuid);
 }
 
 async function listFromSummaries(session: ProtocolSession): Promise<Job[]> {
   const jobs: Job[] = [];
-  for (const summary of await session.ask(jobSummaries)) {
+  for (const summary of await session.request(jobSummaries)) {
     const id = formatJobId(summary.id);
     const status = statuses[summary.status] ?? "UNKNOWN";
     jobs.push({
@@ -118,13 +118,13 @@ const jobNotFound = "JobNotFoundException";
 const notSuspended = "IllegalStateException";
 
 async function fetchSuspension(session: ProtocolSession, id: bigint): Promise<Suspension | undefined> {
-  const data = await ignoreExceptions([jobNotFound, notSuspended], () => session.ask(jobSuspensionCause(id)));
+  const data = await ignoreExceptions([jobNotFound, notSuspended], () => session.request(jobSuspensionCause(id)));
   return data && readSuspensionCause(data);
 }
 
 /** Queries each job separately, as standalone Jet 4.x requires. A job that disappears in the meantime is omitted. */
 async function listIndividually(session: ProtocolSession): Promise<Job[]> {
-  const ids = await session.ask(jobIds);
+  const ids = await session.request(jobIds);
   const jobs = await mapInBatches(ids, (id) => ignoreExceptions([jobNotFound], () => fetchJob(session, id)));
   return jobs.filter((job) => job !== undefined);
 }
@@ -132,9 +132,9 @@ async function listIndividually(session: ProtocolSession): Promise<Job[]> {
 async function fetchJob(session: ProtocolSession, id: bigint): Promise<Job> {
   const platform = isPlatform(session.peer.serverVersion);
   const [number, config, submittedAt] = await Promise.all([
-    session.ask(jobStatus(id)),
-    session.ask(jobConfig(id, platform)),
-    session.ask(jobSubmissionTime(id, platform)),
+    session.request(jobStatus(id)),
+    session.request(jobConfig(id, platform)),
+    session.request(jobSubmissionTime(id, platform)),
   ]);
   const status = statuses[number] ?? "UNKNOWN";
   const { name } = readJobConfig(config);

@@ -35,12 +35,12 @@ export class SnapshotWatch {
   #execution: string | undefined;
 
   /** Records the last snapshot from the execution record. The same snapshot is often reported repeatedly. */
-  sawSnapshot(stats: SnapshotStats): void {
+  recordSnapshot(stats: SnapshotStats): void {
     this.#snapshots.set(stats.snapshotId, stats);
   }
 
   /** Records the metrics of all members. A new execution counts from zero, so earlier samples are then discarded. */
-  sawMetrics(members: readonly MemberMeasurements[]): void {
+  recordMetrics(members: readonly MemberMeasurements[]): void {
     const counts = members.flatMap((member) => extractSample(member) ?? []);
     const execution = counts[0]?.execution;
     if (execution !== this.#execution) this.#counts = new Map();

@@ -64,8 +64,8 @@ export interface ClusterMaps {
    * Reads the current cluster view from every member.
    * @throws ClusterNotWholeError
    */
-  look(): Promise<ClusterView>;
-  /** Reads the cluster state from one member, which is cheap enough to call often. Use `look` to query all members. */
+  readView(): Promise<ClusterView>;
+  /** Reads the cluster state from one member, which is cheap enough to call often. Use `readView` to query all members. */
   state(): Promise<ClusterState>;
   /** Lists all distributed objects that any member knows, by kind and name. */
   objects(): Promise<readonly DistributedObject[]>;
@@ -73,7 +73,7 @@ export interface ClusterMaps {
   /** Returns the number of keys of a small map and the partitions that they are in. Expired entries may be missing. */
   keys(name: string): Promise<{ readonly count: number; readonly partitions: ReadonlySet<number> }>;
   /** Returns true if the map's configuration expires or evicts entries. */
-  forgetsEntries(name: string): Promise<boolean>;
+  expiresOrEvicts(name: string): Promise<boolean>;
   reader(name: string): MapReader;
   writer(name: string): MapWriter;
   expiry(name: string, options?: ExpiryOptions): MapExpiry;
@@ -92,7 +92,7 @@ export interface ClusterMaps {
   flush(name: string, withinMillis: number): Promise<boolean>;
   dirtyEntries(): Promise<DirtyEntries>;
   /** Creates the map's proxy on every member, so that its configuration applies and its name is listed. */
-  makeProxy(name: string): Promise<void>;
+  createProxy(name: string): Promise<void>;
   /** Destroys the map and its entries on every member. */
   remove(name: string): Promise<void>;
   /** Fetches the Compact schema with this ID. Undefined if no member knows it, which is always the case on 4.x. */
@@ -153,64 +153,64 @@ interface Channels {
 function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): ClusterMaps {
   const { partitionCount } = channels.any.peer;
   const { batchBytes, requestBytes } = cluster.limits;
-  const target = (name: string) => ({ name, partitionCount, channelOf: channels.of });
+  const target = (name: string) => ({ name, partitionCount, channelFor: channels.of });
   // Members that do not trust the caller's address do not report their time, so fall back to the local clock.
   const now = () =>
-    channels.any.ask(clusterMetadata).then(
+    channels.any.request(clusterMetadata).then(
       ({ time }) => time,
       (error) => (isNotTrusted(error) ? Date.now() : Promise.reject(error)),
     );
   let config: Promise<string> | undefined;
   // A PASSIVE cluster rejects a request for a map's configuration, but returns the member's configuration.
   const cachedMemberConfig = () => {
-    config ??= channels.any.ask(memberConfig).catch(ifNotTrusted(""));
+    config ??= channels.any.request(memberConfig).catch(ifNotTrusted(""));
     return config;
   };
   return {
     partitionCount,
     close,
-    look: () => readView(cluster),
+    readView: () => readView(cluster),
     state: async () => (await readClusterMetadata(channels.any)).state,
     async objects() {
-      const lists = await Promise.all(channels.all.map((channel) => channel.ask(distributedObjects)));
+      const lists = await Promise.all(channels.all.map((channel) => channel.request(distributedObjects)));
       return [...new Map(lists.flat().map((object) => [`${object.service} ${object.name}`, object])).values()];
     },
-    size: (name) => channels.any.ask(mapSize(name)),
+    size: (name) => channels.any.request(mapSize(name)),
     async keys(name) {
-      const keys = await channels.any.ask(mapKeys(name));
+      const keys = await channels.any.request(mapKeys(name));
       return { count: keys.length, partitions: new Set(keys.map((key) => partitionForKey(key, partitionCount))) };
     },
     // If the member does not return the configuration, assume that entries may have expired or been evicted.
-    forgetsEntries: (name) =>
-      channels.any.ask(mapExpiresOrEvicts(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
+    expiresOrEvicts: (name) =>
+      channels.any.request(mapExpiresOrEvicts(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
     reader: (name) => createMapReader(target(name), batchBytes),
     writer: (name) => createMapWriter(target(name), cluster.limits),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
     expiringMaps: async () => findExpiringMapConfigs(await cachedMemberConfig()),
-    configs: async () => parseStructureConfigs(await channels.any.ask(memberConfig).catch(ifNotTrusted(""))),
+    configs: async () => parseStructureConfigs(await channels.any.request(memberConfig).catch(ifNotTrusted(""))),
     async addConfig(added) {
-      await channels.any.ask(addConfig(added));
+      await channels.any.request(addConfig(added));
       config = undefined;
     },
-    indexes: (name) => channels.any.ask(mapIndexes(name)).catch(ifNotTrusted([])),
-    addIndex: (name, index) => channels.any.ask(addIndex(name, index)),
+    indexes: (name) => channels.any.request(mapIndexes(name)).catch(ifNotTrusted([])),
+    addIndex: (name, index) => channels.any.request(addIndex(name, index)),
     flush: (name, withinMillis) => flush(sessionRequest(cluster, channels.any.address), name, withinMillis),
     dirtyEntries: () => dirtyEntries(channels.all),
-    async makeProxy(name) {
-      await Promise.all(channels.all.map((channel) => channel.ask(createProxy({ service: mapService, name }))));
+    async createProxy(name) {
+      await Promise.all(channels.all.map((channel) => channel.request(createProxy({ service: mapService, name }))));
     },
-    remove: (name) => channels.any.ask(destroyProxy({ service: mapService, name })),
+    remove: (name) => channels.any.request(destroyProxy({ service: mapService, name })),
     async schema(id) {
-      return isPlatform(channels.any.peer.serverVersion) ? await channels.any.ask(fetchSchema(id)) : undefined;
+      return isPlatform(channels.any.peer.serverVersion) ? await channels.any.request(fetchSchema(id)) : undefined;
     },
-    addSchema: (schema) => channels.any.ask(sendSchema(schema)),
+    addSchema: (schema) => channels.any.request(sendSchema(schema)),
     joinJobs: (ids) => joinAll(cluster, ids),
     structures: clusterStructures({
       ...{
         partitionCount,
         requestBytes,
         channels: channels.all,
-        channelOf: channels.of,
+        channelFor: channels.of,
         memberConfig: cachedMemberConfig,
       },
       streaming: { ...cluster, batchBytes },
@@ -229,7 +229,7 @@ function ifNotTrusted<T>(fallback: T): (error: unknown) => T {
 async function flush(request: SessionRequest, name: string, totalMillis: number): Promise<boolean> {
   try {
     await withSession({ ...request, limits: { ...request.limits, totalMillis } }, (session) =>
-      session.ask(flushMap(name)),
+      session.request(flushMap(name)),
     );
     return true;
   } catch (error) {
@@ -251,9 +251,9 @@ function validateAddresses({ members, addresses = podAddressPolicy() }: ClusterM
 
 /** Builds a session request with limits that fit a few small requests and one partition table. */
 function sessionRequest({ clusterName, limits, signal }: Cluster, address: MemberAddress): SessionRequest {
-  const { connectMillis, idleMillis, answerBytes } = limits;
+  const { connectMillis, idleMillis, responseBytes } = limits;
   const totalMillis = connectMillis + idleMillis;
-  return { address, clusterName, signal, limits: { connectMillis, totalMillis, receivedBytes: answerBytes } };
+  return { address, clusterName, signal, limits: { connectMillis, totalMillis, receivedBytes: responseBytes } };
 }
 
 function readView(cluster: Cluster): Promise<ClusterView> {
@@ -276,8 +276,8 @@ function joinAll(cluster: Cluster, ids: readonly JobId[]): Promise<void> {
   if (!address) throw new RangeError("no member");
   return withSession(sessionRequest(cluster, address), async (session) => {
     const platform = isPlatform(session.peer.serverVersion);
-    const joins = ids.map((id) => session.ask(joinJob(parseJobId(id), platform)));
+    const joins = ids.map((id) => session.request(joinJob(parseJobId(id), platform)));
     for (const refusal of joins) refusal.catch(() => {});
-    await session.ask(ping);
+    await session.request(ping);
   });
 }

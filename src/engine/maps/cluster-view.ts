@@ -55,9 +55,9 @@ async function queryView(session: ProtocolSession, address: MemberAddress): Prom
   const { memberUuid: uuid, clusterId, partitionCount } = session.peer;
   // A cluster that was never used has not assigned its partitions. This request triggers the assignment without
   // creating a proxy.
-  await session.ask(mapSize("__jet.records"));
+  await session.request(mapSize("__jet.records"));
   const { state, memberVersion, jetVersion } = await readClusterMetadata({ ...session, address });
-  await session.ask(membersListener);
+  await session.request(membersListener);
   const members = readMembers(await session.event(membersEvent)).map(({ uuid }) => uuid);
   const owners = readPartitions(await session.event(partitionsEvent));
   if (owners.length !== partitionCount)

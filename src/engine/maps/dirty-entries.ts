@@ -23,7 +23,7 @@ export async function dirtyEntries(channels: readonly Channel[]): Promise<DirtyE
 
 async function metricsIfEnabled(channel: Channel) {
   try {
-    return await channel.ask(newestMetrics(channel.peer.memberUuid));
+    return await channel.request(newestMetrics(channel.peer.memberUuid));
   } catch (error) {
     // A member whose metrics are disabled rejects the request with this message.
     if (error instanceof EngineError && error.message.includes("Metrics collection")) return undefined;

@@ -55,7 +55,7 @@ export interface ExpiryOptions {
 export interface MapExpiryTarget extends ExpiryOptions {
   readonly name: string;
   readonly partitionCount: number;
-  channelOf(partition: number): Channel;
+  channelFor(partition: number): Channel;
   /** Returns the current time on the cluster's clock. */
   now(): Promise<number>;
   readonly batchBytes: number;
@@ -66,10 +66,18 @@ const maxKeysPerBatch = 1_024;
 const maxViewsInFlight = 256;
 
 export function mapExpiry(target: MapExpiryTarget): MapExpiry {
-  const { name, partitionCount, channelOf, now, batchBytes, expiresByDefault = false, isRunning = false } = target;
+  const {
+    name,
+    partitionCount,
+    channelFor,
+    now,
+    batchBytes,
+    expiresByDefault = false,
+    isRunning = false,
+  } = target;
   const rejectWithLocation = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
   const ask = <T>(partition: number, message: Message<T>) =>
-    channelOf(partition).ask(message).catch(rejectWithLocation);
+    channelFor(partition).request(message).catch(rejectWithLocation);
   const entryViewRequest = entryViews(name);
   const seen = { entries: 0, bytes: 0, largestBatch: 0 };
   let referenceTime: Promise<number> | undefined;
@@ -81,7 +89,7 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     const views: (EntryView | undefined)[] = [];
     for (let from = 0; from < keys.length; from += maxViewsInFlight) {
       const requests = keys.slice(from, from + maxViewsInFlight).map((key) => entryViewRequest(partition, key));
-      views.push(...(await channelOf(partition).askAll(requests).catch(rejectWithLocation)));
+      views.push(...(await channelFor(partition).requestAll(requests).catch(rejectWithLocation)));
     }
     const entries = groupByExpiry(views, at, expiresByDefault);
     const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);

@@ -19,6 +19,6 @@ export const defaultCopyLimits: CopyLimits = {
   requestsInFlight: 32,
   bufferBytes: 32 * 1024 * 1024,
   // Several values of the maximum size can happen to be in the same batch.
-  answerBytes: 256 * 1024 * 1024,
+  responseBytes: 256 * 1024 * 1024,
   valueBytes: 64 * 1024 * 1024,
 };

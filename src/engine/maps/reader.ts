@@ -17,7 +17,7 @@ export interface MapReader {
 export interface ReaderTarget {
   readonly name: string;
   /** Returns the channel to the partition's owner. */
-  channelOf(partition: number): Channel;
+  channelFor(partition: number): Channel;
 }
 
 const maxEntriesPerBatch = 4_096;
@@ -45,8 +45,8 @@ export function createMapReader(target: ReaderTarget, batchBytes: number): MapRe
       while (pointers) {
         const request = fetchEntries(target.name, index, pointers, count());
         const batch: Batch = await target
-          .channelOf(index)
-          .ask(request)
+          .channelFor(index)
+          .request(request)
           .catch((error: unknown) => Promise.reject(withLocation(`map ${target.name}`, error)));
         seen.entries += batch.entries.length;
         seen.bytes += batch.entries.frames.length;

@@ -52,7 +52,7 @@ export interface ClusterStructures {
    */
   stores(kind: StructureKind): Promise<FlagByConfigName>;
   /** Creates the structure on every member and removes any existing content. */
-  makeEmpty(structure: NamedStructure): Promise<void>;
+  createEmpty(structure: NamedStructure): Promise<void>;
   /** Appends entries. The caller must await each call before making the next one. */
   append(structure: NamedStructure, entries: RawEntries): Promise<void>;
 }
@@ -60,7 +60,7 @@ export interface ClusterStructures {
 export interface StructuresTarget {
   readonly partitionCount: number;
   readonly channels: readonly Channel[];
-  channelOf(partition: number): Channel;
+  channelFor(partition: number): Channel;
   memberConfig(): Promise<string>;
   /** Settings for streaming a response that may not fit in memory. */
   readonly streaming: Omit<ListRequest, "address" | "question" | "together">;
@@ -68,7 +68,7 @@ export interface StructuresTarget {
 }
 
 export function clusterStructures(target: StructuresTarget): ClusterStructures {
-  const { partitionCount, channels, channelOf, memberConfig, streaming, requestBytes } = target;
+  const { partitionCount, channels, channelFor, memberConfig, streaming, requestBytes } = target;
   const locate = (structure: NamedStructure): StructureTarget => {
     const { kind, name } = structure;
     return {
@@ -80,7 +80,7 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
   const withStructureName = <T>({ kind, name }: NamedStructure, response: Promise<T>) =>
     response.catch((error: unknown) => Promise.reject(withLocation(`${kind} ${name}`, error)));
   const ask = <T>(location: StructureTarget, message: Message<T>) =>
-    withStructureName(location, channelOf(location.partition ?? 0).ask(message));
+    withStructureName(location, channelFor(location.partition ?? 0).request(message));
   /**
    * Every member has a full copy of a replicated map, but some lag slightly. Read from the member with the most
    * entries.
@@ -89,7 +89,7 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     if (structure.kind !== "replicated map") return locate(structure);
     const partitions = Array.from({ length: partitionCount }, (_, partition) => partition);
     const locations = channels.flatMap((channel) => {
-      const partition = partitions.find((each) => channelOf(each) === channel);
+      const partition = partitions.find((each) => channelFor(each) === channel);
       return partition === undefined ? [] : [{ ...locate(structure), partition }];
     });
     const sizes = await Promise.all(locations.map((location) => ask(location, structureSize(location))));
@@ -111,14 +111,14 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     size,
     async *read(structure) {
       const location = await locateFullestCopy(structure);
-      const { address } = channelOf(location.partition ?? 0);
-      const together = hasKeys(structure.kind) ? 2 : 1;
+      const { address } = channelFor(location.partition ?? 0);
+      const elementsPerEntry = hasKeys(structure.kind) ? 2 : 1;
       try {
         if (structure.kind === "multimap" && holdsLists(await memberConfig(), structure.name)) {
           return yield* readByKey(target, structure.name);
         }
         const question = await contentRequest(location);
-        for await (const list of streamList({ ...streaming, address, question, together })) {
+        for await (const list of streamList({ ...streaming, address, request: question, elementsPerEntry })) {
           const entries = new FramedEntries(list, hasKeys(structure.kind));
           if (entries.length > 0) yield entries;
         }
@@ -134,10 +134,10 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
       if (!mayHaveStore(kind)) return {};
       return findStoreConfigs(await memberConfig(), kind);
     },
-    async makeEmpty(structure) {
+    async createEmpty(structure) {
       const proxy = { service: structureServiceName(structure.kind), name: structure.name };
-      if ((await size(structure)) > 0) await withStructureName(structure, channelOf(0).ask(destroyProxy(proxy)));
-      await Promise.all(channels.map((channel) => withStructureName(structure, channel.ask(createProxy(proxy)))));
+      if ((await size(structure)) > 0) await withStructureName(structure, channelFor(0).request(destroyProxy(proxy)));
+      await Promise.all(channels.map((channel) => withStructureName(structure, channel.request(createProxy(proxy)))));
     },
     async append(structure, entries) {
       const location = locate(structure);
@@ -175,12 +175,12 @@ const keysAtOnce = 64;
 
 /** A member returns all entries of a multimap as a set, which loses the order and the duplicates of a key's list. */
 async function* readByKey(target: StructuresTarget, name: string): AsyncGenerator<OwnedEntries, void, void> {
-  const { streaming, channelOf, partitionCount } = target;
+  const { streaming, channelFor, partitionCount } = target;
   const readKeyEntries = async (key: Buffer) => {
     const partition = partitionForKey(key, partitionCount);
-    return (await channelOf(partition).ask(multimapValues(name, key, partition))).map((value) => ({ key, value }));
+    return (await channelFor(partition).request(multimapValues(name, key, partition))).map((value) => ({ key, value }));
   };
-  const request = { ...streaming, address: channelOf(0).address, question: multimapKeys(name), together: 1 } as const;
+  const request = { ...streaming, address: channelFor(0).address, request: multimapKeys(name), elementsPerEntry: 1 } as const;
   for await (const list of streamList(request)) {
     const keys = Array.from(new FramedEntries(list, false), ({ value }) => value);
     for (let from = 0; from < keys.length; from += keysAtOnce) {

@@ -33,7 +33,7 @@ export interface WriterTarget {
   readonly name: string;
   readonly partitionCount: number;
   /** Returns the channel to the partition's owner. */
-  channelOf(partition: number): Channel;
+  channelFor(partition: number): Channel;
 }
 
 const initialListBytes = 4_096;
@@ -49,7 +49,7 @@ class Writer implements MapWriter {
   readonly partitions = new Set<number>();
   readonly #lists = new Map<number, EntryList>();
   readonly #slots: Semaphore;
-  readonly #onTheWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
   #heldBytes = 0;
   #failure: unknown;
   #failed = false;
@@ -65,13 +65,13 @@ class Writer implements MapWriter {
       const partition = partitionForKey(entry.key, this.#target.partitionCount);
       if (this.#collect(partition, entry) >= this.#limits.requestBytes) await this.#send(partition);
     }
-    while (this.#heldBytes > this.#limits.bufferBytes) await this.#makeRoom();
+    while (this.#heldBytes > this.#limits.bufferBytes) await this.#freeCapacity();
     this.#throwFailure();
   }
 
   async finish(): Promise<void> {
     for (const partition of [...this.#lists.keys()]) await this.#send(partition);
-    await Promise.all(this.#onTheWay);
+    await Promise.all(this.#inFlight);
     this.#throwFailure();
   }
 
@@ -101,22 +101,22 @@ class Writer implements MapWriter {
       releaseSlot();
     };
     if (this.#failed) return release();
-    const { name, channelOf } = this.#target;
-    const put = channelOf(partition)
-      .ask(putAll(name, partition, list.finish()))
+    const { name, channelFor } = this.#target;
+    const put = channelFor(partition)
+      .request(putAll(name, partition, list.finish()))
       .catch((error: unknown) => this.#fail(withLocation(`map ${name}`, error)))
       .finally(() => {
-        this.#onTheWay.delete(put);
+        this.#inFlight.delete(put);
         release();
       });
-    this.#onTheWay.add(put);
+    this.#inFlight.add(put);
   }
 
-  async #makeRoom(): Promise<void> {
+  async #freeCapacity(): Promise<void> {
     const [largest] = [...this.#lists].sort(([, one], [, other]) => other.length - one.length);
     // Requests in flight also count toward the limit. If all slots are taken, sending waits for one to be released.
     if (largest) await this.#send(largest[0]);
-    else await Promise.race(this.#onTheWay);
+    else await Promise.race(this.#inFlight);
   }
 
   /** Records a failure. Only the first error is kept. */

@@ -36,14 +36,15 @@ const scheduledExecutors = "hz:impl:scheduledExecutorService";
 
 export async function readClusterInventory(session: ProtocolSession): Promise<ClusterInventory> {
   const [named, config, light] = await Promise.all([
-    session.ask(distributedObjects),
-    session.ask(memberConfig),
+    session.request(distributedObjects),
+    session.request(memberConfig),
     lightJobs(session),
   ]);
   const objects: StatefulObject[] = [];
   for (const { service, name } of named) {
-    const amount = service === scheduledExecutors ? await session.ask(scheduledTaskCount(name)) : undefined;
-    const catalogSize = service === mapService && name === sqlCatalog ? await session.ask(mapSize(name)) : undefined;
+    const amount = service === scheduledExecutors ? await session.request(scheduledTaskCount(name)) : undefined;
+    const catalogSize =
+      service === mapService && name === sqlCatalog ? await session.request(mapSize(name)) : undefined;
     objects.push({ service, name: clientFacingName(name), amount: amount ?? catalogSize });
   }
   const stores = { queue: findStoreConfigs(config, "queue"), ringbuffer: findStoreConfigs(config, "ringbuffer") };
@@ -60,7 +61,7 @@ const runningStatus = 2;
 /** Lists the running light jobs of all members. Engines before 5.2 cannot report them, and 4.x has none. */
 async function lightJobs(session: ProtocolSession): Promise<LightJob[]> {
   if (!isVersionAtLeast(session.peer.serverVersion, 5, 2)) return [];
-  const [{ time }, jobs] = await Promise.all([session.ask(clusterMetadata), session.ask(jobSummaries)]);
+  const [{ time }, jobs] = await Promise.all([session.request(clusterMetadata), session.request(jobSummaries)]);
   return jobs
     .filter(({ light, status }) => light && status === runningStatus)
     .map(({ nameOrId, submittedAt }) => ({ name: nameOrId, runsMillis: time - submittedAt }));

@@ -19,18 +19,18 @@ interface AmountRule {
    */
   readonly metrics: Readonly<Record<string, 1 | -1 | 0>>;
   /** True if every member that has the object reports the same value. False if each member reports its own share. */
-  readonly same: boolean;
+  readonly isSameOnAllMembers: boolean;
 }
 
 const summedAcrossMembers = (service: string, metrics: AmountRule["metrics"]): AmountRule => ({
   service,
   metrics,
-  same: false,
+  isSameOnAllMembers: false,
 });
 const sameOnAllMembers = (service: string, metrics: AmountRule["metrics"]): AmountRule => ({
   service,
   metrics,
-  same: true,
+  isSameOnAllMembers: true,
 });
 
 /**
@@ -67,7 +67,7 @@ export function measuredObjects(members: readonly Measurements[]): StatefulObjec
       // For a CP subsystem structure, the subject is the name followed by the group, so prefer the name tag.
       const own = { service: rule.service, name: clientFacingName(tags.get("name") ?? subject) };
       const key = objectKey(own);
-      const before = rule.same && !seen.has(key) ? 0 : (found.get(key)?.amount ?? 0);
+      const before = rule.isSameOnAllMembers && !seen.has(key) ? 0 : (found.get(key)?.amount ?? 0);
       seen.add(key);
       found.set(key, { ...own, amount: sign === 0 ? undefined : before + sign * value });
     }

@@ -139,7 +139,7 @@ function indexCounts(measurements: Measurements): Map<string, number> {
  * @throws MalformedError
  */
 async function readMeasurements(session: ProtocolSession): Promise<Measurements | undefined> {
-  const newest = await session.ask(newestMetrics(session.peer.memberUuid));
+  const newest = await session.request(newestMetrics(session.peer.memberUuid));
   return newest && readMetricsBlob(newest.blob, [...mapMetricNames, indexMetric, ...objectMetricNames]);
 }
 

@@ -36,13 +36,13 @@ const maxDictionaryWords = 30_000;
  * @param wanted the names of the metrics to return; all others are skipped
  * @throws MalformedError
  */
-export function readMetricsBlob(blob: Buffer, wanted: readonly string[], room = newDecodeBudget()): NamedMeasurement[] {
+export function readMetricsBlob(blob: Buffer, wanted: readonly string[], budget = newDecodeBudget()): NamedMeasurement[] {
   const reader = new DataReader(blob);
   const version = reader.take(2).readUInt16BE(0);
   if (version !== 1) throw new MalformedError(`unsupported metrics version ${version}`);
-  const words = readDictionary(inflate(reader.take(reader.int()), room));
+  const words = readDictionary(inflate(reader.take(reader.int()), budget));
   const count = reader.int();
-  return readRecords(inflate(reader.rest(), room), words, { count, wanted, room });
+  return readRecords(inflate(reader.rest(), budget), words, { count, wanted, budget });
 }
 
 /**
@@ -86,13 +86,13 @@ const unchangedBit = {
 interface RecordOptions {
   readonly count: number;
   readonly wanted: readonly string[];
-  readonly room: DecodeBudget;
+  readonly budget: DecodeBudget;
 }
 
 function readRecords(
   reader: DataReader,
   words: ReadonlyMap<number, string>,
-  { count, wanted, room }: RecordOptions,
+  { count, wanted, budget }: RecordOptions,
 ): NamedMeasurement[] {
   const measurements: NamedMeasurement[] = [];
   const word = () => words.get(reader.int()) ?? "";
@@ -111,8 +111,8 @@ function readRecords(
       reader.take(tagCount * tagBytes + valueBytes);
       continue;
     }
-    room.measurements -= 1;
-    if (room.measurements < 0) throw new MalformedError("too many measurements");
+    budget.measurements -= 1;
+    if (budget.measurements < 0) throw new MalformedError("too many measurements");
     const tags = new Map<string, string>();
     for (let tag = 0; tag < tagCount; tag++) tags.set(word(), word());
     const value = reader.byte() === 0 ? Number(reader.long()) : reader.double();
@@ -121,10 +121,10 @@ function readRecords(
   return measurements;
 }
 
-function inflate(bytes: Buffer, room: DecodeBudget): DataReader {
+function inflate(bytes: Buffer, budget: DecodeBudget): DataReader {
   try {
-    const inflated = inflateSync(bytes, { maxOutputLength: Math.max(1, room.inflatedBytes) });
-    room.inflatedBytes -= inflated.length;
+    const inflated = inflateSync(bytes, { maxOutputLength: Math.max(1, budget.inflatedBytes) });
+    budget.inflatedBytes -= inflated.length;
     return new DataReader(inflated);
   } catch {
     throw new MalformedError("the metrics cannot be decompressed");

@@ -11,7 +11,7 @@ export interface ChannelLimits {
   /** The channel fails if a response is outstanding and no byte is sent or received for this long. */
   readonly idleMillis: number;
   /** The maximum total size of incomplete responses. No batch of entries may be larger. */
-  readonly answerBytes: number;
+  readonly responseBytes: number;
   /** The maximum size of a key or value. */
   readonly valueBytes: number;
 }
@@ -24,9 +24,9 @@ export interface Channel {
   readonly address: MemberAddress;
   readonly peer: Authenticated;
   /** @throws EngineError, MalformedError or NoAnswerError, each naming the member */
-  ask<T>(message: Message<T>): Promise<T>;
-  /** Equivalent to calling `ask` for each message, but much cheaper. */
-  askAll<T>(messages: readonly Message<T>[]): Promise<T[]>;
+  request<T>(message: Message<T>): Promise<T>;
+  /** Equivalent to calling `request` for each message, but much cheaper. */
+  requestAll<T>(messages: readonly Message<T>[]): Promise<T[]>;
   close(): void;
 }
 
@@ -50,7 +50,7 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
   if (signal.aborted) throw withLocation(where, new NoAnswerError("cancelled by the caller"));
   const connection = new ProtocolSocket(
     address,
-    new MessageReader(limits.answerBytes, "Message", limits.valueBytes),
+    new MessageReader(limits.responseBytes, "Message", limits.valueBytes),
     Buffer.allocUnsafeSlow(readBytes),
   );
   const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
@@ -59,7 +59,7 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
     limits.connectMillis,
   );
   const pings = setInterval(
-    () => connection.awaited === 0 && connection.ask(ping).catch(() => {}),
+    () => connection.pendingCount === 0 && connection.request(ping).catch(() => {}),
     limits.idleMillis / 2,
   ).unref();
   const close = () => {
@@ -71,17 +71,17 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
   signal.addEventListener("abort", onAbort, { once: true });
   connection.socket.once("close", close);
   connection.socket.setTimeout(limits.idleMillis, () => {
-    if (connection.awaited > 0) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
+    if (connection.pendingCount > 0) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
   });
   try {
     await withMemberName(connection.connected());
     clearTimeout(connectTimer);
-    const peer = await withMemberName(connection.ask(authenticate(clusterName)));
+    const peer = await withMemberName(connection.request(authenticate(clusterName)));
     return {
       address,
       peer,
-      ask: (message) => withMemberName(connection.ask(message)),
-      askAll: (messages) => withMemberName(connection.askAll(messages)),
+      request: (message) => withMemberName(connection.request(message)),
+      requestAll: (messages) => withMemberName(connection.requestAll(messages)),
       close,
     };
   } catch (error) {

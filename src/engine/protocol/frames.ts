@@ -85,7 +85,7 @@ export class MessageReader {
     const headers = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
     let [begin, at] = [0, 0];
     for (;;) {
-      if (this.#left === undefined && this.#header.length === 0) at = this.#passWhole(headers, at);
+      if (this.#left === undefined && this.#header.length === 0) at = this.#skipCompleteFrames(headers, at);
       if (this.#left === undefined) at = this.#readHeader(chunk, at);
       if (this.#left === undefined) break;
       const taken = Math.min(this.#left, chunk.length - at);
@@ -98,7 +98,7 @@ export class MessageReader {
       begin = at;
       const whole = this.#assemble(this.#next.take());
       if (whole) messages.push(whole);
-      if (whole && this.#bounds === "Message") this.#countAnew(chunk.length - at + this.#waitingBytes());
+      if (whole && this.#bounds === "Message") this.#resetLimits(chunk.length - at + this.#waitingBytes());
     }
     if (begin < chunk.length) this.#next.append(chunk.subarray(begin));
     return messages;
@@ -109,7 +109,7 @@ export class MessageReader {
     return [...this.#fragments.values()].flat().reduce((sum, part) => sum + part.length, 0);
   }
 
-  #countAnew(received: number): void {
+  #resetLimits(received: number): void {
     this.#received = received;
     this.#framesSeen = 0;
   }
@@ -119,7 +119,7 @@ export class MessageReader {
    * path: most frames are a small key or value, so the cost per frame matters.
    * @returns the offset of the first frame that was not skipped
    */
-  #passWhole(headers: DataView, from: number): number {
+  #skipCompleteFrames(headers: DataView, from: number): number {
     const end = headers.byteLength;
     let at = from;
     while (at + headerBytes <= end) {

@@ -16,9 +16,9 @@ export interface ListSplitterLimits {
  * element are held in memory.
  */
 export class ListSplitter {
-  readonly #question: Message<unknown>;
+  readonly #request: Message<unknown>;
   readonly #limits: ListSplitterLimits;
-  readonly #together: number;
+  readonly #elementsPerEntry: number;
   #elements = 0;
   readonly #assembly = new MessageBuffer();
   /** The size of the list that is being assembled, in bytes. */
@@ -34,13 +34,13 @@ export class ListSplitter {
    * value
    */
   constructor(request: Message<unknown>, limits: ListSplitterLimits, elementsPerEntry: 1 | 2 = 1) {
-    this.#question = request;
+    this.#request = request;
     this.#limits = limits;
-    this.#together = elementsPerEntry;
+    this.#elementsPerEntry = elementsPerEntry;
   }
 
   /** True once the whole response has been received. */
-  get isOver(): boolean {
+  get isComplete(): boolean {
     return this.#part === "over";
   }
 
@@ -51,7 +51,7 @@ export class ListSplitter {
   push(chunk: Buffer): Buffer[] {
     const lists: Buffer[] = [];
     // Any data after the response consists of responses to pings, and is ignored.
-    for (let at = 0; at < chunk.length && !this.isOver; ) {
+    for (let at = 0; at < chunk.length && !this.isComplete; ) {
       if (this.#left === undefined) at = this.#readHeader(chunk, at);
       if (this.#left === undefined) break;
       const end = Math.min(at + this.#left, chunk.length);
@@ -112,7 +112,7 @@ export class ListSplitter {
         this.#headEnded();
         return undefined;
       case "exception":
-        if (this.#has(flag.final)) readResponse(this.#question, readIncoming(this.#take()));
+        if (this.#has(flag.final)) readResponse(this.#request, readIncoming(this.#take()));
         return undefined;
       case "begin":
         if (!this.#has(flag.structBegin)) throw new MalformedError("expected a list");
@@ -139,7 +139,7 @@ export class ListSplitter {
     if (type === 0) {
       this.#append(head);
       this.#part = "exception";
-    } else if (type === this.#question.type + 1) this.#part = "begin";
+    } else if (type === this.#request.type + 1) this.#part = "begin";
     else throw new MalformedError(`unexpected response type ${type}`);
   }
 
@@ -149,7 +149,7 @@ export class ListSplitter {
       return this.#take();
     }
     this.#elements += 1;
-    if (this.#listed < this.#limits.batchBytes || this.#elements % this.#together !== 0) return undefined;
+    if (this.#listed < this.#limits.batchBytes || this.#elements % this.#elementsPerEntry !== 0) return undefined;
     this.#append(end);
     const list = this.#take();
     this.#append(begin);

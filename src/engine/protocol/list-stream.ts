@@ -8,10 +8,10 @@ import { ProtocolSocket, type Receiver } from "./socket.ts";
 
 export interface ListRequest extends ChannelRequest {
   /** A request whose response is a single list. */
-  readonly question: Message<unknown>;
+  readonly request: Message<unknown>;
   readonly batchBytes: number;
   /** The number of consecutive elements that form one entry: 2 for a key and its value. */
-  readonly together: 1 | 2;
+  readonly elementsPerEntry: 1 | 2;
 }
 
 /** Reading from the member pauses while this many lists are waiting to be consumed. */
@@ -26,7 +26,7 @@ const authenticationBytes = 1024 * 1024;
  * @throws NoAnswerError, MalformedError or EngineError, each naming the member
  */
 export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {
-  const { address, clusterName, limits, signal, question } = request;
+  const { address, clusterName, limits, signal, request: question } = request;
   const connection = new ProtocolSocket(
     address,
     new MessageReader(authenticationBytes),
@@ -35,24 +35,24 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
   const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   signal.addEventListener("abort", onAbort, { once: true });
   const lists = new ListQueue(
-    new ListSplitter(question, { ...limits, batchBytes: request.batchBytes }, request.together),
+    new ListSplitter(question, { ...limits, batchBytes: request.batchBytes }, request.elementsPerEntry),
   );
   connection.socket.setTimeout(limits.idleMillis, () => {
-    if (lists.hasRoom) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
+    if (lists.hasCapacity) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
   });
   let pings: NodeJS.Timeout | undefined;
   try {
     if (signal.aborted) onAbort();
     await connection.connected();
-    await connection.ask(authenticate(clusterName));
-    connection.askLast(question, lists);
+    await connection.request(authenticate(clusterName));
+    connection.requestLast(question, lists);
     for (;;) {
       const list = await lists.next();
       if (!list) return;
-      if (lists.hasRoom) connection.socket.resume();
+      if (lists.hasCapacity) connection.socket.resume();
       // The engine closes the connection of a client that is silent for five minutes, even while the client is still
       // reading.
-      pings ??= setInterval(() => connection.ask(ping).catch(() => {}), limits.idleMillis / 2).unref();
+      pings ??= setInterval(() => connection.request(ping).catch(() => {}), limits.idleMillis / 2).unref();
       yield list;
     }
   } catch (error) {
@@ -66,28 +66,28 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
 
 /** A bounded queue of lists between the socket and the consumer. */
 class ListQueue implements Receiver {
-  readonly #answer: ListSplitter;
+  readonly #response: ListSplitter;
   readonly #waiting: Buffer[] = [];
   #failure: Error | undefined;
   #wake: (() => void) | undefined;
 
   constructor(parser: ListSplitter) {
-    this.#answer = parser;
+    this.#response = parser;
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#waiting.length < maxQueuedLists;
   }
 
   push(chunk: Buffer): boolean {
     try {
-      this.#waiting.push(...this.#answer.push(chunk));
+      this.#waiting.push(...this.#response.push(chunk));
     } catch (error) {
       const isKnown = error instanceof EngineError || error instanceof MalformedError;
       this.fail(isKnown ? error : new MalformedError("the response cannot be read"));
     }
     this.#wake?.();
-    return this.hasRoom;
+    return this.hasCapacity;
   }
 
   fail(error: Error): void {
@@ -103,7 +103,7 @@ class ListQueue implements Receiver {
     for (;;) {
       const list = this.#waiting.shift();
       if (list) return list;
-      if (this.#answer.isOver) return undefined;
+      if (this.#response.isComplete) return undefined;
       if (this.#failure) throw this.#failure;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;

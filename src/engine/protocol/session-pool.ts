@@ -19,15 +19,15 @@ export interface SessionPool {
    * Runs `action` on the pooled connection, opening it if necessary. `peer` dates from when the connection was opened,
    * and the byte limit applies to the connection's whole lifetime. Any failure closes the connection.
    */
-  converse<T>(request: SessionRequest, action: (session: ProtocolSession) => Promise<T>): Promise<T>;
+  withSession<T>(request: SessionRequest, action: (session: ProtocolSession) => Promise<T>): Promise<T>;
   has(address: MemberAddress): boolean;
   hangUp(address: MemberAddress): void;
 }
 
 interface PooledSession {
-  readonly line: ProtocolSocket;
+  readonly connection: ProtocolSocket;
   readonly clusterName: string;
-  readonly conversation: Promise<ProtocolSession>;
+  readonly session: Promise<ProtocolSession>;
   readonly idle: NodeJS.Timeout;
 }
 
@@ -35,53 +35,53 @@ export function createSessionPool(maxConnections = connectionPoolSizes().jobs): 
   const sessions = new Map<string, PooledSession>();
   const open = (request: SessionRequest): PooledSession => {
     const { clusterName } = request;
-    const [key, line] = [addressKey(request.address), openSocket(request)];
-    const idle = setTimeout(close, idleMillis, line).unref();
-    line.socket.unref().on("close", () => {
+    const [key, connection] = [addressKey(request.address), openSocket(request)];
+    const idle = setTimeout(close, idleMillis, connection).unref();
+    connection.socket.unref().on("close", () => {
       clearTimeout(idle);
-      if (sessions.get(key)?.line === line) sessions.delete(key);
+      if (sessions.get(key)?.connection === connection) sessions.delete(key);
     });
     const pooled = {
-      line,
+      connection,
       clusterName,
       idle,
-      conversation: line.connected().then(() => authenticateSession(line, clusterName)),
+      session: connection.connected().then(() => authenticateSession(connection, clusterName)),
     };
-    close(sessions.get(key)?.line);
+    close(sessions.get(key)?.connection);
     sessions.set(key, pooled);
     return pooled;
   };
   return {
-    async converse(request, action) {
+    async withSession(request, action) {
       const { address, clusterName, limits, signal } = request;
       if (signal.aborted) throw new NoAnswerError("cancelled by the caller");
       const found = sessions.get(addressKey(address));
-      const isReusable = found?.clusterName === clusterName && !found.line.socket.destroyed;
-      const { line, conversation, idle } = isReusable ? found : open(request);
-      const timer = setTimeout(close, limits.totalMillis, line, `no complete response within ${limits.totalMillis} ms`);
-      const onAbort = () => close(line, "cancelled by the caller");
+      const isReusable = found?.clusterName === clusterName && !found.connection.socket.destroyed;
+      const { connection, session, idle } = isReusable ? found : open(request);
+      const timer = setTimeout(close, limits.totalMillis, connection, `no complete response within ${limits.totalMillis} ms`);
+      const onAbort = () => close(connection, "cancelled by the caller");
       signal.addEventListener("abort", onAbort);
       idle.refresh();
-      line.wake();
+      connection.wake();
       try {
-        return await action(await conversation);
+        return await action(await session);
       } catch (error) {
-        close(line);
+        close(connection);
         throw error;
       } finally {
         clearTimeout(timer);
         signal.removeEventListener("abort", onAbort);
-        line.rest();
-        if (!isReusable && sessions.size > maxConnections) close(line);
+        connection.rest();
+        if (!isReusable && sessions.size > maxConnections) close(connection);
       }
     },
     has: (address) => sessions.has(addressKey(address)),
-    hangUp: (address) => close(sessions.get(addressKey(address))?.line),
+    hangUp: (address) => close(sessions.get(addressKey(address))?.connection),
   };
 }
 
 const addressKey = ({ host, port }: MemberAddress) => `${host} ${port}`;
 
-function close(line: ProtocolSocket | undefined, reason = "the session is closed"): void {
-  line?.fail(new NoAnswerError(reason));
+function close(connection: ProtocolSocket | undefined, reason = "the session is closed"): void {
+  connection?.fail(new NoAnswerError(reason));
 }

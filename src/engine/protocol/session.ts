@@ -23,7 +23,7 @@ export interface ProtocolSession {
   /** What the member reported about itself and its cluster during authentication. */
   readonly peer: Authenticated;
   /** @throws EngineError, MalformedError, NoAnswerError */
-  ask<T>(message: Message<T>): Promise<T>;
+  request<T>(message: Message<T>): Promise<T>;
   /** Returns the next event of this type, which may have arrived already. */
   event(type: number): Promise<Incoming>;
   /**
@@ -82,8 +82,8 @@ export function openSocket({ address, limits }: SessionRequest): ProtocolSocket 
  */
 export async function authenticateSession(connection: ProtocolSocket, clusterName: string): Promise<ProtocolSession> {
   return {
-    peer: await connection.ask(authenticate(clusterName)),
-    ask: (message) => connection.ask(message),
+    peer: await connection.request(authenticate(clusterName)),
+    request: (message) => connection.request(message),
     event: (type) => connection.event(type),
     pause: (millis) => connection.pause(millis),
   };

@@ -30,7 +30,7 @@ export interface Receiver {
 export class ProtocolSocket {
   readonly socket: Socket;
   readonly #reader: MessageReader;
-  readonly #answers = new Map<bigint, PendingResponse>();
+  readonly #pendingResponses = new Map<bigint, PendingResponse>();
   readonly #events = new Map<number, Incoming[]>();
   readonly #listeners = new Map<number, PendingResponse>();
   #connecting: { resolve(): void; reject(error: Error): void } | undefined;
@@ -66,20 +66,20 @@ export class ProtocolSocket {
     });
   }
 
-  async ask<T>(message: Message<T>): Promise<T> {
+  async request<T>(message: Message<T>): Promise<T> {
     this.#correlation += 1n;
     const correlation = this.#correlation;
-    const incoming = await this.#wait(this.#answers, correlation, () =>
+    const incoming = await this.#wait(this.#pendingResponses, correlation, () =>
       this.#write(encodeMessage(message, correlation)),
     );
     return readResponse(message, incoming);
   }
 
   /**
-   * Equivalent to calling `ask` for each message, but with one write and one promise. No message may have `encoded`
+   * Equivalent to calling `request` for each message, but with one write and one promise. No message may have `encoded`
    * frames.
    */
-  async askAll<T>(messages: readonly Message<T>[]): Promise<T[]> {
+  async requestAll<T>(messages: readonly Message<T>[]): Promise<T[]> {
     if (this.#failure) throw this.#failure;
     if (messages.length === 0) return [];
     const first = this.#correlation + 1n;
@@ -91,7 +91,7 @@ export class ProtocolSocket {
         if (--left === 0) done();
       };
       const waiting = { resolve, reject };
-      for (let index = 0; index < messages.length; index++) this.#answers.set(++this.#correlation, waiting);
+      for (let index = 0; index < messages.length; index++) this.#pendingResponses.set(++this.#correlation, waiting);
       this.#write([encodeMessages(messages, first)]);
     });
     return messages.map((message, index) => readResponse(message, responses[index] as Incoming));
@@ -101,7 +101,7 @@ export class ProtocolSocket {
    * Sends the last request on this socket. From then on, all incoming data goes directly to the receiver. When the
    * receiver is full, reading pauses until `socket.resume()` is called.
    */
-  askLast(message: Message<unknown>, receiver: Receiver): void {
+  requestLast(message: Message<unknown>, receiver: Receiver): void {
     if (this.#failure) throw this.#failure;
     this.#correlation += 1n;
     this.#receiver = receiver;
@@ -109,8 +109,8 @@ export class ProtocolSocket {
   }
 
   /** The number of outstanding responses. */
-  get awaited(): number {
-    return this.#answers.size;
+  get pendingCount(): number {
+    return this.#pendingResponses.size;
   }
 
   event(type: number): Promise<Incoming> {
@@ -150,7 +150,7 @@ export class ProtocolSocket {
     if (this.#failure) return;
     this.#failure = error;
     this.socket.destroy();
-    for (const waiting of [...this.#answers.values(), ...this.#listeners.values()]) waiting.reject(error);
+    for (const waiting of [...this.#pendingResponses.values(), ...this.#listeners.values()]) waiting.reject(error);
     this.#receiver?.fail(error);
     this.#connecting?.reject(error);
     this.#pausing?.reject(error);
@@ -197,16 +197,16 @@ export class ProtocolSocket {
 
   #deliver(incoming: Incoming): void {
     if (incoming.event) {
-      this.#tell(incoming);
+      this.#emitEvent(incoming);
       return;
     }
-    const waiting = this.#answers.get(incoming.correlation);
+    const waiting = this.#pendingResponses.get(incoming.correlation);
     if (!waiting) throw new MalformedError("received a response without a matching request");
-    this.#answers.delete(incoming.correlation);
+    this.#pendingResponses.delete(incoming.correlation);
     waiting.resolve(incoming);
   }
 
-  #tell(event: Incoming): void {
+  #emitEvent(event: Incoming): void {
     if (this.#dropsEvents) return;
     const waiting = this.#listeners.get(event.type);
     this.#listeners.delete(event.type);

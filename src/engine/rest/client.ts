@@ -131,7 +131,7 @@ export function createPooledRestClient(options: EngineRestOptions = {}): PooledR
       const reply = signal.aborted ? undefined : await pool.get(address, path);
       if (reply) return read(reply);
       const answer = await requestUnpooled(address, signal, timeouts);
-      if (answer.known) pool.hasAnswered(address);
+      if (answer.known) pool.recordResponse(address);
       return answer;
     };
   return {

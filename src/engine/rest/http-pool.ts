@@ -26,7 +26,7 @@ export interface HttpPool {
   /**
    * Records that the member has responded on a new connection. A failed pooled connection is not replaced until then.
    */
-  hasAnswered(address: MemberAddress): void;
+  recordResponse(address: MemberAddress): void;
   hangUp(address: MemberAddress): void;
 }
 
@@ -35,15 +35,15 @@ export interface HttpPoolLimits extends HttpLimits {
    * A pooled connection may have died unnoticed. If no reply arrives within this time, the request is repeated on a new
    * connection.
    */
-  readonly promptMillis?: number;
+  readonly responseTimeoutMillis?: number;
 }
 
 interface PoolEntry {
   connection: PooledConnection | undefined;
   /** Whether the member was queried since the last sweep for idle connections. */
-  wasAsked: boolean;
+  wasUsed: boolean;
   failures: number;
-  unfitUntil: number;
+  suspendedUntil: number;
 }
 
 export function createHttpPool(
@@ -58,8 +58,8 @@ export function createHttpPool(
   };
   setInterval(() => {
     for (const [key, member] of members) {
-      if (!member.wasAsked) forget(key);
-      member.wasAsked = false;
+      if (!member.wasUsed) forget(key);
+      member.wasUsed = false;
     }
   }, idleMillis).unref();
   return {
@@ -67,19 +67,19 @@ export function createHttpPool(
       let member = members.get(addressKey(address));
       if (!member) {
         if (members.size >= maxConnections || addresses.refusal(address)) return undefined;
-        member = { connection: undefined, wasAsked: true, failures: 0, unfitUntil: 0 };
+        member = { connection: undefined, wasUsed: true, failures: 0, suspendedUntil: 0 };
         members.set(addressKey(address), member);
       }
-      member.wasAsked = true;
-      if (!member.connection && performance.now() >= member.unfitUntil)
+      member.wasUsed = true;
+      if (!member.connection && performance.now() >= member.suspendedUntil)
         member.connection = new PooledConnection(address, limits);
       return member.connection?.get(path);
     },
-    hasAnswered(address) {
+    recordResponse(address) {
       const member = members.get(addressKey(address));
       if (!member?.connection || member.connection.isOpen) return;
       member.failures = member.connection.replies < 2 ? member.failures + 1 : 0;
-      if (member.failures >= poolingBackoff.failures) member.unfitUntil = performance.now() + poolingBackoff.millis;
+      if (member.failures >= poolingBackoff.failures) member.suspendedUntil = performance.now() + poolingBackoff.millis;
       member.connection = undefined;
     },
     hangUp: (address) => forget(addressKey(address)),
@@ -166,10 +166,10 @@ class PooledConnection {
       this.close();
       return;
     }
-    const { promptMillis = 500, headerBytes } = this.#limits;
+    const { responseTimeoutMillis = 500, headerBytes } = this.#limits;
     // After the event loop was busy, timers run before I/O. setImmediate lets a reply that has already arrived be read
     // before the connection is closed.
-    this.#timer = setTimeout(() => setImmediate(() => this.#pending[0] === next && this.close()), promptMillis);
+    this.#timer = setTimeout(() => setImmediate(() => this.#pending[0] === next && this.close()), responseTimeoutMillis);
     const options: PooledRequestOptions = {
       agent,
       connectionId: this.#id,

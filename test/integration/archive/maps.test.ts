@@ -45,7 +45,7 @@ describe.each(enginesToTest())("the maps of a real two-member %s cluster", (vers
   });
 
   test("reads the view of all members, and every partition is owned by one of them", async () => {
-    const clusterView = await maps.look();
+    const clusterView = await maps.readView();
     expect(clusterView).toMatchObject({ state: "ACTIVE", engineVersion: version });
     expect(clusterView.owners).toHaveLength(31);
     expect([...new Set(clusterView.owners)].sort()).toEqual([...clusterView.members].sort());
@@ -61,7 +61,7 @@ describe.each(enginesToTest())("the maps of a real two-member %s cluster", (vers
     expect(await maps.size("numbers")).toBe(entryCount);
     const entries = await readAll(maps, "numbers");
     expect(entries).toHaveLength(entryCount);
-    await maps.makeProxy("copy");
+    await maps.createProxy("copy");
     const writer = maps.writer("copy");
     for (let at = 0; at < entries.length; at += 777) await writer.add(entries.slice(at, at + 777));
     await writer.finish();
@@ -89,8 +89,8 @@ describe.each(enginesToTest())("the maps of a real two-member %s cluster", (vers
 
   test("distinguishes a map whose entries expire from one whose entries do not", async () => {
     await cluster.members[0]!.command("forgetful brief");
-    expect(await maps.forgetsEntries("brief")).toBe(true);
-    expect(await maps.forgetsEntries("numbers")).toBe(false);
+    expect(await maps.expiresOrEvicts("brief")).toBe(true);
+    expect(await maps.expiresOrEvicts("numbers")).toBe(false);
   });
 });
 
@@ -133,7 +133,7 @@ test.each(enginesToTest())(
           "a-eu-x",
           "orders-eu-y@9",
         ]) {
-          expect([map, await open.forgetsEntries(map)]).toEqual([map, hasMapStore(remainingPatterns, map)]);
+          expect([map, await open.expiresOrEvicts(map)]).toEqual([map, hasMapStore(remainingPatterns, map)]);
         }
       } finally {
         open.close();

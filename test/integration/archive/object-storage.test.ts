@@ -35,7 +35,7 @@ const awsEnvironment = {
 
 async function runAgainstStore(command: string, ...argv: string[]) {
   const [printed, complained]: [string[], string[]] = [[], []];
-  const output: Output = { print: (text) => printed.push(text), complain: (text) => complained.push(text) };
+  const output: Output = { print: (text) => printed.push(text), printError: (text) => complained.push(text) };
   const access = ["--endpoint", store.endpoint, "--path-style", "--json"];
   const code = await runStorageCommand([command, ...access, ...argv], { output, signal, lastWords: undefined });
   return {

@@ -29,7 +29,7 @@ export async function startArchiveProgram(
       ...memberAddresses(cluster).map(({ host, port: at }) => `--member=${host}:${at}`),
     ],
     {
-      output: { print: (text) => said.push(text), complain: (text) => said.push(text) },
+      output: { print: (text) => said.push(text), printError: (text) => said.push(text) },
       signal: AbortSignal.timeout(120_000),
       ...{ lastWords, addresses: podOrLoopbackAddresses() },
     },

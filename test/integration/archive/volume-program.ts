@@ -124,7 +124,7 @@ async function readOnlyVolume(volume: string) {
   execFileSync("mount", ["-o", "remount,ro", volume]);
   const save = await describeOutcome(() => saveSampleArchive(volume, 1_000));
   const said: string[] = [];
-  const output = { print: (text: string) => said.push(text), complain: (text: string) => said.push(text) };
+  const output = { print: (text: string) => said.push(text), printError: (text: string) => said.push(text) };
   const verify = await runCommand(["verify", volume], output);
   return { save, verify, said, states: await describeGenerations(volume) };
 }

@@ -243,7 +243,7 @@ describe.each(enginesToTest())("a real two-member %s cluster", (version) => {
   });
 
   test("an idle member is polled on one connection, and identical response bytes yield the same result object", async () => {
-    const keepAliveRest = createPooledRestClient({ addresses, limits: { promptMillis: 10_000 } });
+    const keepAliveRest = createPooledRestClient({ addresses, limits: { responseTimeoutMillis: 10_000 } });
     const { address } = cluster.members[1]!;
     const health = () => keepAliveRest.health(address, signal);
     const returnsSameObject = async () => {
@@ -256,7 +256,7 @@ describe.each(enginesToTest())("a real two-member %s cluster", (version) => {
   });
 
   test("the view and readiness are also served on a keep-alive connection, which the member counts as a client", async () => {
-    const kept = createHttpPool(addresses, { ...defaultLimits, promptMillis: 10_000 });
+    const kept = createHttpPool(addresses, { ...defaultLimits, responseTimeoutMillis: 10_000 });
     const { address } = cluster.members[1]!;
     const paths = ["health/ready", "rest/cluster", "health", "rest/cluster"];
     const replies = await Promise.all(paths.map((path) => kept.get(address, `/hazelcast/${path}`)));

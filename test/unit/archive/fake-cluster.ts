@@ -149,7 +149,7 @@ export class FakeCluster {
     return {
       partitionCount,
       close: () => {},
-      look: async () => {
+      readView: async () => {
         called();
         return this.sight;
       },
@@ -176,7 +176,7 @@ export class FakeCluster {
       addIndex: async () => called(),
       flush: async () => true,
       dirtyEntries: async () => ({ entries: new Map(), collectedAt: [] }),
-      forgetsEntries: async () => this.forgets,
+      expiresOrEvicts: async () => this.forgets,
       reader: (name) => ({
         largestBatch: 1,
         async *partition(index) {
@@ -208,7 +208,7 @@ export class FakeCluster {
         },
       }),
       expiringMaps: async () => ({}),
-      makeProxy: async (name) => {
+      createProxy: async (name) => {
         called();
         this.proxies.add(name);
       },

@@ -38,7 +38,7 @@ export class FakeStructures {
           yield Object.assign(batch, { [Symbol.dispose]: () => {} });
         }
       },
-      makeEmpty: async (structure) => {
+      createEmpty: async (structure) => {
         called();
         this.hold({ kind: structure.kind, name: structure.name }, []);
         this.#ringbufferWrites.delete(structure.name);

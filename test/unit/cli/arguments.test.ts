@@ -84,7 +84,8 @@ describe("help", () => {
   test("lists all commands and exit codes", async () => {
     const { code, printed } = await api.plugin("--help");
     expect(code).toBe(0);
-    for (const { name, about } of commands) expect(printed).toMatch(new RegExp(`^  ${name} +${about}$`, "m"));
+    for (const { name, description } of commands)
+      expect(printed).toMatch(new RegExp(`^  ${name} +${description}$`, "m"));
     for (const [exitCode] of exitCodes) expect(printed).toMatch(new RegExp(`^  ${exitCode}  `, "m"));
   });
 

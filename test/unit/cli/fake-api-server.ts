@@ -73,9 +73,9 @@ export async function apiServer(): Promise<ApiServer> {
   const run = async (columns: number | undefined, argv: readonly string[]) => {
     const [printed, complained]: [string[], string[]] = [[], []];
     const terminal = {
-      ...{ columns, colours: columns !== undefined },
+      ...{ columns, colors: columns !== undefined },
       print: (text: string) => void printed.push(text),
-      complain: (text: string) => void complained.push(text),
+      printError: (text: string) => void complained.push(text),
       input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(state.input)]),
     };
     const pause = async () => state.whileWaiting();

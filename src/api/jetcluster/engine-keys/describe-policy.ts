@@ -6,9 +6,9 @@ export function describeKeyPolicy(policy: KeyPolicy): string {
     case "OneByOne":
       return "A change causes a rolling restart.";
     case "Together":
-      return `A change causes a full restart, because ${policy.because}.${savedStateWarning[policy.state]}`;
+      return `A change causes a full restart, because ${policy.reason}.${savedStateWarning[policy.state]}`;
     case "Owned":
-      return `Managed by the operator: ${policy.instead}.`;
+      return `Managed by the operator: ${policy.alternative}.`;
     case "Named":
       return `Settings by name. A change causes a rolling restart${describeExceptions(policy.keys)}.`;
     case "Section":

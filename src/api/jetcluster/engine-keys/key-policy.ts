@@ -40,7 +40,7 @@ export interface FullRestartPolicy {
    */
   readonly state: "Kept" | "KeptAtFirst" | "Lost";
   /** Why all members must have the same value. */
-  readonly because: string;
+  readonly reason: string;
   /** The engine's default value. Setting it explicitly does not count as a change. */
   readonly standard: string | undefined;
 }
@@ -52,7 +52,7 @@ export interface OwnedPolicy {
    */
   readonly type: "object" | "string" | "boolean" | "integer";
   /** What the user should do instead, starting with a verb. */
-  readonly instead: string;
+  readonly alternative: string;
   /** The values that are accepted. If this and `acceptsIf` are both absent, the key is always rejected. */
   readonly accepts?: Agreement;
   readonly acceptsIf?: SpecAgreement;
@@ -63,24 +63,24 @@ export const section = (keys: KeyTable): SectionPolicy => ({ kind: "Section", ke
 export const openSection = (keys: KeyTable): SectionPolicy => ({ ...section(keys), otherKeys: "Ignored" });
 export const namedEntries = (keys: KeyTable = {}): KeyPolicy => ({ kind: "Named", keys });
 
-export const fullRestart = (because: string, standard?: string): FullRestartPolicy => ({
+export const fullRestart = (reason: string, standard?: string): FullRestartPolicy => ({
   kind: "Together",
   state: "Kept",
-  because,
+  reason,
   standard,
 });
 
 /** Like `fullRestart`, but members with the new value also cannot read existing or saved state. */
-export const fullRestartLosingState = (because: string, standard?: string): FullRestartPolicy => ({
-  ...fullRestart(because, standard),
+export const fullRestartLosingState = (reason: string, standard?: string): FullRestartPolicy => ({
+  ...fullRestart(reason, standard),
   state: "Lost",
 });
 
 export const owned = (
   type: OwnedPolicy["type"],
-  instead: string,
+  alternative: string,
   accepted: Pick<OwnedPolicy, "accepts" | "acceptsIf"> = {},
-): OwnedPolicy => ({ kind: "Owned", type, instead, ...accepted });
+): OwnedPolicy => ({ kind: "Owned", type, alternative, ...accepted });
 
 /** The policy for a key that is not in the table. */
 export const unknownKeyPolicy = fullRestart(

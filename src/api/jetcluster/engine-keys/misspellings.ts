@@ -5,7 +5,7 @@ export interface Misspelling {
   readonly name: string;
   /** The correct spelling. */
   readonly key: string;
-  readonly says: string;
+  readonly correction: string;
 }
 
 /**
@@ -14,8 +14,8 @@ export interface Misspelling {
  */
 export function listMisspellings(keys: KeyTable): Misspelling[] {
   return Object.entries(keys).flatMap(([key, policy]) => {
-    const says = policy.kind === "Owned" ? policy.instead : `write ${key}`;
-    return alternativeSpellings(key).map((name) => ({ name, key, says }));
+    const correction = policy.kind === "Owned" ? policy.alternative : `write ${key}`;
+    return alternativeSpellings(key).map((name) => ({ name, key, correction }));
   });
 }
 

@@ -24,7 +24,7 @@ export function acceptedText({ accepts, acceptsIf }: OwnedPolicy): string | unde
 function rejectionMessage(path: KeyPath, decision: OwnedPolicy): string {
   const accepted = acceptedText(decision);
   const condition = accepted === undefined ? "" : ` and is accepted only ${accepted}`;
-  return `${path.join(".")} is managed by the operator${condition}: ${decision.instead}`;
+  return `${path.join(".")} is managed by the operator${condition}: ${decision.alternative}`;
 }
 
 /**

@@ -34,7 +34,7 @@ export function unknownKeyRules(filePath: readonly string[], keys: KeyTable): Ru
  */
 function misspellingMessage(path: readonly string[], misspellings: readonly Misspelling[], otherwise: string): string {
   if (misspellings.length === 0) return otherwise;
-  const texts = [...groupBy(misspellings, ({ says }) => says)].map(([advice, spellings]) => {
+  const texts = [...groupBy(misspellings, ({ correction }) => correction)].map(([advice, spellings]) => {
     const found = spellings.map(({ name }) => `has(s.${celIdentifier(name)})`).join(" || ");
     return `${found} ? '${path.join(".")}: ${advice.replaceAll("'", "\\'")}' : `;
   });

@@ -129,7 +129,7 @@ export class EntryList {
   }
 
   add({ key, value }: RawEntry): void {
-    this.#makeRoom(key.length + value.length + 3 * headerBytes);
+    this.#ensureCapacity(key.length + value.length + 3 * headerBytes);
     this.#length = writeFrame(this.#bytes, this.#length, 0, key);
     this.#length = writeFrame(this.#bytes, this.#length, 0, value);
   }
@@ -140,7 +140,7 @@ export class EntryList {
     return this.#bytes.subarray(0, end);
   }
 
-  #makeRoom(bytes: number): void {
+  #ensureCapacity(bytes: number): void {
     const needed = this.#length + bytes;
     if (needed <= this.#bytes.length) return;
     // Reserve space for another entry of about the same size. Otherwise the next entry would cause this one to be

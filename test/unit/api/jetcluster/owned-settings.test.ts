@@ -30,9 +30,9 @@ describe.each(configSections)("owned keys of config.%s", (section, keys) => {
 
   test.each(keys.map((key) => ({ ...key, shown: key.path.join(".") })))(
     "$shown is declared in the schema, so that a validation rule can access it",
-    ({ path, type, instead }) => {
+    ({ path, type, alternative }) => {
       const found = path.reduce<Structural | undefined>((node, key) => node?.properties?.[key], open);
-      expect(found).toMatchObject({ type, description: expect.stringContaining(instead) });
+      expect(found).toMatchObject({ type, description: expect.stringContaining(alternative) });
     },
   );
 
@@ -44,7 +44,7 @@ describe.each(configSections)("owned keys of config.%s", (section, keys) => {
 });
 
 test("every rejection of a managed key or property tells the user what to do", () => {
-  const advice = [...ownedHazelcastKeys, ...ownedHazelcastJetKeys].map(({ instead }) => instead);
+  const advice = [...ownedHazelcastKeys, ...ownedHazelcastJetKeys].map(({ alternative }) => alternative);
   const all = [
     ...advice,
     ...[ownedProperties, ownedEnvironment, ownedJvmOptions].flatMap((each) => Object.values(each)),

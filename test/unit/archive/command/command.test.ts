@@ -13,7 +13,7 @@ const parent = temporaryDirectory();
 
 async function runArchive(...argv: string[]) {
   const [printed, complained]: [string[], string[]] = [[], []];
-  const output: Output = { print: (text) => printed.push(text), complain: (text) => complained.push(text) };
+  const output: Output = { print: (text) => printed.push(text), printError: (text) => complained.push(text) };
   const code = await runCommand(argv, output);
   return { code, printed: printed.join(""), complained: complained.join("") };
 }

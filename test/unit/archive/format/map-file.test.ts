@@ -18,7 +18,7 @@ const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array
 const entries = fc.array(fc.record({ key: bytes, value: bytes }), { maxLength: 60 });
 const options = fc.record({
   blockBytes: fc.integer({ min: 16, max: 2_000 }),
-  behindBytes: fc.integer({ min: 1, max: 4_000 }),
+  maxPendingBytes: fc.integer({ min: 1, max: 4_000 }),
 });
 
 describe("a map file", () => {

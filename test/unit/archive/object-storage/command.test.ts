@@ -28,7 +28,7 @@ beforeEach(async () => {
 
 async function runCapturingOutput(...argv: string[]) {
   const [printed, complained]: [string[], string[]] = [[], []];
-  const output: Output = { print: (text) => printed.push(text), complain: (text) => complained.push(text) };
+  const output: Output = { print: (text) => printed.push(text), printError: (text) => complained.push(text) };
   const lastWords = join(emptyDirectory(), "termination-log");
   writeFileSync(lastWords, "");
   const code = await runStorageCommand(argv, { output, signal, lastWords });
@@ -211,7 +211,7 @@ describe("exits with 1", () => {
     const print = () => {
       throw new Error("nobody reads this");
     };
-    const output = { print, complain: () => {} };
+    const output = { print, printError: () => {} };
     expect(await runStorageCommand(["list", bucketUrl, ...storeFlags], { output, signal, lastWords })).toBe(1);
     expect(readFileSync(lastWords, "utf8")).toBe("nobody reads this");
   });

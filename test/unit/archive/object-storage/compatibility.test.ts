@@ -127,7 +127,7 @@ describe("retention", () => {
   });
 
   test("continues when a lifecycle rule has just aborted a multipart upload", async () => {
-    store.uploads.set("old", { key: "demo/orders/generation-9-00/0", begunAt: longAgo, parts: new Map() });
+    store.uploads.set("old", { key: "demo/orders/generation-9-00/0", startedAt: longAgo, parts: new Map() });
     store.fault = ({ operation }) => (operation === "abort" ? { status: 404, code: "NoSuchUpload" } : undefined);
     expect((await backUp()).result).not.toHaveProperty("notRemoved");
   });
@@ -158,7 +158,7 @@ describe("a bucket in another region", () => {
     store.fault = redirectWith(status, code);
     await saveRandom(volume, 18);
     const errors: string[] = [];
-    const output = { print: () => {}, complain: (text: string) => errors.push(text) };
+    const output = { print: () => {}, printError: (text: string) => errors.push(text) };
     const argv = ["upload", "s3://backups/demo/orders", "--path-style", `--directory=${volume}`];
     await runStorageCommand(argv, { output, signal, lastWords: undefined });
     expect(errors).toEqual([]);

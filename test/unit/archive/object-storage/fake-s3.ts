@@ -34,7 +34,7 @@ interface StoredObject {
 
 interface Upload {
   readonly key: string;
-  readonly begunAt: Date;
+  readonly startedAt: Date;
   readonly parts: Map<number, Buffer>;
 }
 
@@ -165,7 +165,7 @@ export class FakeS3 implements AsyncDisposable {
 
   #begin(key: string): S3Response {
     const id = randomBytes(8).toString("hex");
-    this.uploads.set(id, { key, begunAt: new Date(), parts: new Map() });
+    this.uploads.set(id, { key, startedAt: new Date(), parts: new Map() });
     return { content: xml("InitiateMultipartUploadResult", `<Key>${key}</Key><UploadId>${id}</UploadId>`) };
   }
 
@@ -197,7 +197,7 @@ export class FakeS3 implements AsyncDisposable {
     const { page, next } = paginate(sorted, after === null ? null : `${after} ${query.get("upload-id-marker")}`);
     const uploads = page.map((each) => {
       const [key = "", id = ""] = each.split(" ");
-      const begun = this.uploads.get(id)?.begunAt.toISOString();
+      const begun = this.uploads.get(id)?.startedAt.toISOString();
       return `<Upload><Key>${key}</Key><UploadId>${id}</UploadId><Initiated>${begun}</Initiated></Upload>`;
     });
     const [key, id] = (next ?? "").split(" ");

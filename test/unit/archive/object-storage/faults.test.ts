@@ -32,7 +32,7 @@ beforeEach(async () => {
 
 async function uploadNewest(extraArgs: readonly string[] = [], stop = signal) {
   const said: string[] = [];
-  const output = { print: () => {}, complain: (text: string) => said.push(text) };
+  const output = { print: () => {}, printError: (text: string) => said.push(text) };
   const place = ["s3://backups/demo/orders", "--endpoint", fake.endpoint, "--path-style"];
   const argv = ["upload", ...place, `--directory=${volume}`, "--keep=1", ...extraArgs];
   const code = await runStorageCommand(argv, { output, signal: stop, lastWords: undefined });
@@ -103,8 +103,8 @@ test("uses credentials that are rotated during an upload from the next request o
 });
 
 test("retries an unresponsive store, then fails with an error that names it", async () => {
-  const patience = { attempts: 3, firstPauseMillis: 10, silenceMillis: 500 };
-  const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, patience });
+  const retryPolicy = { attempts: 3, firstPauseMillis: 10, idleTimeoutMillis: 500 };
+  const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, retryPolicy });
   const [newest] = await listGenerations(volume);
   fake.fault = ({ operation }) => (operation === "put" ? "silent" : undefined);
   const sent = upload({ ...storage, bucket: new Bucket("backups", client) }, owner, newest!, signal);

@@ -6,7 +6,7 @@ export async function runCommand(endpoint: string, command: string, ...extraArgs
   const text = { stdout: "", stderr: "" };
   const output = {
     print: (chunk: string) => (text.stdout += chunk),
-    complain: (chunk: string) => (text.stderr += chunk),
+    printError: (chunk: string) => (text.stderr += chunk),
   };
   const argv = [command, "s3://backups/demo/orders", "--endpoint", endpoint, "--path-style", "--json", ...extraArgs];
   const code = await runStorageCommand(argv, { output, signal, lastWords: undefined });

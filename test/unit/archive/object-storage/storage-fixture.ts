@@ -17,7 +17,7 @@ Object.assign(process.env, awsEnvironment);
 export const signal = new AbortController().signal;
 
 export async function connectStorage(fake: FakeS3, { attempts = 3, name = "backups" } = {}): Promise<Storage> {
-  const patience = { attempts, firstPauseMillis: 50 };
-  const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, patience });
+  const retryPolicy = { attempts, firstPauseMillis: 50 };
+  const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, retryPolicy });
   return { bucket: new Bucket(name, client), prefix: "demo/orders/" };
 }

@@ -66,7 +66,7 @@ test("does not upload a generation twice", async () => {
 test("refuses a prefix that belongs to another JetCluster and leaves it unchanged", async () => {
   const storage = await connectStorage(fake);
   await upload(storage, owner, await saveNewGeneration(), signal);
-  fake.uploads.set("old", { key: "demo/orders/generation-9-00", begunAt: new Date(0), parts: new Map() });
+  fake.uploads.set("old", { key: "demo/orders/generation-9-00", startedAt: new Date(0), parts: new Map() });
   const foreign = upload(storage, { namespace: "demo", name: "prices" }, await saveNewGeneration(), signal);
   await expect(foreign).rejects.toThrow(/^s3:\/\/backups\/demo\/orders\/volume\.json: .*demo\/orders.*demo\/prices/);
   expect(fake.uploads.size).toBe(1);
@@ -163,7 +163,7 @@ describe("reports permanent errors", () => {
 
 describe("unfinished multipart uploads", () => {
   const dayAgo = () => new Date(Date.now() - 25 * 3_600_000);
-  const begin = (key: string, begunAt = new Date()) => fake.uploads.set(key, { key, begunAt, parts: new Map() });
+  const begin = (key: string, startedAt = new Date()) => fake.uploads.set(key, { key, startedAt, parts: new Map() });
 
   test("are aborted on all pages if they belong to this generation or are old, but not under other prefixes", async () => {
     const generation = await saveNewGeneration();

@@ -22,7 +22,7 @@ const saveBackup = (directory: string) =>
 
 async function runInventory(volume: string) {
   let printed = "";
-  const code = await runCommand(["inventory", volume], { print: (text) => (printed += text), complain: () => {} });
+  const code = await runCommand(["inventory", volume], { print: (text) => (printed += text), printError: () => {} });
   return { code, items: readInventory(printed.split("\n")[0] ?? "")?.inventory };
 }
 
@@ -48,7 +48,7 @@ describe("inventory", () => {
   test("fails for a bucket that does not exist", async () => {
     await using fake = await FakeS3.start();
     let [printed, complained] = ["", ""];
-    const output = { print: (text: string) => (printed += text), complain: (text: string) => (complained += text) };
+    const output = { print: (text: string) => (printed += text), printError: (text: string) => (complained += text) };
     const argv = ["inventory", "s3://missing/demo", "--endpoint", fake.endpoint, "--path-style"];
     const code = await runStorageCommand(argv, { output, signal: new AbortController().signal, lastWords: undefined });
     expect({ code, printed, complained }).toEqual({ code: 1, printed: "", complained: naming("s3://missing") });

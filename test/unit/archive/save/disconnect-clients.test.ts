@@ -6,7 +6,7 @@ import { authenticationReply, sendReply, serveProtocol } from "../../engine/fake
 import { httpReply } from "../../engine/raw-server.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 
-const times = { closing: 300, back: 50, look: 2 };
+const times = { closing: 300, reconnectMillis: 50, pollMillis: 2 };
 
 /**
  * Starts a member with one client that reconnects after every disconnect until the network blocks it.

@@ -23,7 +23,7 @@ import {
 } from "../save-restore-fixture.ts";
 
 const chunks = 20;
-const defaultTimes = { patience: 20_000, look: 1 };
+const defaultTimes = { snapshotWaitMillis: 20_000, pollMillis: 1 };
 const request = { ...saveRequest(), bytesPerSecond: undefined, times: defaultTimes };
 
 /** Takes a snapshot as the engine does: writes the other snapshot map, updates the record, then clears the old map. */
@@ -107,7 +107,7 @@ describe("a backup of a running cluster", () => {
         if ((call - calls + late) % 20 !== 0) return;
         for (const number of [2 * call, 2 * call + 1, 2 * call + 2]) takeSnapshot(cluster, runningJobId, number);
       };
-      const { restored } = await backUpAndRestore(cluster, { times: { patience: 0, look: 0 } });
+      const { restored } = await backUpAndRestore(cluster, { times: { snapshotWaitMillis: 0, pollMillis: 0 } });
       const { id, values } = restoredJobState(restored, runningJobId);
       expect(values).toEqual([`snapshot ${id}`]);
     },
@@ -186,7 +186,9 @@ describe("a backup of a running cluster", () => {
         cluster.put(`__jet.snapshot.${otherJobId}.0`, sampleEntries(1));
         cluster.jobs.set(otherJobId, "RUNNING");
       };
-      const { manifest, restored } = await backUpAndRestore(cluster, { times: { patience: 500, look: 1 } });
+      const { manifest, restored } = await backUpAndRestore(cluster, {
+        times: { snapshotWaitMillis: 500, pollMillis: 1 },
+      });
       const ids = manifest.jobs.map(({ id }) => id);
       expect(ids).toContain(suspendedJobId);
       expect([...restored.jobs.keys()].sort()).toEqual(ids.sort());
@@ -206,7 +208,9 @@ describe("a backup of a running cluster", () => {
       if (call > calls + 30) cluster.sight = { ...cluster.sight, ...change };
     };
     const began = performance.now();
-    await expect(backUpAndRestore(cluster, { every: 10, bytesPerSecond: 100 })).rejects.toMatchObject({ reason });
+    await expect(backUpAndRestore(cluster, { checkIntervalMillis: 10, bytesPerSecond: 100 })).rejects.toMatchObject({
+      reason,
+    });
     expect(performance.now() - began).toBeLessThan(3_000);
   });
 
@@ -217,10 +221,14 @@ describe("a backup of a running cluster", () => {
     const look = async () => {
       polls += 1;
       if (polls === 2) throw new NoAnswerError("no connection within 5000 ms");
-      return await open.maps.look();
+      return await open.maps.readView();
     };
-    const slow = { ...request, every: 1, bytesPerSecond: 10_000_000 };
-    await copyRunningFrom({ ...open, maps: { ...open.maps, look } }, slow, await createGeneration(volume.path));
+    const slow = { ...request, checkIntervalMillis: 1, bytesPerSecond: 10_000_000 };
+    await copyRunningFrom(
+      { ...open, maps: { ...open.maps, readView: look } },
+      slow,
+      await createGeneration(volume.path),
+    );
     expect(polls).toBeGreaterThan(3);
   });
 

@@ -9,11 +9,11 @@ export async function runImport(args: readonly string[], input: Iterable<Uint8Ar
   const output = { printed: "", complained: "" };
   const terminal = {
     columns: undefined,
-    colours: false,
+    colors: false,
     print(text: string) {
       output.printed += text;
     },
-    complain(text: string) {
+    printError(text: string) {
       output.complained += text;
     },
     input: () => Readable.from(input),

@@ -32,8 +32,8 @@ function measurement(member: string, collectedAt: number, emitted: number, exec 
 
 function watchResult(snapshots: readonly ReturnType<typeof snapshot>[], rounds: readonly MemberMeasurements[][]) {
   const watch = new SnapshotWatch();
-  for (const round of rounds) watch.sawMetrics(round);
-  for (const stats of snapshots) watch.sawSnapshot(stats);
+  for (const round of rounds) watch.recordMetrics(round);
+  for (const stats of snapshots) watch.recordSnapshot(stats);
   return watch.result();
 }
 

@@ -44,7 +44,7 @@ describe("opening a cluster's maps", () => {
     await using b = await member(two, { sees: [one, two] });
     using maps = await open(a, b);
     expect(maps.partitionCount).toBe(3);
-    expect(await maps.look()).toMatchObject({ members: [one, two], owners: [one, two, one], state: "ACTIVE" });
+    expect(await maps.readView()).toMatchObject({ members: [one, two], owners: [one, two, one], state: "ACTIVE" });
   });
 
   test("lists maps on every member, because some may not know a new map yet", async () => {
@@ -58,7 +58,7 @@ describe("opening a cluster's maps", () => {
     await using a = await member(one, { sees: [one, two] });
     await using b = await member(two, { sees: [one, two], state: passive });
     using maps = await open(a, b);
-    expect((await maps.look()).state).toBe("IN_TRANSITION");
+    expect((await maps.readView()).state).toBe("IN_TRANSITION");
   });
 
   test.each<[string, MemberOptions, RegExp]>([

@@ -7,13 +7,13 @@ test("in a running cluster, the remaining TTL of an entry counts from the time i
   let clock = 1_000_000;
   const key = Buffer.from("k");
   const member = {
-    ask: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
+    request: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
     // The entry was just written with a TTL of one minute.
-    askAll: async () => [
+    requestAll: async () => [
       { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis: 0 }, updatedAt: clock, endsAt: clock + 60_000 },
     ],
   } as unknown as Channel;
-  const target = { name: "sessions", partitionCount: 2, channelOf: () => member, batchBytes: 1_000 };
+  const target = { name: "sessions", partitionCount: 2, channelFor: () => member, batchBytes: 1_000 };
   const expiry = mapExpiry({ ...target, now: async () => clock, isRunning: true });
   for (const partition of [0, 1]) {
     for await (using batch of expiry.partition(partition)) {

@@ -23,7 +23,7 @@ function partitionWith(sizes: readonly number[]) {
     return readResponse(message, buildResponse(message.type + 1, contents));
   };
   const channel = { ask } as unknown as Channel;
-  return { asked, target: { name: "m", channelOf: () => channel } };
+  return { asked, target: { name: "m", channelFor: () => channel } };
 }
 
 /** Builds a response from these fields. A null marks the beginning or the end of a list. */

@@ -31,7 +31,7 @@ function recordPuts(answering: "at once" | "when told") {
       if (answering === "at once") setImmediate(answer);
     });
   const channel = { ask } as unknown as Channel;
-  return { sent, target: { name: "m", partitionCount, channelOf: () => channel } };
+  return { sent, target: { name: "m", partitionCount, channelFor: () => channel } };
 }
 
 function decodePut(message: Message<unknown>): Omit<Put, "answer"> {

@@ -9,7 +9,7 @@ import { naming } from "../../../naming.ts";
 import { fakeMember, type Reply } from "../fake-member.ts";
 
 const silent: Reply = { raw: () => {} };
-const limits = { connectMillis: 10_000, idleMillis: 20_000, answerBytes: 1 << 20, valueBytes: 1 << 19 };
+const limits = { connectMillis: 10_000, idleMillis: 20_000, responseBytes: 1 << 20, valueBytes: 1 << 19 };
 
 function channelTo(
   address: { host: string; port: number },
@@ -29,7 +29,7 @@ describe("a channel to a member", () => {
     await using member = await fakeMember({ 79872: answer });
     const channel = await channelTo(member.address);
     for (let round = 0; round < 5; round++) {
-      const requests = [0, 1, 2].map((partition) => channel.ask(fetchEntries("m", partition, firstPointers, 10)));
+      const requests = [0, 1, 2].map((partition) => channel.request(fetchEntries("m", partition, firstPointers, 10)));
       for (const [partition, { entries }] of (await Promise.all(requests)).entries()) {
         expect(Array.from(entries, ({ value }) => value.equals(valueFor(partition)))).toEqual([true]);
       }
@@ -46,11 +46,11 @@ describe("a channel to a member", () => {
     await using member = await fakeMember({ 76288: size });
     const channel = await channelTo(member.address);
     const sizes = Array.from({ length: 300 }, (_, index) => index);
-    expect(await channel.askAll(sizes.map((each) => mapSize(String(each))))).toEqual(sizes);
-    expect(await channel.askAll([])).toEqual([]);
-    await expect(channel.askAll(["1", "refused"].map(mapSize))).rejects.toMatchObject({ kind: "Refusal" });
-    expect(await channel.ask(mapSize("7"))).toBe(7);
-    const unanswered = channel.askAll([mapSize("1")]);
+    expect(await channel.requestAll(sizes.map((each) => mapSize(String(each))))).toEqual(sizes);
+    expect(await channel.requestAll([])).toEqual([]);
+    await expect(channel.requestAll(["1", "refused"].map(mapSize))).rejects.toMatchObject({ kind: "Refusal" });
+    expect(await channel.request(mapSize("7"))).toBe(7);
+    const unanswered = channel.requestAll([mapSize("1")]);
     channel.close();
     await expect(unanswered).rejects.toBeInstanceOf(NoAnswerError);
     await member.allClosed();
@@ -60,7 +60,7 @@ describe("a channel to a member", () => {
     const entries = { fields: [firstPointers, [Buffer.alloc(16), Buffer.alloc(2 << 20)]] };
     await using member = await fakeMember({ 79872: entries });
     const channel = await channelTo(member.address);
-    await expect(channel.ask(fetchEntries("m", 0, firstPointers, 10))).rejects.toMatchObject({
+    await expect(channel.request(fetchEntries("m", 0, firstPointers, 10))).rejects.toMatchObject({
       message: naming(` 127.0.0.1:${member.address.port}: `, " 2097158 "),
     });
     await member.allClosed();
@@ -69,10 +69,10 @@ describe("a channel to a member", () => {
   test("times out and names the member when a request is pending and no data arrives", async () => {
     await using member = await fakeMember({ 76288: silent });
     const channel = await channelTo(member.address, { idleMillis: 100 });
-    await expect(channel.ask(mapSize("m"))).rejects.toMatchObject({
+    await expect(channel.request(mapSize("m"))).rejects.toMatchObject({
       message: naming(` 127.0.0.1:${member.address.port}: `, " 100 ms"),
     });
-    await expect(channel.ask(mapSize("m"))).rejects.toThrow(" 100 ms");
+    await expect(channel.request(mapSize("m"))).rejects.toThrow(" 100 ms");
     await member.allClosed();
   });
 
@@ -82,7 +82,7 @@ describe("a channel to a member", () => {
     while (member.asked.filter((type) => type === 0x000b00).length < 4) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
-    expect(await channel.ask(mapSize("m"))).toBe(7);
+    expect(await channel.request(mapSize("m"))).toBe(7);
     channel.close();
     await member.allClosed();
   });
@@ -91,7 +91,7 @@ describe("a channel to a member", () => {
     const stopping = new AbortController();
     await using member = await fakeMember({ 76288: silent });
     const channel = await channelTo(member.address, {}, stopping.signal);
-    const pending = channel.ask(mapSize("m"));
+    const pending = channel.request(mapSize("m"));
     stopping.abort();
     await expect(pending).rejects.toThrow(NoAnswerError);
     await member.allClosed();

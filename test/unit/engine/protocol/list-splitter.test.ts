@@ -23,9 +23,9 @@ const encodeResponse = (items: readonly Buffer[]) =>
 /** Feeds a response to the splitter in chunks of `pieceBytes` and returns the resulting lists. */
 function splitResponse(
   response: Buffer,
-  { pieceBytes = 7, batchBytes = 100, valueBytes = 1_000, together = 1 as 1 | 2 } = {},
+  { pieceBytes = 7, batchBytes = 100, valueBytes = 1_000, elementsPerEntry = 1 as 1 | 2 } = {},
 ) {
-  const reader = new ListSplitter(request, { batchBytes, valueBytes }, together);
+  const reader = new ListSplitter(request, { batchBytes, valueBytes }, elementsPerEntry);
   const lists: Buffer[] = [];
   for (let at = 0; at < response.length; at += pieceBytes) {
     // The chunk's memory is overwritten afterward, as a socket's buffer would be.
@@ -33,7 +33,7 @@ function splitResponse(
     lists.push(...reader.push(piece));
     piece.fill(0xdb);
   }
-  return { lists, isOver: reader.isOver };
+  return { lists, isComplete: reader.isComplete };
 }
 
 const itemsIn = (lists: readonly Buffer[]) =>
@@ -49,8 +49,8 @@ describe("a response that consists of one list", () => {
     const pieces = fc.integer({ min: 1, max: 200 });
     fc.assert(
       fc.property(items, pieces, pieces, (all, pieceBytes, batchBytes) => {
-        const { lists, isOver } = splitResponse(encodeResponse(all), { pieceBytes, batchBytes });
-        expect(isOver).toBe(true);
+        const { lists, isComplete } = splitResponse(encodeResponse(all), { pieceBytes, batchBytes });
+        expect(isComplete).toBe(true);
         expect(itemsIn(lists)).toEqual(all.map((item) => item.toString("hex")));
         for (const list of lists) expect(list.length).toBeLessThan(batchBytes + 60 + 4 * headerBytes);
       }),
@@ -60,7 +60,7 @@ describe("a response that consists of one list", () => {
 
   test("is never split between a key and its value", () => {
     const all = Array.from({ length: 40 }, (_, index) => Buffer.from(`item ${index}`));
-    const { lists } = splitResponse(encodeResponse(all), { together: 2, batchBytes: 30 });
+    const { lists } = splitResponse(encodeResponse(all), { elementsPerEntry: 2, batchBytes: 30 });
     expect(lists.length).toBeGreaterThan(10);
     const entries = lists.flatMap((list) => Array.from(new FramedEntries(list), ({ key, value }) => `${key}=${value}`));
     expect(entries).toHaveLength(20);
@@ -72,7 +72,7 @@ describe("a response that consists of one list", () => {
       fc.property(items, fc.nat(), fc.integer({ min: 1, max: 255 }), (all, somewhere, mask) => {
         const response = encodeResponse(all);
         const at = somewhere % response.length;
-        expect(splitResponse(response.subarray(0, at)).isOver).toBe(false);
+        expect(splitResponse(response.subarray(0, at)).isComplete).toBe(false);
         response[at] = (response[at] ?? 0) ^ mask;
         try {
           itemsIn(splitResponse(response).lists);

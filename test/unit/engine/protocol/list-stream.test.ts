@@ -30,7 +30,7 @@ function requestList(
   signal = new AbortController().signal,
 ) {
   const request = { address: member.address, clusterName: "orders", limits: defaultCopyLimits, signal };
-  return streamList({ ...request, question, batchBytes: 1_000_000, together: 1 });
+  return streamList({ ...request, request: question, batchBytes: 1_000_000, elementsPerEntry: 1 });
 }
 
 test("applies backpressure to the member while the first batch is processed", async () => {

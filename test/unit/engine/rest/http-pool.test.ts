@@ -148,7 +148,7 @@ test.each([
 ])("closes a pooled connection if the size of the %s exceeds the limit", async (_, limit) => {
   await using member = new KeepAliveMember();
   member.header = () => `X-Padding: ${"x".repeat(64)}\r\n`;
-  const pool = createHttpPool(podOrLoopbackAddresses(), { ...defaultLimits, ...limit, promptMillis: 60_000 });
+  const pool = createHttpPool(podOrLoopbackAddresses(), { ...defaultLimits, ...limit, responseTimeoutMillis: 60_000 });
   expect(await pool.get({ host: "127.0.0.1", port: await member.start() }, path)).toBeUndefined();
   await vi.waitUntil(() => member.open === 0);
 });
@@ -170,7 +170,7 @@ test("drops the connection on unsolicited data, and reconnects once the member h
   member.say("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
   await vi.waitUntil(() => member.open === 0);
   expect(await heard()).toBeUndefined();
-  kept.hasAnswered(address);
+  kept.recordResponse(address);
   expect(await heard()).toBe(healthBody(3));
 });
 

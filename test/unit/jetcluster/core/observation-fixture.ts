@@ -1,5 +1,9 @@
-import { type ObjectMeta } from "../../../../src/api/common/object-meta.ts";
-import { type JetClusterSpecInput, type JetClusterStatus, jetClusterSpec } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import type { ObjectMeta } from "../../../../src/api/common/object-meta.ts";
+import {
+  type JetClusterSpecInput,
+  type JetClusterStatus,
+  jetClusterSpec,
+} from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterKind } from "../../../../src/api/jetcluster/names.ts";
 import { type Ledger, type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
