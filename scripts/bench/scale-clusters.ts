@@ -2,6 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { apiVersion, kind } from "../../src/api/jetcluster/names.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { createInformer } from "../../src/kube/cache/informer.ts";
 import { createKubeClient } from "../../src/kube/client/client.ts";
 import { loadKubeConfig } from "../../src/kube/client/kube-config.ts";
@@ -52,8 +53,8 @@ export async function createScaleClusters(
     },
   });
   const waiting = new Map<string, { readonly sign: string; seen(): void }>();
-  const jetClusters = createInformer<JetCluster & KubeObject>({ client, resource: resources.jetClusters });
-  const served = () => client.list(resources.jetClusters).then(() => true);
+  const jetClusters = createInformer<JetCluster & KubeObject>({ client, resource: jetClusterResource });
+  const served = () => client.list(jetClusterResource).then(() => true);
   await until("JetClusters to be served", served, { timeoutMillis: minute });
   for (const running of [node, policies, jetClusters]) void running.run(signal).catch(() => undefined);
   await Promise.all([policies.synced(signal), jetClusters.synced(signal)]);
@@ -73,7 +74,7 @@ export async function createScaleClusters(
     const clients = [{ podSelector: { matchLabels: { sign } } }];
     const body = { apiVersion, kind, metadata: { name, namespace }, spec: { network: { clients } } };
     const write = { fieldManager: "editor", force: true };
-    await client.apply({ resource: resources.jetClusters, namespace, name }, body, write);
+    await client.apply({ resource: jetClusterResource, namespace, name }, body, write);
     const accepted = performance.now();
     await policyUpdated;
     return performance.now() - accepted;
@@ -84,7 +85,7 @@ export async function createScaleClusters(
     async create(count) {
       const make = (index: number) => {
         const body = { apiVersion, kind, metadata: { name: clusterNameAt(index), namespace }, spec: {} };
-        const ref = { resource: resources.jetClusters, namespace, name: "" };
+        const ref = { resource: jetClusterResource, namespace, name: "" };
         return client.create(ref, body, { fieldManager: "person" });
       };
       await Promise.all(Array.from({ length: count }, (_, index) => make(index)));

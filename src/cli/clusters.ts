@@ -1,11 +1,11 @@
 import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { jetClusterResource } from "../api/jetcluster/resource.ts";
 import { ApiError, NotFoundError } from "../kube/errors.ts";
-import { resources } from "../kube/objects.ts";
 import { parseClusterName } from "./arguments.ts";
 import { Refused } from "./errors.ts";
 import type { Session } from "./session.ts";
 
-const resource = resources.jetClusters;
+const resource = jetClusterResource;
 
 /** Returns `namespace/name`. Kubernetes validates both parts, so the result is safe to print. */
 export const namespacedName = ({ metadata }: JetCluster) => `${metadata.namespace}/${metadata.name}`;

@@ -1,9 +1,9 @@
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../api/jetcluster/names.ts";
+import { jetClusterResource } from "../api/jetcluster/resource.ts";
 import { annotationPath } from "../kube/client/annotation-path.ts";
 import type { JsonPatchOperation } from "../kube/client/client.ts";
 import { ConflictError, InvalidError, isWriteRejection } from "../kube/errors.ts";
-import { resources } from "../kube/objects.ts";
 import { readCluster } from "./clusters.ts";
 import { Refused } from "./errors.ts";
 import type { Session } from "./session.ts";
@@ -32,7 +32,7 @@ export async function editCluster(
       { op: "test", path: "/metadata/uid", value: uid },
       { op: "test", path: "/metadata/resourceVersion", value: resourceVersion },
     ];
-    const ref = { resource: resources.jetClusters, namespace, name };
+    const ref = { resource: jetClusterResource, namespace, name };
     try {
       const changed = await session.client.jsonPatch<JetCluster>(ref, [...preconditions, ...operations], {
         fieldManager,

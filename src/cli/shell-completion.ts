@@ -1,4 +1,5 @@
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { jetClusterResource } from "../api/jetcluster/resource.ts";
 import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request.ts";
 import { resources } from "../kube/objects.ts";
 import { commandOptions, findSubcommands, parseArguments } from "./arguments.ts";
@@ -137,7 +138,7 @@ async function completePositional(
     return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !words.includes(pod)) };
   }
   const { items } = await session.client.list<JetCluster>(
-    resources.jetClusters,
+    jetClusterResource,
     { namespace: session.namespace },
     completionTimeout,
   );

@@ -112,6 +112,14 @@ export class DeadlineError extends TransportError {
   }
 }
 
+/** The cause of the TransportError with which a stream ends after it has delivered no data for too long. */
+export class IdleStreamError extends Error {
+  constructor(millis: number) {
+    super(`no data for ${millis / 1_000} s`);
+    this.name = "IdleStreamError";
+  }
+}
+
 /** The write was not sent, because another replica may hold the lease. */
 export class NotLeaderError extends Error {
   constructor(request: string) {

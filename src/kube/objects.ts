@@ -55,9 +55,8 @@ const namespaced = (group: string, version: string, plural: string, kind: string
   namespaced: true,
 });
 
-/** Every resource that the operator or its tests use. */
+/** Every built-in resource that the operator or its tests use. Custom resources are declared in src/api. */
 export const resources = {
-  jetClusters: namespaced("jet-operator.io", "v1beta1", "jetclusters", "JetCluster"),
   statefulSets: namespaced("apps", "v1", "statefulsets", "StatefulSet"),
   deployments: namespaced("apps", "v1", "deployments", "Deployment"),
   pods: namespaced("", "v1", "pods", "Pod"),

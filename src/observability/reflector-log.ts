@@ -6,7 +6,9 @@ import type { Logger } from "./logger.ts";
  * Logs once, with a remedy, when a resource cannot be listed or watched, and once more when it recovers. Without this,
  * an operator that lacks list permission or its CustomResourceDefinition would wait silently.
  */
-export function logReflectors(logger: Logger): Required<Pick<ReflectorObserver, "watchStarted" | "failed">> {
+export function logReflectors(
+  logger: Logger,
+): Required<Pick<ReflectorObserver, "watchStarted" | "watchIdle" | "failed">> {
   const failing = new Map<string, string>();
   return {
     failed(resource, error, _, namespace = "") {
@@ -15,6 +17,9 @@ export function logReflectors(logger: Logger): Required<Pick<ReflectorObserver, 
       if (failing.get(key) === kind) return;
       failing.set(key, kind);
       logger.warn("list or watch failed, retrying", { resource, namespace, error, ...suggestRemedy(resource, error) });
+    },
+    watchIdle(resource, namespace = "") {
+      logger.debug("watch was idle; reopening", { resource, namespace });
     },
     watchStarted(resource, namespace = "") {
       if (failing.delete(`${namespace}/${resource}`)) logger.info("list and watch recovered", { resource, namespace });

@@ -132,6 +132,7 @@ function connect({ config, kubeConfig, identity, logger, registry }: ManagerOpti
 function withLog(counted: ReflectorObserver, logged: ReflectorObserver): ReflectorObserver {
   return {
     ...counted,
+    watchIdle: (...event) => logged.watchIdle?.(...event),
     watchStarted(...event) {
       counted.watchStarted?.(...event);
       logged.watchStarted?.(...event);
@@ -173,10 +174,10 @@ async function becomeLeader(
   stop: AbortSignal,
 ): Promise<{ readonly watching: Promise<void> }> {
   const standby = new AbortController();
-  await election.look(stop);
+  await election.readBaseline(stop);
   const watching = informers.run(AbortSignal.any([stop, standby.signal]));
   await Promise.all(required.map((informer) => informer.synced(stop)));
-  logger.info("caches filled; waiting to lead", { lease: config.leaderElection.name });
+  logger.info("caches synced; waiting to lead", { lease: config.leaderElection.name });
   await election.lead(stop);
   if (!election.followsAnother) return { watching };
   // The previous leader wrote until a moment ago, and a dead watch is detected late, so everything is listed again.
@@ -188,7 +189,7 @@ async function becomeLeader(
 async function runWhenSynced(name: string, controller: ManagedController, logger: Logger, stop: AbortSignal) {
   const { informers } = controller;
   if (!informers.every(({ hasSynced }) => hasSynced)) {
-    logger.info("the controller starts when it can read its resources", { controller: name });
+    logger.info("waiting for the controller's caches to sync", { controller: name });
     // Only the signal rejects this wait. The Lease must still be released then.
     await Promise.allSettled(informers.map((informer) => informer.synced(stop)));
   }

@@ -1,4 +1,5 @@
 import { annotation } from "../../src/api/jetcluster/names.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { changeState } from "./model/change-state.ts";
@@ -41,7 +42,7 @@ export function acceptArchive(world: World, loss: LossReason = "StatePartlyLost"
   const acceptValue = /jet-operator.io\/accept=(\S+\/restore-archive[/0-9]*)/.exec(lost?.message ?? "")?.[1];
   if (acceptValue === undefined) return;
   world.counters.add("person: goes back to the archive");
-  world.api.change("person", resources.jetClusters, clusterName, ({ metadata, ...object }) => ({
+  world.api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({
     ...object,
     metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: acceptValue } },
   }));

@@ -1,4 +1,5 @@
 import { annotation, label } from "../../src/api/jetcluster/names.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { startJob } from "./model/cron-job-controller.ts";
 import type { UserAction } from "./person.ts";
@@ -49,7 +50,7 @@ export const backupActions = {
     act(
       "takes the acceptance back",
       ({ api, archiveTruth, timeline }) => {
-        api.change("person", resources.jetClusters, clusterName, ({ metadata, ...object }) => {
+        api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => {
           const { [annotation.accept]: word, ...annotations } = metadata.annotations ?? {};
           archiveTruth.takenBack = { word, at: timeline.now };
           return { ...object, metadata: { ...metadata, annotations } };

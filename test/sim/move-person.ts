@@ -1,5 +1,5 @@
 import { annotation } from "../../src/api/jetcluster/names.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { exportedSnapshotMapName } from "./model/other-line.ts";
 import { clusterName, type World } from "./world.ts";
 
@@ -21,7 +21,7 @@ function acceptUpgrade({ cluster, api, counters }: World): void {
   const acceptValue = /accept=(\S+\/submit-again\S*)/.exec(commands)?.[1];
   if (acceptValue === undefined) return;
   counters.add(upgradeAcceptedCounter);
-  api.change("person", resources.jetClusters, clusterName, ({ metadata, ...object }) => ({
+  api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({
     ...object,
     metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: acceptValue } },
   }));

@@ -1,27 +1,17 @@
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../src/api/jetcluster/names.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
-import { type Children, newDriftCache, revertManualChanges } from "../../src/jetcluster/controller/apply/children.ts";
-import { guardCommands } from "../../src/jetcluster/controller/apply/command-guard.ts";
-import { createEngineCommands } from "../../src/jetcluster/controller/apply/engine-commands.ts";
+import type { Children } from "../../src/jetcluster/controller/apply/children.ts";
 import { ensurePvcs } from "../../src/jetcluster/controller/apply/pvcs.ts";
+import { newDriftCache, revertManualChanges } from "../../src/jetcluster/controller/apply/revert-drift.ts";
 import type { Caches } from "../../src/jetcluster/controller/caches.ts";
-import {
-  createHealthPoller,
-  type HealthPoller,
-  idlePollMillis,
-} from "../../src/jetcluster/controller/health-poller.ts";
-import { createNameConflicts } from "../../src/jetcluster/controller/name-conflicts.ts";
-import { createJobSource } from "../../src/jetcluster/controller/observe/jobs.ts";
-import { createMemberSource } from "../../src/jetcluster/controller/observe/members.ts";
-import { createObserver, hashKey } from "../../src/jetcluster/controller/observe/observer.ts";
-import { createSnapshotSource, type SnapshotSource } from "../../src/jetcluster/controller/observe/snapshots.ts";
+import { createJetClusterController, type JetClusterController } from "../../src/jetcluster/controller/controller.ts";
+import { idlePollMillis } from "../../src/jetcluster/controller/health-poller.ts";
+import { hashKey } from "../../src/jetcluster/controller/observe/hash-cache.ts";
 import { createWarningEventSource } from "../../src/jetcluster/controller/observe/warning-events.ts";
-import { classifyEvent, enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
-import { createReconciler } from "../../src/jetcluster/controller/reconciler.ts";
-import { createRejectedWrites } from "../../src/jetcluster/controller/rejected-writes.ts";
-import { createStatusCache } from "../../src/jetcluster/controller/status-cache.ts";
+import { enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
 import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import type { OperatorSettings } from "../../src/jetcluster/core/desired/context.ts";
 import { type DesiredHashes, desiredHashes } from "../../src/jetcluster/core/desired/desired-hashes.ts";
@@ -29,7 +19,6 @@ import { statefulSet } from "../../src/jetcluster/core/desired/stateful-set.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import type { Engine } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
-import { createExpectations } from "../../src/kube/cache/expectations.ts";
 import type { Informer } from "../../src/kube/cache/informer.ts";
 import type { KubeClient } from "../../src/kube/client/client.ts";
 import { systemClock } from "../../src/kube/clock.ts";
@@ -64,12 +53,14 @@ export interface OperatorParts {
   readonly onCrash: () => void;
 }
 
+/** The time that a key spends in the work queue. */
+const queueDelayMillis = 20;
+
 /** The backoff of the real operator after the n-th consecutive failure, in milliseconds. */
 const backOffMillis = (failures: number) => Math.min(500 * 2 ** failures, 30_000);
 
 /**
- * One operator process. It runs the real reconciler, observer, member source, expectations and effect execution against
- * the models.
+ * One operator process. It runs the real JetCluster controller against the models.
  */
 export class OperatorProcess {
   alive = true;
@@ -77,9 +68,7 @@ export class OperatorProcess {
   passes = 0;
   readonly #parts: OperatorParts;
   readonly #informers: LaggingInformer<unknown>[] = [];
-  readonly #snapshots: SnapshotSource;
-  readonly #looks: HealthPoller;
-  readonly #ownStatus = createStatusCache();
+  readonly #controller: JetClusterController;
   #timer: { at: number; timer: Timer } | undefined;
   #running = false;
   #again = false;
@@ -87,13 +76,8 @@ export class OperatorProcess {
 
   constructor(parts: OperatorParts) {
     this.#parts = parts;
-    this.#snapshots = createSnapshotSource(
-      parts.jobs,
-      () => parts.timeline.now,
-      () => this.#wake(),
-    );
-    this.#looks = this.#compose();
-    this.#lookLater();
+    this.#controller = this.#createController();
+    this.#schedulePoll();
     this.enqueue(100);
   }
 
@@ -106,14 +90,17 @@ export class OperatorProcess {
     const at = this.#parts.timeline.now + delay;
     if (this.#timer && this.#timer.at <= at) return;
     this.#timer?.timer.cancel();
-    this.#timer = { at, timer: this.#parts.timeline.after(delay, () => this.#parts.timeline.beside(this.#pass())) };
+    this.#timer = {
+      at,
+      timer: this.#parts.timeline.after(delay, () => this.#parts.timeline.beside(this.#reconcile())),
+    };
   }
 
   /** Simulates SIGKILL. A write that is already in flight is not canceled. */
   kill(): void {
     this.alive = false;
     this.#timer?.timer.cancel();
-    this.#snapshots.stop();
+    this.#controller.stop();
     for (const informer of this.#informers) informer.close();
   }
 
@@ -121,24 +108,24 @@ export class OperatorProcess {
    * Schedules the periodic health poll as the poller's `run` method does. That method is not used, because it would
    * slow down every timeline event for as long as it runs.
    */
-  #lookLater(millis = idlePollMillis): void {
+  #schedulePoll(millis = idlePollMillis): void {
     const { timeline } = this.#parts;
     const poll = async () => {
       const next = timeline.now + idlePollMillis;
-      await this.#looks.lookAtAll(new AbortController().signal);
-      this.#lookLater(Math.max(0, next - timeline.now));
+      await this.#controller.poller.pollAll(new AbortController().signal);
+      this.#schedulePoll(Math.max(0, next - timeline.now));
     };
     timeline.after(millis, () => this.alive && timeline.beside(poll()));
   }
 
-  async #pass(): Promise<void> {
+  async #reconcile(): Promise<void> {
     this.#timer = undefined;
     if (!this.alive) return;
     this.#running = true;
     this.#again = false;
     let next = 0;
     try {
-      const result = await this.#looks.reconcile(this.#key, new AbortController().signal);
+      const result = await this.#controller.reconcile(this.#key, new AbortController().signal);
       this.#failures = 0;
       next = result.requeueAfterMillis ?? 600_000;
     } catch (error) {
@@ -159,55 +146,43 @@ export class OperatorProcess {
   }
 
   /** Enqueues a reconcile after a change. */
-  #wake(urgency: Urgency = "Now"): void {
+  #wake(urgency: Urgency): void {
     if (urgency === "Never") return;
-    this.enqueue(enqueueOptions[urgency].afterMillis ?? 20);
+    this.enqueue(enqueueOptions[urgency].afterMillis ?? queueDelayMillis);
   }
 
-  #compose(): HealthPoller {
+  #createController(): JetClusterController {
     const { timeline, client, rest, jobs, plan, leads, onEvent } = this.#parts;
     const caches = this.#caches();
     const now = () => timeline.now;
-    const nameConflicts = createNameConflicts();
-    const refusals = createRejectedWrites(() => {});
-    const members = createMemberSource(rest, now);
-    const observer = createObserver({
-      ...{ caches, members },
-      jobs: createJobSource(jobs, this.#snapshots, now, createIdleJobPoller(jobs, rest)),
-      namespaceTerminating: () => Promise.resolve(false),
-      ...{ nameConflicts, refusals },
-      troubles: createWarningEventSource(client, now),
-      progress: { observe: async () => undefined, forget: () => {} },
-      // In the simulation, every map entry has the same backup count as the jobs.
-      stateSize: {
-        observe: () => ({ ...{ known: true, bytes: 0, users: false }, lacking: [], notKept: [] }),
-        forget: () => {},
-        stop: () => {},
-      },
-      hashes: cachedHashes,
-      now,
-      elapsed: now,
-    });
-    const cacheOf = (written: KubeObject) =>
-      Object.values(caches).find((_, i) => Object.keys(caches)[i] === pluralKey(written)) ?? caches.statefulSets;
-    const pass = createReconciler({
+    const mapStats = { read: () => Promise.reject(new Error("map statistics are not simulated")) };
+    return createJetClusterController({
       client,
-      observer,
-      engine: guardCommands(createEngineCommands(rest, jobs), leads),
-      children: createSimChildren(client, caches),
-      ...{ nameConflicts, refusals },
-      ownStatus: this.#ownStatus,
-      expectations: createExpectations(cacheOf),
+      caches,
+      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats },
       events: { record: onEvent, drain: () => Promise.resolve() },
-      desired: simulatedOperatorSettings,
+      settings: simulatedOperatorSettings,
+      isLeader: leads,
+      enqueue: (_, options) => this.enqueue(options?.afterMillis ?? queueDelayMillis),
+      now,
+      clock: { ...systemClock, monotonic: now },
       onObserved: () => {},
-      plan,
+      onPollError(_, error) {
+        throw error;
+      },
+      substitutes: {
+        observer: {
+          namespaceTerminating: () => Promise.resolve(false),
+          warningEvents: createWarningEventSource(client, now),
+          progress: { observe: async () => undefined },
+          // In the simulation, every map entry has the same backup count as the jobs.
+          stateSize: { observe: () => ({ known: true, bytes: 0, users: false, lacking: [], notKept: [] }) },
+          hashes: cachedHashes,
+        },
+        reconciler: { plan, children: createSimChildren(client, caches) },
+        rejectionTime: () => 0,
+      },
     });
-    const clock = { ...systemClock, monotonic: now };
-    const onError = (_: string, error: unknown) => {
-      throw error;
-    };
-    return createHealthPoller({ pass, observer, clock, onNews: () => this.#wake(), onError });
   }
 
   #caches(): Caches {
@@ -215,13 +190,13 @@ export class OperatorProcess {
     const informer = <T>(resource: Resource) => {
       const made = createLaggingInformer<T>(api, timeline, resource, {
         lag,
-        onChange: (change) => this.#wake(classifyEvent(change, this.#ownStatus)),
+        onChange: (change) => this.#wake(this.#controller.classifyEvent(change)),
       });
       this.#informers.push(made as LaggingInformer<unknown>);
       return made;
     };
     return {
-      jetClusters: informer<JetCluster>(resources.jetClusters),
+      jetClusters: informer<JetCluster>(jetClusterResource),
       statefulSets: informer(resources.statefulSets),
       pods: informer(resources.pods),
       services: informer(resources.services),
@@ -253,7 +228,7 @@ function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClie
 
 /** True for errors that the real work queue retries with backoff. Any other error is a bug and ends the run. */
 function isRetryable(error: unknown): boolean {
-  const silent = error instanceof Error && error.name === "EngineSilent";
+  const silent = error instanceof Error && error.name === "EngineUnreachableError";
   return silent || error instanceof NotLeaderError || error instanceof ApiError || error instanceof TransportError;
 }
 
@@ -264,10 +239,6 @@ export const simulatedOperatorSettings = {
   archiveImage: "jet-operator:1",
   archiveImagePullPolicy: "IfNotPresent",
 } as const satisfies OperatorSettings;
-
-function pluralKey(written: KubeObject): string {
-  return Object.entries(resources).find(([, r]) => r.kind === written.kind)?.[0] ?? "";
-}
 
 /** A cache shared by all simulated worlds, because rendering takes longer than the rest of a short workload. */
 const hashCache = new Map<string, DesiredHashes>();
@@ -331,7 +302,7 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
         revertManualChanges(client, caches, context, driftCache, signal),
       );
       written.push(...claims, ...(reverted?.written ?? []));
-      return { written, deleted: [], taken: [], reverted: reverted?.of ?? [] };
+      return { written, deleted: [], taken: [], reverted: reverted?.fields ?? [] };
     },
   };
 }

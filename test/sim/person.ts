@@ -2,6 +2,7 @@
 
 import { type JetClusterSpecInput, jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../src/api/jetcluster/names.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { acceptanceValue } from "../../src/jetcluster/core/model/spec/acceptance.ts";
 import { resources } from "../../src/kube/objects.ts";
 import type { StoredObject } from "./model/api-server.ts";
@@ -62,7 +63,7 @@ export const edit = (spec: JetClusterSpecInput, timing?: Partial<Pick<UserAction
   act(
     `edits ${JSON.stringify(spec)}`,
     (world) => {
-      world.api.change("person", resources.jetClusters, clusterName, (o) => ({
+      world.api.change("person", jetClusterResource, clusterName, (o) => ({
         ...o,
         spec: withSpecDefaults({ ...o.spec, ...spec }),
       }));
@@ -120,7 +121,7 @@ export const wipeStatus = (timing?: Partial<Pick<UserAction, "when" | "pause">>)
   act(
     "wipes the status",
     (world) => {
-      world.api.change("person", resources.jetClusters, clusterName, ({ status: _, ...rest }) => rest);
+      world.api.change("person", jetClusterResource, clusterName, ({ status: _, ...rest }) => rest);
     },
     timing,
   );
@@ -152,7 +153,7 @@ export const pause = (paused: boolean, timing?: Partial<Pick<UserAction, "when" 
   act(
     paused ? "pauses" : "unpauses",
     (world) => {
-      world.api.change("person", resources.jetClusters, clusterName, (o) => ({
+      world.api.change("person", jetClusterResource, clusterName, (o) => ({
         ...o,
         metadata: { ...o.metadata, annotations: { ...o.metadata.annotations, [annotation.paused]: String(paused) } },
       }));
@@ -166,7 +167,7 @@ export const acceptLoss = (timing?: Partial<Pick<UserAction, "when" | "pause">>)
     "accepts the loss of state",
     (world) => {
       world.lossAccepted = true;
-      world.api.change("person", resources.jetClusters, clusterName, (o) => ({
+      world.api.change("person", jetClusterResource, clusterName, (o) => ({
         ...o,
         metadata: {
           ...o.metadata,
@@ -186,7 +187,7 @@ export const deleteCluster = (timing?: Partial<Pick<UserAction, "when" | "pause"
     (world) => {
       if (!world.cluster) return;
       if (world.cluster.spec.losslessRestart.mode === "Disabled") world.lossAccepted = true;
-      world.api.delete("person", resources.jetClusters, clusterName);
+      world.api.delete("person", jetClusterResource, clusterName);
     },
     timing,
   );
@@ -225,7 +226,7 @@ export const disturbStop = (timing?: Partial<Pick<UserAction, "when" | "pause">>
       let waiting = true;
       world.api.listen(({ author, resource, object }) => {
         const says = (object.status as { clusterState?: string } | undefined)?.clusterState;
-        const seen = author.startsWith("operator-") && resource === resources.jetClusters && says === "PASSIVE";
+        const seen = author.startsWith("operator-") && resource === jetClusterResource && says === "PASSIVE";
         if (!waiting || !seen || !isQuiesced(world)) return;
         waiting = false;
         world.disturbedAt = world.timeline.now;
@@ -301,7 +302,7 @@ export const restart = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "asks for a restart",
     (world) => {
-      world.api.change("person", resources.jetClusters, clusterName, (o) => ({
+      world.api.change("person", jetClusterResource, clusterName, (o) => ({
         ...o,
         metadata: { ...o.metadata, annotations: { ...o.metadata.annotations, [annotation.restartAt]: "now" } },
       }));

@@ -1,4 +1,5 @@
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../src/kube/objects.ts";
 import type { Commit } from "./model/api-server.ts";
@@ -24,7 +25,7 @@ export class RecordedJobFacts {
     this.#forget(commit, suspended);
     const known = commit.type === "DELETED" ? undefined : storedLedger(commit.object)?.jobs?.unscaled;
     for (const id of known?.jobs ?? []) this.unscaled.add(id);
-    if (commit.resource !== resources.jetClusters) return;
+    if (commit.resource !== jetClusterResource) return;
     const { status } = commit.object as unknown as JetCluster;
     for (const job of status?.jobs ?? []) this.jobs.add(job.id);
   }

@@ -1,6 +1,7 @@
 import type { JetCluster, JetClusterSpec, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../src/api/jetcluster/names.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { readLedger, type WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { currentOperation, withLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { plan as realPlan } from "../../src/jetcluster/core/plan/plan.ts";
@@ -182,7 +183,7 @@ export class World {
     if (this.cluster) return;
     // The status of the previous JetCluster is gone, so the operator cannot know which jobs it listed.
     this.told.jobs.clear();
-    this.api.create("person", resources.jetClusters, {
+    this.api.create("person", jetClusterResource, {
       apiVersion: "jet-operator.io/v1beta1",
       kind: "JetCluster",
       metadata: { name: clusterName },
@@ -191,7 +192,7 @@ export class World {
   }
 
   get cluster(): JetCluster | undefined {
-    return this.api.get(resources.jetClusters, clusterName) as unknown as JetCluster | undefined;
+    return this.api.get(jetClusterResource, clusterName) as unknown as JetCluster | undefined;
   }
 
   get statefulSet(): StoredObject | undefined {
@@ -335,7 +336,7 @@ export class World {
     this.writes += 1;
     if (call.ref.resource === resources.statefulSets) this.sentAt.set(call.author, this.timeline.now);
     if (outcome !== "ok") this.counters.add(`fault: write ${outcome}`);
-    if (outcome === "refused" && call.ref.resource === resources.jetClusters) this.silenced.add(call.author);
+    if (outcome === "refused" && call.ref.resource === jetClusterResource) this.silenced.add(call.author);
     if (outcome === "refused" && isChildWrite(call)) this.refusedOf.set(call.author, call.ref.name);
     // A failure that ends the reconcile makes the operator forget the rejection. The next reconcile encounters it
     // again.
@@ -374,7 +375,7 @@ export class World {
     this.truth.committed(commit);
     if (this.#endsUnforeseen(commit) || this.#crossed(commit)) this.told.membersEnded = true;
     this.told.committed(commit, this.cluster?.spec.suspend ?? false);
-    if (commit.resource === resources.jetClusters) {
+    if (commit.resource === jetClusterResource) {
       const { status } = commit.object as unknown as JetCluster;
       const healthy = status?.conditions?.find((condition) => condition.type === "JobsHealthy");
       if (healthy) this.counters.add(`JobsHealthy ${healthy.reason}`);
@@ -481,7 +482,7 @@ function describeCommit({ author, type, resource, object }: Commit): string {
       : "",
     metadata.deletionTimestamp === undefined ? "" : "deleting",
     resource === resources.pods ? JSON.stringify(status ?? {}) : "",
-    resource === resources.jetClusters ? describeReady(object) : "",
+    resource === jetClusterResource ? describeReady(object) : "",
   ];
   return `${author} ${type} ${resource.plural}/${metadata.name} ${more.filter((m) => m !== "").join(" ")}`;
 }

@@ -66,6 +66,13 @@ test("no folder has more than 20 files", () => {
   expect(crowded.map(([folder]) => folder)).toEqual([]);
 });
 
+test.each(["kube", "runtime"])("%s knows none of the operator's own kinds", (part) => {
+  const inside = files.filter((file) => partForFile(file) === part);
+  const specific = /jet-?cluster|jet-operator\.io|ordinal/i;
+  expect(inside).not.toEqual([]);
+  expect(inside.filter((file) => specific.test(readFileSync(join(source, file), "utf8")))).toEqual([]);
+});
+
 describe("imports", () => {
   test.each(files)("%s imports only from the allowed parts", (file) => {
     const part = partForFile(file);

@@ -1,7 +1,8 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { jetClusterResource } from "../../api/jetcluster/resource.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
 import { NotFoundError } from "../../kube/errors.ts";
-import { type KubeObject, resources } from "../../kube/objects.ts";
+import type { KubeObject } from "../../kube/objects.ts";
 import { Refused } from "../errors.ts";
 import { isObject, type Manifest } from "./manifest.ts";
 
@@ -30,7 +31,7 @@ const dryRunOptions = { dryRun: "All", fieldValidation: "Strict" } as const;
  * @throws the API server's error if it rejects the manifest
  */
 export async function dryRunApply(client: KubeClient, namespace: string, manifest: Manifest): Promise<DryRunResult> {
-  const ref = { resource: resources.jetClusters, namespace, name: manifest.metadata.name };
+  const ref = { resource: jetClusterResource, namespace, name: manifest.metadata.name };
   const live = await getIfExists(client.get<Live>(ref));
   if (!live)
     return { live, cluster: await client.create<JetCluster>(ref, manifest, { fieldManager, ...dryRunOptions }) };

@@ -12,7 +12,8 @@ import type {
 } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { label, managedBy } from "../../api/jetcluster/names.ts";
-import type { Informer } from "../../kube/cache/informer.ts";
+import { jetClusterResource } from "../../api/jetcluster/resource.ts";
+import type { Informer, InformerOptions } from "../../kube/cache/informer.ts";
 import type { DropFields } from "../../kube/cache/reflector.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
 import { type KubeObject, keyOf, objectKey, type Resource, resources } from "../../kube/objects.ts";
@@ -39,6 +40,9 @@ export interface Caches {
   readonly cronJobs: Informer<V1CronJob>;
 }
 
+/** The resource of each cache, by the cache's name. */
+const cachedResources = { ...resources, jetClusters: jetClusterResource };
+
 export interface CacheOptions {
   readonly informers: Pick<SharedInformers, "watch">;
   /**
@@ -47,30 +51,32 @@ export interface CacheOptions {
    */
   readonly onChange: (key: string, change: { readonly initial: boolean; readonly urgency: Urgency }) => void;
   /** Classifies a change. By default, every change triggers an immediate reconcile. */
-  readonly urgencyOf?: (change: StoreChange<KubeObject>) => Urgency;
+  readonly classifyEvent?: (change: StoreChange<KubeObject>) => Urgency;
 }
 
 export function createCaches(options: CacheOptions): Caches {
   const notifyOwners = (change: StoreChange<KubeObject>, keys: Iterable<string>) => {
-    const urgency = options.urgencyOf?.(change) ?? "Now";
+    const urgency = options.classifyEvent?.(change) ?? "Now";
     for (const key of keys) options.onChange(key, { initial: change.initial, urgency });
   };
-  const childInformer = <T>(resource: Resource, drop?: DropFields, optional = false): Informer<T> =>
+  const childInformer = <T>(
+    resource: Resource,
+    settings?: Pick<InformerOptions<T>, "drop" | "optional">,
+  ): Informer<T> =>
     options.informers.watch<T>({
       resource,
-      drop,
-      optional,
+      ...settings,
       labelSelector: `${label.managedBy}=${managedBy}`,
       onChange: (change) =>
         notifyOwners(change as StoreChange<KubeObject>, ownerKeys(change as StoreChange<KubeObject>)),
     });
   return {
     jetClusters: options.informers.watch<JetCluster>({
-      resource: resources.jetClusters,
+      resource: jetClusterResource,
       onChange: (change) => notifyOwners(change, [keyOf(change.object ?? change.previous)]),
     }),
     statefulSets: childInformer(resources.statefulSets),
-    pods: childInformer(resources.pods, dropPodSpec),
+    pods: childInformer(resources.pods, { drop: dropPodSpec }),
     services: childInformer(resources.services),
     configMaps: childInformer(resources.configMaps),
     serviceAccounts: childInformer(resources.serviceAccounts),
@@ -79,7 +85,7 @@ export function createCaches(options: CacheOptions): Caches {
     persistentVolumeClaims: childInformer(resources.persistentVolumeClaims),
     jobs: childInformer(resources.jobs),
     // Optional: hand-written RBAC for an earlier release may not allow listing CronJobs.
-    cronJobs: childInformer(resources.cronJobs, undefined, true),
+    cronJobs: childInformer(resources.cronJobs, { optional: true }),
   };
 }
 
@@ -111,7 +117,7 @@ function ownerKeys(change: StoreChange<KubeObject>): Set<string> {
 export function unreadableKinds(caches: Caches, namespace: string): string[] {
   return (Object.keys(caches) as (keyof Caches)[])
     .filter((name) => caches[name].reachedVersion(namespace) === undefined && name !== "cronJobs")
-    .map((name) => resources[name].plural);
+    .map((name) => cachedResources[name].plural);
 }
 
 export function allCaches(caches: Caches): Informer<unknown>[] {
@@ -129,5 +135,5 @@ export function cacheForObject(caches: Caches, { kind }: KubeObject): Informer<u
 }
 
 const namesByKind = new Map<string | undefined, string>(
-  Object.entries(resources).map(([name, { kind }]) => [kind, name]),
+  Object.entries(cachedResources).map(([name, { kind }]) => [kind, name]),
 );

@@ -1,140 +1,126 @@
-/** Builds the JetCluster controller from its parts. */
-import type { Config } from "../../config.ts";
-import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
-import { createMapStatsSource } from "../../engine/metrics/map-stats.ts";
-import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
-import { createExpectations } from "../../kube/cache/expectations.ts";
+/** Builds the JetCluster controller from its parts. The operator and the simulation both use this wiring. */
+import type { EngineJobs, PooledJobsClient } from "../../engine/jobs/client.ts";
+import type { MapStatsSource } from "../../engine/metrics/map-stats.ts";
+import type { EngineRest, PooledRestClient } from "../../engine/rest/client.ts";
+import type { StoreChange } from "../../kube/cache/store.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
-import { systemClock } from "../../kube/clock.ts";
+import type { Clock } from "../../kube/clock.ts";
 import { ForbiddenError, NotFoundError } from "../../kube/errors.ts";
 import { type KubeObject, resources } from "../../kube/objects.ts";
-import type { Controller } from "../../kube/queue/controller.ts";
-import { backgroundPriority } from "../../kube/queue/workqueue.ts";
-import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
-import type { OperatorSettings } from "../core/desired/context.ts";
+import type { Controller, Reconcile } from "../../kube/queue/controller.ts";
+import { createWarningIndex } from "../../runtime/warning-index.ts";
 import { desiredHashes } from "../core/desired/desired-hashes.ts";
-import { clusterFacts } from "../metrics/cluster-facts.ts";
-import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
 import { createChildren } from "./apply/children.ts";
 import { guardCommands } from "./apply/command-guard.ts";
 import { createEngineCommands } from "./apply/engine-commands.ts";
-import { allCaches, type Caches, cacheForObject, createCaches } from "./caches.ts";
-import { createHealthPoller } from "./health-poller.ts";
-import { createNameConflicts, type NameConflicts } from "./name-conflicts.ts";
+import { type Caches, cacheForObject } from "./caches.ts";
+import { createClusterStates } from "./cluster-state.ts";
+import { createHealthPoller, type HealthPoller } from "./health-poller.ts";
 import { createProgressSource } from "./observe/archive-progress.ts";
 import { createJobSource } from "./observe/jobs.ts";
 import { createMemberSource } from "./observe/members.ts";
-import { createObserver } from "./observe/observer.ts";
+import { createObserver, type Observer, type ObserverDependencies } from "./observe/observer.ts";
 import { createSnapshotSource } from "./observe/snapshots.ts";
 import { createStateSizeSource } from "./observe/state-size.ts";
 import { createWarningEventSource } from "./observe/warning-events.ts";
-import { createWarningIndex } from "./observe/warning-index.ts";
-import { classifyEvent, enqueueOptions } from "./predicates.ts";
-import { createReconciler, type ReconcilerDependencies } from "./reconciler.ts";
-import { createRejectedWrites, type RejectedWrites } from "./rejected-writes.ts";
-import { createStatusCache } from "./status-cache.ts";
+import { classifyEvent, enqueueOptions, type Urgency } from "./predicates.ts";
+import type { ReconcilerDependencies } from "./reconcile-context.ts";
+import { createReconciler } from "./reconciler.ts";
 
-export const jetClusterController: ControllerDefinition = {
-  name: "jetcluster",
-  startup: "Required",
-  create: createJetClusterController,
-};
+export interface JetClusterControllerDependencies
+  extends Pick<ReconcilerDependencies, "client" | "events" | "settings" | "logger" | "onObserved"> {
+  readonly caches: Caches;
+  readonly engine: EngineClients;
+  readonly isLeader: () => boolean;
+  readonly enqueue: Controller["enqueue"];
+  /** Returns milliseconds since the epoch. */
+  readonly now: () => number;
+  readonly clock: Clock;
+  readonly onPollError: (key: string, error: unknown) => void;
+  readonly substitutes?: Substitutes;
+}
 
-const monotonicNow = () => performance.now();
+interface EngineClients {
+  readonly rest: EngineRest;
+  readonly pooledRest?: PooledRestClient;
+  readonly jobs: EngineJobs;
+  readonly pooledJobs: PooledJobsClient;
+  readonly mapStats: MapStatsSource;
+}
 
-function createJetClusterController(context: ControllerContext): ManagedController {
-  const { client, logger } = context;
-  const enqueue: Controller["enqueue"] = (key, options) => queue.enqueue(key, options);
-  const ownStatus = createStatusCache();
-  const caches = createCaches({
-    informers: context.informers,
-    urgencyOf: (change) => classifyEvent(change, ownStatus),
-    onChange(key, { initial, urgency }) {
-      if (urgency !== "Never") enqueue(key, initial ? { priority: backgroundPriority } : enqueueOptions[urgency]);
-    },
+/** The parts that the simulation replaces, because it does not model what they depend on or injects faults there. */
+interface Substitutes {
+  readonly observer?: Partial<ObserverDependencies>;
+  readonly reconciler?: Partial<Pick<ReconcilerDependencies, "children" | "plan">>;
+  /** The monotonic time that measures how long a rejection took to arrive. */
+  readonly rejectionTime?: () => number;
+}
+
+export interface JetClusterController {
+  readonly reconcile: Reconcile;
+  readonly poller: Pick<HealthPoller, "run" | "pollAll">;
+  /** Decides whether and when a change in the caches triggers a reconcile. Call it exactly once for each change. */
+  classifyEvent(change: StoreChange<KubeObject>): Urgency;
+  /** Aborts all background queries. */
+  stop(): void;
+}
+
+export function createJetClusterController(deps: JetClusterControllerDependencies): JetClusterController {
+  const { client, caches, engine, clock, logger, substitutes } = deps;
+  const states = createClusterStates({
+    cacheFor: (written) => cacheForObject(caches, written),
+    onRejected: (key, { message, ...target }) =>
+      logger?.warn("write rejected; retrying with backoff", { key, ...target, reason: message }),
+    elapsed: substitutes?.rejectionTime ?? (() => clock.monotonic()),
   });
-  const nameConflicts = createNameConflicts();
-  const refusals = createRejectedWrites(
-    (key, refusal) => logger.warn("refused by the API server", { key, ...refusal }),
-    monotonicNow,
-  );
-  const observing = startObserving(context, { caches, nameConflicts, refusals, enqueue });
-  const { observer } = observing;
-  const pass = createReconciler({
+  const observer = buildObserver(deps);
+  const reconcile = createReconciler({
     client,
     observer,
-    engine: guardCommands(observing.commands, context.isLeader),
+    states,
+    engine: guardCommands(createEngineCommands(engine.rest, engine.jobs), deps.isLeader),
     children: createChildren(client, caches),
-    nameConflicts,
-    refusals,
-    ownStatus,
-    expectations: createExpectations((written) => cacheForObject(caches, written)),
-    events: context.events,
-    desired: settingsFrom(context.config),
+    events: deps.events,
+    settings: deps.settings,
     logger,
-    onObserved: metricsRecorder(context),
+    onObserved: deps.onObserved,
+    ...substitutes?.reconciler,
   });
   const poller = createHealthPoller({
-    pass,
+    reconcile,
+    states,
     observer,
-    clock: systemClock,
-    onNews: (key) => enqueue(key, enqueueOptions.Next),
-    onError: (key, error) => logger.error("health poll failed; reconciling", { key, error }),
+    clock,
+    onChange: (key) => deps.enqueue(key, enqueueOptions.Next),
+    onError: deps.onPollError,
   });
-  const queue = context.createQueue(poller.reconcile);
   return {
-    informers: allCaches(caches),
-    async run(signal) {
-      await Promise.all([queue.run(signal), poller.run(signal)]);
-      observing.stop();
-    },
+    reconcile: poller.reconcile,
+    poller,
+    classifyEvent: (change) => classifyEvent(change, states),
+    stop: () => states.clear(),
   };
 }
 
-interface ObserverInputs {
-  readonly caches: Caches;
-  readonly nameConflicts: NameConflicts;
-  readonly refusals: RejectedWrites;
-  readonly enqueue: Controller["enqueue"];
-}
-
-/** Creates the observer and the engine commands, which share their engine clients. `stop` aborts background queries. */
-function startObserving({ client, config }: ControllerContext, { enqueue, ...inputs }: ObserverInputs) {
-  const rest = createEngineRest();
-  const jobs = createEngineJobs();
-  const settings = settingsFrom(config);
-  const snapshots = createSnapshotSource(jobs, Date.now, (key) => enqueue(key));
-  // After an operator restart, the reconcile that confirms the job list also picks up the size.
-  const stateSize = createStateSizeSource(createMapStatsSource(), monotonicNow, (key) =>
-    enqueue(key, enqueueOptions.Soon),
-  );
-  const observer = createObserver({
-    ...inputs,
-    members: createMemberSource(rest, monotonicNow, createPooledRestClient()),
-    jobs: createJobSource(jobs, snapshots, monotonicNow, createPooledJobsClient()),
+function buildObserver(deps: JetClusterControllerDependencies): Observer {
+  const { client, caches, engine, settings, enqueue, now } = deps;
+  const elapsed = () => deps.clock.monotonic();
+  const snapshots = createSnapshotSource(engine.jobs, now, (key) => enqueue(key));
+  return createObserver({
+    caches,
+    members: createMemberSource(engine.rest, elapsed, engine.pooledRest),
+    jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs),
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),
-    troubles: createWarningEventSource(client, monotonicNow, createWarningIndex(client, monotonicNow)),
-    progress: createProgressSource({ now: monotonicNow }),
-    stateSize,
-    withoutArchiveImage: config.archiveImage === undefined,
-    hashes: (cluster, engine, files) => desiredHashes(settings, cluster, engine, files),
-    now: Date.now,
-    elapsed: monotonicNow,
+    warningEvents: createWarningEventSource(client, elapsed, createWarningIndex(client, elapsed)),
+    progress: createProgressSource({ now: elapsed }),
+    // After an operator restart, the reconcile that confirms the job list also picks up the size.
+    stateSize: createStateSizeSource(engine.mapStats, elapsed, (key) => enqueue(key, enqueueOptions.Soon)),
+    withoutArchiveImage: settings.archiveImage === undefined,
+    hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),
+    now,
+    elapsed,
+    ...deps.substitutes?.observer,
   });
-  const stop = () => {
-    snapshots.stop();
-    stateSize.stop();
-  };
-  return { observer, commands: createEngineCommands(rest, jobs), stop };
-}
-
-function metricsRecorder({ registry }: ControllerContext): ReconcilerDependencies["onObserved"] {
-  const metrics = createClusterMetrics(registry, Date.now);
-  return (key, seen) => {
-    const [namespace = "", name = ""] = key.split("/");
-    if (seen) metrics.record(clusterFacts(seen.observation.cluster, seen.status));
-    else metrics.forget(namespace, name);
-  };
 }
 
 /** Also returns false without permission to read the namespace. The deletion's timeout then ends the wait. */
@@ -146,14 +132,4 @@ async function isTerminating(client: KubeClient, name: string, signal: AbortSign
     if (error instanceof ForbiddenError || error instanceof NotFoundError) return false;
     throw error;
   }
-}
-
-function settingsFrom(config: Config): OperatorSettings {
-  return {
-    operator: { namespace: config.pod.namespace, podLabels: config.pod.labels },
-    metricsClients: config.metricsClients,
-    images: config.engineImages,
-    archiveImage: config.archiveImage,
-    archiveImagePullPolicy: config.archiveImagePullPolicy,
-  };
 }

@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { type Clock, sleep } from "../../kube/clock.ts";
 import type { Reconcile, ReconcileResult } from "../../kube/queue/controller.ts";
+import type { ClusterStates, PerClusterState } from "./cluster-state.ts";
 import type { Observer } from "./observe/observer.ts";
 
 /** How often members are polled in steady state. */
@@ -16,14 +17,14 @@ export interface ClusterReconcileResult extends ReconcileResult {
    * Set when the cluster is idle. For this long, health polls replace reconciles, because only the members can change
    * without notifying the operator.
    */
-  readonly quietMillis?: number | undefined;
+  readonly resyncAfterMillis?: number | undefined;
 }
 
 export interface HealthPoller {
   /** Runs a full reconcile, never concurrently with a health poll of the same cluster. */
   readonly reconcile: Reconcile;
   /** Polls every idle cluster once. */
-  lookAtAll(signal: AbortSignal): Promise<void>;
+  pollAll(signal: AbortSignal): Promise<void>;
   /**
    * Polls all idle clusters every `idlePollMillis` until the signal aborts. The polls are batched because waking the
    * process costs more than polling a cluster.
@@ -32,11 +33,12 @@ export interface HealthPoller {
 }
 
 export interface HealthPollerDependencies {
-  readonly pass: (key: string, signal: AbortSignal) => Promise<ClusterReconcileResult>;
-  readonly observer: Pick<Observer, "saySame">;
+  readonly reconcile: (key: string, signal: AbortSignal) => Promise<ClusterReconcileResult>;
+  readonly states: ClusterStates;
+  readonly observer: Pick<Observer, "isUnchanged">;
   readonly clock: Clock;
   /** Called when a cluster needs a reconcile. It is not polled again until that has run. */
-  readonly onNews: (key: string) => void;
+  readonly onChange: (key: string) => void;
   readonly onError: (key: string, error: unknown) => void;
 }
 
@@ -45,54 +47,63 @@ export interface HealthPollerDependencies {
  * all actual and desired state, which costs ten times as much. Polls do not use the controller's workers, so an
  * unresponsive member does not delay edits.
  */
-export function createHealthPoller({ pass, observer, clock, onNews, onError }: HealthPollerDependencies): HealthPoller {
-  /** When the next resync of each idle cluster is due. */
-  const dueAt = new Map<string, number>();
-  const pollsInFlight = new Map<string, Promise<void>>();
-  const pollCluster = async (key: string, signal: AbortSignal) => {
-    const isSame = await observer.saySame(key, signal).catch((error: unknown) => {
-      onError(key, error);
-      return false;
-    });
-    pollsInFlight.delete(key);
-    if (!isSame && dueAt.delete(key)) onNews(key);
-  };
-  const pollSequentially = async (keys: Iterable<string>, signal: AbortSignal) => {
-    for (const key of keys) {
-      if (signal.aborted || !dueAt.has(key)) continue;
-      const polling = pollCluster(key, signal);
-      pollsInFlight.set(key, polling);
-      await polling;
-    }
-  };
-  const lookAtAll = async (signal: AbortSignal) => {
-    const keys = [...dueAt.keys()].values();
-    await Promise.all(
-      Array.from({ length: Math.min(maxConcurrentPolls, dueAt.size) }, () => pollSequentially(keys, signal)),
-    );
+export function createHealthPoller(deps: HealthPollerDependencies): HealthPoller {
+  const { states, clock } = deps;
+  const pollAll = async (signal: AbortSignal) => {
+    const idle = states.all().filter(isIdle);
+    const remaining = idle.values();
+    const length = Math.min(maxConcurrentPolls, idle.length);
+    await Promise.all(Array.from({ length }, () => pollSequentially(deps, remaining, signal)));
   };
   return {
     async reconcile(key, signal) {
-      const due = dueAt.get(key);
-      dueAt.delete(key);
-      await pollsInFlight.get(key);
-      const { quietMillis, ...result } = await pass(key, signal);
-      if (quietMillis === undefined) return result;
+      const state = states.find(key);
+      const due = state?.resyncDueAt;
+      if (state) state.resyncDueAt = undefined;
+      await state?.runningPoll;
+      const { resyncAfterMillis, ...result } = await deps.reconcile(key, signal);
+      if (resyncAfterMillis === undefined) return result;
       // An event-triggered reconcile may skip the job list, so it must not postpone the scheduled resync.
       const now = clock.monotonic();
-      const requeueAfterMillis = due !== undefined && due > now ? Math.min(due - now, quietMillis) : quietMillis;
-      dueAt.set(key, now + requeueAfterMillis);
+      const requeueAfterMillis =
+        due !== undefined && due > now ? Math.min(due - now, resyncAfterMillis) : resyncAfterMillis;
+      states.get(key).resyncDueAt = now + requeueAfterMillis;
       return { ...result, requeueAfterMillis };
     },
-    lookAtAll,
+    pollAll,
     async run(signal) {
       // Every concurrent poll adds a listener to the signal.
       setMaxListeners(0, signal);
       while (!signal.aborted) {
         const next = clock.monotonic() + idlePollMillis;
-        await lookAtAll(signal);
+        await pollAll(signal);
         await sleep(clock, Math.max(0, next - clock.monotonic()), signal).catch(() => {});
       }
     },
   };
+}
+
+const isIdle = ({ resyncDueAt }: PerClusterState) => resyncDueAt !== undefined;
+
+async function pollSequentially(
+  deps: HealthPollerDependencies,
+  states: Iterable<PerClusterState>,
+  signal: AbortSignal,
+) {
+  for (const state of states) {
+    if (signal.aborted || !isIdle(state)) continue;
+    state.runningPoll = pollCluster(deps, state, signal);
+    await state.runningPoll;
+  }
+}
+
+async function pollCluster(deps: HealthPollerDependencies, state: PerClusterState, signal: AbortSignal): Promise<void> {
+  const isUnchanged = await deps.observer.isUnchanged(state, signal).catch((error: unknown) => {
+    deps.onError(state.key, error);
+    return false;
+  });
+  state.runningPoll = undefined;
+  if (isUnchanged || !isIdle(state)) return;
+  state.resyncDueAt = undefined;
+  deps.onChange(state.key);
 }

@@ -4,11 +4,12 @@
 
 import type { V1Pod, V1PodDisruptionBudget } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { jetClusterResource } from "../../api/jetcluster/resource.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
-import { type KubeObject, resources } from "../../kube/objects.ts";
+import { type KubeObject, keyOf, resources } from "../../kube/objects.ts";
 import { type AddOptions, backgroundPriority, livePriority } from "../../kube/queue/workqueue.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import type { StatusCache } from "./status-cache.ts";
+import type { ClusterStates } from "./cluster-state.ts";
 
 /**
  * How urgently a change needs a reconcile. `Soon` waits briefly, because similar changes will follow and one reconcile
@@ -29,16 +30,16 @@ export const enqueueOptions: Readonly<Record<Exclude<Urgency, "Never">, AddOptio
 /**
  * Decides whether and when a cache change triggers a reconcile. Every change does unless it is known to be irrelevant.
  */
-export function classifyEvent(change: StoreChange<KubeObject>, ownStatus: Pick<StatusCache, "isEcho">): Urgency {
+export function classifyEvent(change: StoreChange<KubeObject>, states: Pick<ClusterStates, "find">): Urgency {
   const { previous, object } = change;
   if (!object) return "Now";
   if (object.kind === resources.pods.kind)
     return isStarting(object) && (!previous || isStarting(previous)) ? "Soon" : "Now";
-  if (!previous) return object.kind === resources.jetClusters.kind ? "Next" : "Now";
+  if (!previous) return object.kind === jetClusterResource.kind ? "Next" : "Now";
   if (!isStatusOnlyChange(previous, object)) return "Now";
   switch (object.kind) {
-    case resources.jetClusters.kind:
-      return ownStatus.isEcho(object as JetCluster) ? "Never" : "Now";
+    case jetClusterResource.kind:
+      return states.find(keyOf(object))?.statusCache.isOwnWrite(object as JetCluster) ? "Never" : "Now";
     // The operator counts the pods itself and does not need the StatefulSet's status.
     case resources.statefulSets.kind:
       return "Never";

@@ -36,7 +36,7 @@ export function withReconcileLog(
     try {
       const result = await reconcile(key, signal, log);
       // An idle cluster is only polled until its next resync.
-      const requeueAfterMillis = result.quietMillis ?? result.requeueAfterMillis;
+      const requeueAfterMillis = result.resyncAfterMillis ?? result.requeueAfterMillis;
       logger?.debug("reconcile finished", { ...summary, requeueAfterMillis });
       return result;
     } catch (error) {

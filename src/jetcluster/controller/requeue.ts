@@ -3,50 +3,45 @@ import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
+import type { PerClusterState } from "./cluster-state.ts";
 import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
 import type { Observer } from "./observe/observer.ts";
-import type { RejectedWrites } from "./rejected-writes.ts";
 import { computeResyncInterval } from "./resync-interval.ts";
 
 /** The requeue delay while an operation is in progress. */
 export const progressRequeueMillis = 1_500;
 
-interface RequeueDependencies {
-  readonly observer: Pick<Observer, "untilEvents">;
-  readonly refusals: Pick<RejectedWrites, "of">;
-}
-
 interface FinishedReconcile {
-  readonly key: string;
+  readonly state: PerClusterState;
   readonly observation: Observation;
   readonly step: Step;
   /** The status computed from the observation. */
   readonly status: JetClusterStatus;
   /** The status that the API server currently has. */
-  readonly shown: JetClusterStatus | undefined;
+  readonly publishedStatus: JetClusterStatus | undefined;
 }
 
 /** Computes when to requeue after a reconcile that changed nothing except status. */
 export function computeRequeue(
-  parts: RequeueDependencies,
+  observer: Pick<Observer, "millisUntilEventRead">,
   finished: FinishedReconcile,
 ): ClusterReconcileResult & { readonly requeueAfterMillis: number } {
-  const { key, observation, shown, step, status } = finished;
+  const { state, observation, publishedStatus, step, status } = finished;
   if (withRejectedWrites(observation, step).step.kind === "wait") {
     return {
       requeueAfterMillis: waitsForFirstPod(observation)
-        ? Math.max(progressRequeueMillis, parts.observer.untilEvents(key))
+        ? Math.max(progressRequeueMillis, observer.millisUntilEventRead(state))
         : progressRequeueMillis,
     };
   }
   if (isJobListUnconfirmed(finished)) return { requeueAfterMillis: progressRequeueMillis };
   const windowOpensInMillis = millisUntilWindow(finished);
-  const isDone = step.kind === "done" && parts.refusals.of(key).length === 0;
-  const cluster = { ...observation.cluster, ...(shown && { status: shown }) };
+  const isDone = step.kind === "done" && state.rejectedWrites.current().length === 0;
+  const cluster = { ...observation.cluster, ...(publishedStatus && { status: publishedStatus }) };
   const resyncMillis = isDone ? computeResyncInterval({ ...observation, cluster }, status) : undefined;
   return {
     requeueAfterMillis: Math.min(idlePollMillis, windowOpensInMillis),
-    ...(resyncMillis !== undefined && { quietMillis: Math.min(resyncMillis, windowOpensInMillis) }),
+    ...(resyncMillis !== undefined && { resyncAfterMillis: Math.min(resyncMillis, windowOpensInMillis) }),
   };
 }
 

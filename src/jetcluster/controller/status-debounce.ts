@@ -1,6 +1,6 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import type { Observation } from "../core/model/observation.ts";
+import type { Millis, Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
@@ -24,10 +24,9 @@ export type StatusTiming =
   /** Do not write in this reconcile. Another reconcile must follow within `withinMillis`. */
   | { readonly write: "Later"; readonly withinMillis: number };
 
-export interface StatusDebouncer {
-  timingOf(key: string, observation: Observation, step: Step, status: JetClusterStatus): StatusTiming;
-  /** Resets the delay. Call it when status has been written or the cluster is deleted. */
-  forget(key: string): void;
+export interface StatusDebounceState {
+  /** When a status write was first delayed. Reset it when status has been written. */
+  statusDelayedSince?: Millis | undefined;
 }
 
 /**
@@ -35,24 +34,22 @@ export interface StatusDebouncer {
  * status of a new cluster is written immediately, since a webhook may hold up the writes that follow. Anything that
  * happens to a Ready cluster is also reported immediately.
  */
-export function createStatusDebouncer(): StatusDebouncer {
-  const delayedSince = new Map<string, number>();
-  return {
-    timingOf(key, observation, step, status) {
-      const { cluster, now } = observation;
-      const write = sameJson(cluster.status, status) ? "Now" : chooseWriteTiming(observation, step, status);
-      if (write === "Now") {
-        delayedSince.delete(key);
-        return { write };
-      }
-      const began = delayedSince.get(key) ?? now;
-      delayedSince.set(key, began);
-      const withinMillis = maxStatusDelayMillis - Math.abs(now - began);
-      if (withinMillis > 0) return write === "Later" ? { write, withinMillis } : { write };
-      return { write: "Now" };
-    },
-    forget: (key) => void delayedSince.delete(key),
-  };
+export function debounceStatus(
+  state: StatusDebounceState,
+  observation: Observation,
+  step: Step,
+  status: JetClusterStatus,
+): StatusTiming {
+  const { cluster, now } = observation;
+  const write = sameJson(cluster.status, status) ? "Now" : chooseWriteTiming(observation, step, status);
+  if (write === "Now") {
+    state.statusDelayedSince = undefined;
+    return { write };
+  }
+  state.statusDelayedSince ??= now;
+  const withinMillis = maxStatusDelayMillis - Math.abs(now - state.statusDelayedSince);
+  if (withinMillis > 0) return write === "Later" ? { write, withinMillis } : { write };
+  return { write: "Now" };
 }
 
 function chooseWriteTiming(observation: Observation, step: Step, status: JetClusterStatus): StatusTiming["write"] {

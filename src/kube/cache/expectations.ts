@@ -8,18 +8,17 @@ export interface ExpectationCache {
 }
 
 /**
- * Tracks the operator's latest writes by reconcile key. No decision may be made from a cache that has not seen them
+ * Tracks the latest writes for one reconciled object. No decision may be made from a cache that has not seen them
  * yet, because a stale cache could lead to a destructive step. Expectations are held in memory only, since the caches
  * start from a fresh list after a restart.
  */
 export interface Expectations {
   /** Expects the cache to see this object, as the API server returned it from a write. */
-  expect(key: string, written: KubeObject): void;
+  expect(written: KubeObject): void;
   /** Expects a deleted object, identified by its UID, to leave the cache or to appear as terminating. */
-  expectGone(key: string, deleted: KubeObject): void;
+  expectGone(deleted: KubeObject): void;
   /** Returns true if the cache has seen every expected write or something newer. */
-  satisfied(key: string): boolean;
-  forget(key: string): void;
+  satisfied(): boolean;
 }
 
 interface Expected {
@@ -29,8 +28,8 @@ interface Expected {
 
 /** @param cacheFor returns the cache for an object's kind. API server responses include `apiVersion` and `kind`. */
 export function createExpectations(cacheFor: (written: KubeObject) => ExpectationCache): Expectations {
-  const expected = new Map<string, Map<string, Expected>>();
-  const remember = (key: string, object: KubeObject, gone: boolean) => {
+  const pending = new Map<string, Expected>();
+  const remember = ({ object, gone }: Expected) => {
     const { name, namespace, uid, resourceVersion } = object.metadata;
     // Keep only the fields that are compared later, because the object may be large.
     const identity = {
@@ -43,23 +42,18 @@ export function createExpectations(cacheFor: (written: KubeObject) => Expectatio
         ...(resourceVersion !== undefined && { resourceVersion }),
       },
     };
-    const pending = expected.get(key) ?? new Map<string, Expected>();
-    expected.set(key, pending.set(`${object.kind}/${namespace}/${name}`, { object: identity, gone }));
+    pending.set(`${object.kind}/${namespace}/${name}`, { object: identity, gone });
   };
   return {
-    expect: (key, written) => remember(key, written, false),
-    expectGone: (key, deleted) => remember(key, deleted, true),
-    satisfied(key) {
-      const pending = expected.get(key);
-      if (!pending) return true;
+    expect: (written) => remember({ object: written, gone: false }),
+    expectGone: (deleted) => remember({ object: deleted, gone: true }),
+    satisfied() {
       for (const [what, { object, gone }] of pending) {
         const cache = cacheFor(object);
         if (gone ? hasSeenDeletion(cache, object) : hasSeenWrite(cache, object)) pending.delete(what);
       }
-      if (pending.size === 0) expected.delete(key);
       return pending.size === 0;
     },
-    forget: (key) => void expected.delete(key),
   };
 }
 

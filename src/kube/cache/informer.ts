@@ -84,12 +84,10 @@ export function createInformer<T = KubeObject>(options: InformerOptions<T>): Inf
   return {
     get: (namespace, name) => store.get(namespace, name) as (T & KubeObject) | undefined,
     ownedBy: (uid) => store.ownedBy(uid),
+    byIndex: (index, value) => store.byIndex(index, value),
     list: (namespace) => store.list(namespace),
     get size() {
       return store.size;
-    },
-    get highestOrdinal() {
-      return store.highestOrdinal;
     },
     reachedVersion: (namespace) =>
       reached.get(options.namespaces ? (namespace ?? allNamespacesScope) : allNamespacesScope),

@@ -1,7 +1,7 @@
 import type { KubeClient, WatchEvent } from "../client/client.ts";
 import { type Clock, sleep, systemClock } from "../clock.ts";
 import { createDeadline } from "../deadline.ts";
-import { ApiError, apiError, GoneError, type Status, TransportError } from "../errors.ts";
+import { ApiError, apiError, GoneError, IdleStreamError, type Status, TransportError } from "../errors.ts";
 import { apiVersionOf, type KubeObject, type Resource } from "../objects.ts";
 import { createBackoff } from "./backoff.ts";
 import { isVersionAtLeast } from "./expectations.ts";
@@ -25,6 +25,8 @@ export interface ReflectorObserver {
   listed?(resource: string, objects: number): void;
   watchStarted?(resource: string, namespace?: string): void;
   watchEnded?(resource: string, why: string): void;
+  /** A watch delivered no data for `silenceMillis` and is reopened immediately. This is not a failure. */
+  watchIdle?(resource: string, namespace?: string): void;
   /** A list or watch failed and will be retried after `retryMillis`. */
   failed?(resource: string, error: unknown, retryMillis: number, namespace?: string): void;
 }
@@ -45,7 +47,10 @@ export interface ReflectorOptions {
   readonly sink: ReflectorSink;
   readonly observer?: ReflectorObserver | undefined;
   readonly clock?: Clock | undefined;
-  /** A watch is abandoned after this long without data. The server sends a bookmark about every 60 s. */
+  /**
+   * A watch is reopened after this long without data, because its connection may be dead. The server sends a bookmark
+   * about every 60 s, but may send none while the resource does not change.
+   */
   readonly silenceMillis?: number | undefined;
 }
 
@@ -182,7 +187,9 @@ async function watchFrom(
     }
   } catch (error) {
     why = error instanceof Error ? error.message : String(error);
-    throw error;
+    // An idle watch looks the same as a dead one. If the server is unreachable, reopening the watch fails.
+    if (!(error instanceof TransportError && error.cause instanceof IdleStreamError)) throw error;
+    observer?.watchIdle?.(resource.plural, namespace);
   } finally {
     deadline.clear();
     observer?.watchEnded?.(resource.plural, why);

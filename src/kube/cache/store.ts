@@ -6,21 +6,22 @@ export type StoreChange<T> =
   | { readonly type: "updated"; readonly object: T; readonly previous: T; readonly initial: boolean }
   | { readonly type: "deleted"; readonly object?: undefined; readonly previous: T; readonly initial: boolean };
 
+/** Returns the value by which an object can be looked up, or undefined to leave it out of the index. */
+export type IndexFunction = (object: KubeObject) => string | undefined;
+
 /** The read-only view of a store. The returned objects are shared and must never be mutated. */
 export interface Lister<T> {
   get(namespace: string | undefined, name: string): T | undefined;
-  /**
-   * Returns the objects controlled by the owner with this UID. For a CronJob, this includes Jobs that a user created
-   * from it.
-   */
+  /** Returns the objects controlled by the owner with this UID. */
   ownedBy(uid: string): T[];
+  /**
+   * Returns the objects for which the index function returns this value. The first call builds the index, and the store
+   * then maintains it, so controllers that share a store can each bring their own. The function identifies the index
+   * and must therefore be a constant.
+   */
+  byIndex(index: IndexFunction, value: string): (T & KubeObject)[];
   list(namespace?: string): T[];
   readonly size: number;
-  /**
-   * An upper bound for the ordinals in object names. An ordinal is a suffix of a dash and one or two digits, as on a
-   * StatefulSet's pods and PVCs.
-   */
-  readonly highestOrdinal?: number | undefined;
 }
 
 export interface Store<T> extends Lister<T> {
@@ -33,31 +34,42 @@ export interface Store<T> extends Lister<T> {
   replace(objects: readonly KubeObject[], namespace?: string): StoreChange<T>[];
 }
 
-/**
- * Returns the owner to index an object by. In most kubectl versions, `kubectl create job --from=cronjob/NAME` sets the
- * CronJob as an owner but not as the controller.
- */
-function indexedOwner(object: KubeObject) {
-  return controllerOf(object) ?? object.metadata.ownerReferences?.find(({ kind }) => kind === "CronJob");
+const byController: IndexFunction = (object) => controllerOf(object)?.uid;
+
+/** The keys of the objects that have each value. */
+type Index = Map<string, Set<string>>;
+
+function addToIndex(index: Index, value: string | undefined, key: string): void {
+  if (value !== undefined) index.set(value, (index.get(value) ?? new Set<string>()).add(key));
+}
+
+function removeFromIndex(index: Index, value: string | undefined, key: string): void {
+  if (value === undefined) return;
+  const keys = index.get(value);
+  keys?.delete(key);
+  if (keys?.size === 0) index.delete(value);
 }
 
 /** Creates a store that indexes objects by key and by controller. */
 export function createStore<T = KubeObject>(): Store<T> {
   const objects = new Map<string, KubeObject>();
-  const owned = new Map<string, Set<string>>();
-  let highestOrdinal = -1;
+  const indexes = new Map<IndexFunction, Index>([[byController, new Map()]]);
 
   const index = (key: string, object: KubeObject) => {
-    const owner = indexedOwner(object)?.uid;
-    if (owner === undefined) return;
-    const keys = owned.get(owner) ?? new Set();
-    owned.set(owner, keys.add(key));
+    for (const [indexFunction, each] of indexes) addToIndex(each, indexFunction(object), key);
   };
   const unindex = (key: string, object: KubeObject) => {
-    const owner = indexedOwner(object)?.uid;
-    const keys = owner === undefined ? undefined : owned.get(owner);
-    keys?.delete(key);
-    if (owner !== undefined && keys?.size === 0) owned.delete(owner);
+    for (const [indexFunction, each] of indexes) removeFromIndex(each, indexFunction(object), key);
+  };
+  const buildIndex = (indexFunction: IndexFunction) => {
+    const built: Index = new Map();
+    for (const [key, object] of objects) addToIndex(built, indexFunction(object), key);
+    indexes.set(indexFunction, built);
+    return built;
+  };
+  const byIndex = (indexFunction: IndexFunction, value: string) => {
+    const keys = (indexes.get(indexFunction) ?? buildIndex(indexFunction)).get(value) ?? [];
+    return Array.from(keys, (key) => objects.get(key) as T & KubeObject);
   };
   const put = (object: KubeObject, initial = false): StoreChange<T> | undefined => {
     const key = keyOf(object);
@@ -66,7 +78,7 @@ export function createStore<T = KubeObject>(): Store<T> {
     if (previous) {
       unindex(key, previous);
       shareSpec(previous, object);
-    } else highestOrdinal = Math.max(highestOrdinal, Number(/-(\d\d?)$/.exec(key)?.[1] ?? -1));
+    }
     objects.set(key, object);
     index(key, object);
     return previous
@@ -83,14 +95,12 @@ export function createStore<T = KubeObject>(): Store<T> {
 
   return {
     get: (namespace, name) => objects.get(objectKey(namespace, name)) as T | undefined,
-    ownedBy: (uid) => [...(owned.get(uid) ?? [])].map((key) => objects.get(key) as T),
+    ownedBy: (uid) => byIndex(byController, uid),
+    byIndex,
     list: (namespace) =>
       [...objects.values()].filter((o) => namespace === undefined || o.metadata.namespace === namespace) as T[],
     get size() {
       return objects.size;
-    },
-    get highestOrdinal() {
-      return highestOrdinal;
     },
     put,
     remove: (object) => removeKey(keyOf(object)),

@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { type Clock, sleep } from "../clock.ts";
 import { createDeadline, type Deadline } from "../deadline.ts";
-import { ApiError, apiError, NotLeaderError, type Status, TransportError } from "../errors.ts";
+import { ApiError, apiError, IdleStreamError, NotLeaderError, type Status, TransportError } from "../errors.ts";
 import type { CallOptions, RequestObserver } from "./client.ts";
 import type { Connection } from "./connection.ts";
 import { readText, sendRequest } from "./http-request.ts";
@@ -113,7 +113,7 @@ export async function openStream(
   return observeRequest(deps, request, options.signal, async () => {
     const response = await open(deps, request, options);
     const { silenceMillis } = options;
-    response.setTimeout(silenceMillis, () => response.destroy(new Error(`no data for ${silenceMillis / 1_000} s`)));
+    response.setTimeout(silenceMillis, () => response.destroy(new IdleStreamError(silenceMillis)));
     return { code: response.statusCode, value: response };
   });
 }

@@ -30,8 +30,8 @@ export interface LeaderElectionOptions {
  */
 export interface LeaderElection {
   /** Reads the lease to establish the baseline for `followsAnother`. Never throws. */
-  look(signal: AbortSignal): Promise<void>;
-  /** Whether another replica may have written since `look` was called. It is valid after `lead` resolves. */
+  readBaseline(signal: AbortSignal): Promise<void>;
+  /** Whether another replica may have written since `readBaseline` was called. It is valid after `lead` resolves. */
   readonly followsAnother: boolean;
   /**
    * Resolves once this process is the leader. Failures are retried.
@@ -94,9 +94,9 @@ class LeaseElection implements LeaderElection {
     return !this.#holder.wasVacant;
   }
 
-  look(signal: AbortSignal): Promise<void> {
+  readBaseline(signal: AbortSignal): Promise<void> {
     const timeoutMillis = this.#times.renewDeadlineMillis / 2;
-    return this.#holder.look({ signal, timeoutMillis, urgent: true }).catch(() => undefined);
+    return this.#holder.readBaseline({ signal, timeoutMillis, urgent: true }).catch(() => undefined);
   }
 
   mayWrite(): boolean {

@@ -23,15 +23,15 @@ export interface LeaseHolder {
   /** The holder that the lease named when it was last seen, or an empty string if there was none. */
   readonly seenHolder: string;
   /**
-   * True if the lease was released when `look` read it and was unchanged when it was acquired. No other replica has led
-   * in between.
+   * True if the lease was released when `readBaseline` read it and was unchanged when it was acquired. No other
+   * replica has led in between.
    */
   readonly wasVacant: boolean;
   /**
    * Reads the lease and records whether it is vacant.
    * @throws if the request fails.
    */
-  look(call: CallOptions): Promise<void>;
+  readBaseline(call: CallOptions): Promise<void>;
   /**
    * @returns false if another replica holds the lease or acquired it first.
    * @throws if a request fails.
@@ -63,7 +63,7 @@ class KubeLeaseHolder implements LeaseHolder {
   /** The lease as the API server returned it. The next renewal is conditional on its resourceVersion. */
   #held: Lease | undefined;
   #renewedAt = Number.NEGATIVE_INFINITY;
-  /** The resourceVersion at which `look` found the lease without a holder. */
+  /** The resourceVersion at which `readBaseline` found the lease without a holder. */
   #vacantAt: string | undefined;
   wasVacant = false;
 
@@ -93,7 +93,7 @@ class KubeLeaseHolder implements LeaseHolder {
     return this.#record.holder();
   }
 
-  async look(call: CallOptions): Promise<void> {
+  async readBaseline(call: CallOptions): Promise<void> {
     const lease = await this.#read(call);
     this.#vacantAt = lease?.spec?.holderIdentity ? undefined : lease?.metadata.resourceVersion;
   }

@@ -4,7 +4,6 @@ import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluste
 import { apiVersion, kind } from "../../../src/api/jetcluster/names.ts";
 import { type ExecutionContext, execute } from "../../../src/jetcluster/controller/apply/execute.ts";
 import { ensurePvcs } from "../../../src/jetcluster/controller/apply/pvcs.ts";
-import { createRejectedWrites } from "../../../src/jetcluster/controller/rejected-writes.ts";
 import { clusterContext } from "../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
 import { claimFacts } from "../../../src/jetcluster/core/model/pods/kubernetes-objects.ts";
@@ -13,6 +12,7 @@ import { createKubeClient, type KubeClient } from "../../../src/kube/client/clie
 import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import { ConflictError } from "../../../src/kube/errors.ts";
 import { resources } from "../../../src/kube/objects.ts";
+import { createRejectedWrites } from "../../../src/runtime/rejected-writes.ts";
 import { until } from "../../cluster/run.ts";
 import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { formedLedger, now, observe } from "../../unit/jetcluster/core/observation-fixture.ts";
@@ -68,7 +68,7 @@ async function createCluster(namespace: string, policy: Policy): Promise<JetClus
   const cluster = JSON.parse(await server.kubectl(["create", "-o", "json", "-f", "-"], JSON.stringify(body)));
   for (const name of allPvcNames) await createPvc(namespace, name);
   const context = { ...desiredContext({ spec: hotRestart }), cluster };
-  const writes = createRejectedWrites(() => undefined).begin(`${namespace}/orders`, "children", { now, generation: 1 });
+  const writes = createRejectedWrites(() => undefined).begin("children", { now, generation: 1 });
   const reconcilePvcs = async () => ensurePvcs(client, context, await observeSteadyState(cluster, 3), writes, signal);
   // The first reconcile stamps the PVCs, the second adds an owner reference if the policy requires one, and the third
   // writes nothing.

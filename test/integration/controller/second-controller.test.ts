@@ -2,11 +2,12 @@
 import { PassThrough } from "node:stream";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
 import { loadConfig } from "../../../src/config.ts";
-import { jetClusterController } from "../../../src/jetcluster/controller/controller.ts";
+import { jetClusterController } from "../../../src/jetcluster/controller/definition.ts";
 import type { StoreChange } from "../../../src/kube/cache/store.ts";
 import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { type KubeObject, keyOf, resources } from "../../../src/kube/objects.ts";
+import { type KubeObject, keyOf } from "../../../src/kube/objects.ts";
 import { createLogger } from "../../../src/observability/logger.ts";
 import { type ControllerDefinition, createManager } from "../../../src/runtime/manager.ts";
 import { until } from "../../cluster/run.ts";
@@ -32,7 +33,7 @@ const widgetController: ControllerDefinition = {
   create({ client, informers, createQueue }) {
     const onChange = ({ object }: StoreChange<KubeObject>) => object && queue.enqueue(keyOf(object));
     const own = informers.watch({ resource: widgets, onChange });
-    const clusters = informers.watch({ resource: resources.jetClusters, onChange });
+    const clusters = informers.watch({ resource: jetClusterResource, onChange });
     const queue = createQueue(async (key, signal) => {
       const [namespace = "", name = ""] = key.split("/");
       if (!own.get(namespace, name)) return {};

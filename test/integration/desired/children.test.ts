@@ -183,7 +183,7 @@ describe("a manual edit of the StatefulSet", () => {
     const mend = async () => {
       const drift = detectStatefulSetDrift(await live(), desiredStatefulSet(context));
       if (drift) await client.jsonPatch(ref, drift.operations, { fieldManager });
-      return drift?.of;
+      return drift?.fields;
     };
     return { ref, created: created as unknown as V1StatefulSet, live, mend, kubectl: kubectlIn(namespace) };
   }

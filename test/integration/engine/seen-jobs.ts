@@ -19,8 +19,9 @@ const ignored = () => undefined;
  */
 export function createTestJobObserver(): (members: readonly TestMember[]) => Promise<JobsFacts> {
   const source = createJobSource(engine, createSnapshotSource(engine, Date.now, ignored), () => performance.now());
+  const state = { key: "a/b", lifetime: signal };
   return async (members) =>
-    source.observe("a/b", { members: await readKnownMembers(members), clusterName, quiet: false }, signal);
+    source.observe(state, { members: await readKnownMembers(members), clusterName, isSteady: false }, signal);
 }
 
 async function readKnownMembers(members: readonly TestMember[]): Promise<KnownMember[]> {

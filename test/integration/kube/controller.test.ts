@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { createExpectations } from "../../../src/kube/cache/expectations.ts";
+import { createExpectations, type Expectations } from "../../../src/kube/cache/expectations.ts";
 import { createInformer } from "../../../src/kube/cache/informer.ts";
 import { createApplier } from "../../../src/kube/client/apply.ts";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
@@ -53,18 +53,21 @@ function startOperator() {
     labelSelector: "mirror=yes",
     onChange: ({ object, previous }) => controller.enqueue(keyOf((object ?? previous) as KubeObject)),
   });
-  const expectations = createExpectations((written) => (written.kind === "ServiceAccount" ? mirrors : sources));
+  const cacheFor = (written: KubeObject) => (written.kind === "ServiceAccount" ? mirrors : sources);
+  const expectationsByKey = new Map<string, Expectations>();
   const applier = createApplier(client, "operator");
   const events = createEventRecorder({ client, component: "operator", instance: "test" });
   const reconcile = async (key: string, signal: AbortSignal) => {
-    if (!expectations.satisfied(key)) return { requeueAfterMillis: 100 };
+    const expectations = expectationsByKey.get(key) ?? createExpectations(cacheFor);
+    expectationsByKey.set(key, expectations);
+    if (!expectations.satisfied()) return { requeueAfterMillis: 100 };
     const [, name = ""] = key.split("/");
     const sourceObject = sources.get(namespace, name);
     const live = mirrors.get(namespace, name);
     if (!sourceObject) {
       if (!live) return {};
       await client.delete(mirrorRef(name), { uid: live.metadata.uid }, { signal });
-      expectations.expectGone(key, live);
+      expectations.expectGone(live);
       return {};
     }
     const metadata = {
@@ -76,7 +79,7 @@ function startOperator() {
     const desired = { apiVersion: "v1", kind: "ServiceAccount", metadata };
     const written = await applier.ensure({ ref: mirrorRef(name), desired, live }, { signal });
     if (!written) return {};
-    expectations.expect(key, written);
+    expectations.expect(written);
     events.record({
       involved: sourceObject,
       type: "Normal",

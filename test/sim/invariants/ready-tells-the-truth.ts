@@ -1,6 +1,6 @@
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
 import { desiredReplicas } from "../../../src/jetcluster/core/model/spec/replicas.ts";
-import { resources } from "../../../src/kube/objects.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** The maximum cache lag. The status cannot be more current than the caches. */
@@ -10,7 +10,7 @@ export const readyIsAccurate: Invariant = {
   id: "I17",
   says: "Ready=True is written only of a cluster that was whole and safe, and of the size that its spec asks for",
   committed(world, commit) {
-    if (!byOperator(commit) || commit.resource !== resources.jetClusters) return undefined;
+    if (!byOperator(commit) || commit.resource !== jetClusterResource) return undefined;
     const cluster = commit.object as unknown as JetCluster;
     const ready = cluster.status?.conditions?.find((c) => c.type === "Ready");
     if (ready?.status !== "True") return undefined;

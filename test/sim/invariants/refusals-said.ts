@@ -1,5 +1,5 @@
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
 import type { Commit } from "../model/api-server.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
@@ -10,7 +10,7 @@ export const rejectionsAreReported: Invariant = {
   committed(world, commit) {
     // A delayed status write was computed before the rejection.
     if (world.lateness > 0) return undefined;
-    if (!byOperator(commit) || commit.resource !== resources.jetClusters) return undefined;
+    if (!byOperator(commit) || commit.resource !== jetClusterResource) return undefined;
     const before = JSON.stringify(commit.before?.status);
     // The previous status write was rejected too. By the time the operator retries it, the rejection of the child may
     // be over.

@@ -1,3 +1,4 @@
+import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
 import type { JsonPatchOperation } from "../../../src/kube/client/client.ts";
 import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/objects.ts";
 import { applyJsonPatch, PatchRefused } from "./json-patch.ts";
@@ -223,7 +224,7 @@ export class ApiServer {
 
 /** JetClusters get UIDs in the real format, because archive names are derived from them. */
 function createUid({ kind }: Resource, n: number): string {
-  return kind === resources.jetClusters.kind
+  return kind === jetClusterResource.kind
     ? `00000000-0000-4000-8000-${String(n).padStart(12, "0")}`
     : `${kind.toLowerCase()}-${n}`;
 }

@@ -1,3 +1,4 @@
+import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
 import { type Resource, resources } from "../../../src/kube/objects.ts";
 import { type ApiServer, foregroundDeletion, type StoredObject } from "./api-server.ts";
 import type { Random } from "./random.ts";
@@ -71,6 +72,6 @@ function collect(api: ApiServer, resource: Resource, object: StoredObject): void
 }
 
 function ownerExists(api: ApiServer, kind: string, name: string, uid: string): boolean {
-  const resource = Object.values(resources).find((r) => r.kind === kind);
+  const resource = [jetClusterResource, ...Object.values(resources)].find((r) => r.kind === kind);
   return resource !== undefined && api.get(resource, name)?.metadata.uid === uid;
 }

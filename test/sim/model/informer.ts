@@ -42,6 +42,7 @@ export function createLaggingInformer<T>(
   return {
     get: (namespace, name) => store.get(namespace, name) as (T & KubeObject) | undefined,
     ownedBy: (uid) => store.ownedBy(uid),
+    byIndex: (index, value) => store.byIndex(index, value),
     list: (namespace) => store.list(namespace),
     get size() {
       return store.size;

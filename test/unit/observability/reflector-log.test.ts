@@ -33,3 +33,11 @@ test("logs a failure with a different cause again, and tracks each namespace sep
     expect.objectContaining({ namespace: "a", error: expect.anything() }),
   ]);
 });
+
+test("logs an idle watch at the debug level only, and no recovery when it is reopened", () => {
+  const lines: string[] = [];
+  const log = logReflectors({ debug: (message: string) => void lines.push(message) } as Logger);
+  log.watchIdle("pods");
+  log.watchStarted("pods");
+  expect(lines).toHaveLength(1);
+});

@@ -2,13 +2,14 @@ import { port } from "../../../api/jetcluster/names.ts";
 import type { Answer } from "../../../engine/answer.ts";
 import type { EngineJobs } from "../../../engine/jobs/client.ts";
 import type { EngineRest } from "../../../engine/rest/client.ts";
+import { WriteRejectedError } from "../../../runtime/rejected-writes.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import { isJoining, memberIp } from "../../core/model/membership/views.ts";
 import type { ClusterState, KnownMember, Observation, PodFacts } from "../../core/model/observation.ts";
 import { runningClusterName } from "../../core/model/spec/spec-diff.ts";
 import { isExcludedFromSave } from "../../core/plan/loss/save-checks.ts";
 import type { RequestedClusterState } from "../../core/plan/step/step.ts";
-import { selectMemberTarget } from "../observe/jobs.ts";
+import { selectMemberTarget } from "../observe/member-target.ts";
 
 /**
  * The commands that the reconciler sends to the engine. A response does not prove that a command took effect; only the
@@ -28,22 +29,18 @@ export interface EngineCommands {
 }
 
 /** No member reported whether it accepted the command. The reconcile fails and is retried with backoff. */
-class EngineSilent extends Error {
+class EngineUnreachableError extends Error {
   constructor(command: string, reason: string) {
     super(`${command}: ${reason}`);
-    this.name = "EngineSilent";
+    this.name = "EngineUnreachableError";
   }
 }
 
 /** The engine rejected the command. Status shows the engine's message, and the command is retried with backoff. */
-export class CommandRefused extends Error {
-  /** The command, followed by the engine's message. */
-  readonly said: string;
-
+export class CommandRejectedError extends WriteRejectedError {
   constructor(command: string, reason: string) {
     super(`${command}: ${reason}`);
-    this.name = "CommandRefused";
-    this.said = this.message;
+    this.name = "CommandRejectedError";
   }
 }
 
@@ -61,13 +58,13 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
       const candidates = joinedMembers(observation);
       const member = candidates.find((m) => m.clusterState !== to) ?? candidates[0];
       const own = member?.view.find((seen) => seen.uuid === member.uuid);
-      if (!own) throw new EngineSilent(`cluster state ${to}`, "no member that has joined");
+      if (!own) throw new EngineUnreachableError(`cluster state ${to}`, "no member has joined");
       const address = { host: memberIp(own.address), port: port.member };
       const change = { clusterName: runningClusterName(observation), to, deadlineMillis: stateChangeTimeoutMillis };
       const response = await rest.changeState(address, change, signal);
       // Neither a timeout nor a success proves anything. The next observation shows the actual state.
       if (!response.known && isRejectionReason(response.reason))
-        throw new CommandRefused(`cluster state ${to}`, response.reason);
+        throw new CommandRejectedError(`cluster state ${to}`, response.reason);
     },
     async suspendJob(observation, { job, through }, signal) {
       requireAccepted(`suspend job ${job}`, await jobs.suspend(selectCommandTarget(observation, through), job, signal));
@@ -83,15 +80,17 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
     },
     async contradicting(observation, state, signal) {
       const context = clusterContext(observation);
-      const seats = context.podSlots.filter((seat) => !isExcludedFromSave(seat, context));
-      const pods = seats.flatMap(({ pod }) => pod ?? []);
-      const says = async ({ address }: PodFacts) => {
-        if (address === undefined) return "no answer";
+      const slots = context.podSlots.filter((slot) => !isExcludedFromSave(slot, context));
+      const pods = slots.flatMap(({ pod }) => pod ?? []);
+      const readState = async ({ address }: PodFacts) => {
+        if (address === undefined) return "no response";
         const health = await rest.health({ host: address, port: port.member }, signal);
-        return health.known ? health.value.clusterState : "no answer";
+        return health.known ? health.value.clusterState : "no response";
       };
-      const reportedStates = await Promise.all(pods.map(async (pod) => ({ pod, says: await says(pod) })));
-      return reportedStates.filter((each) => each.says !== state).map((each) => `${each.pod.name} says ${each.says}`);
+      const reportedStates = await Promise.all(pods.map(async (pod) => ({ pod, state: await readState(pod) })));
+      return reportedStates
+        .filter((each) => each.state !== state)
+        .map((each) => `${each.pod.name} reports ${each.state}`);
     },
   };
 }
@@ -102,16 +101,16 @@ function joinedMembers(observation: Observation): KnownMember[] {
 
 function selectCommandTarget(observation: Observation, through?: string) {
   const members = joinedMembers(observation).filter((member) => through === undefined || member.uuid === through);
-  const target = selectMemberTarget({ members, clusterName: runningClusterName(observation) });
-  if (!target) throw new EngineSilent("jobs", "no member that has joined");
+  const target = selectMemberTarget(members, runningClusterName(observation));
+  if (!target) throw new EngineUnreachableError("jobs", "no member has joined");
   return target;
 }
 
 function requireAccepted(command: string, response: Answer<unknown>): void {
   if (response.known) return;
   throw isRejectionReason(response.reason)
-    ? new CommandRefused(command, response.reason)
-    : new EngineSilent(command, response.reason);
+    ? new CommandRejectedError(command, response.reason)
+    : new EngineUnreachableError(command, response.reason);
 }
 
 const isRejectionReason = (reason: string) => reason.startsWith("Refused");

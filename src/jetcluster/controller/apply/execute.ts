@@ -1,9 +1,12 @@
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import { annotation, fieldManager, finalizer } from "../../../api/jetcluster/names.ts";
+import { jetClusterResource } from "../../../api/jetcluster/resource.ts";
 import { annotationPath } from "../../../kube/client/annotation-path.ts";
 import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../kube/client/client.ts";
 import { ApiError, NotFoundError } from "../../../kube/errors.ts";
 import { type KubeObject, type Resource, resources } from "../../../kube/objects.ts";
+import { getUncached } from "../../../runtime/ensure-child.ts";
+import { addFinalizerPatch, removeFinalizerPatch } from "../../../runtime/finalizers.ts";
 import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
 import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-hash.ts";
 import { type Ledger, ledgerVersion, rollbackGuardVersion, writeLedger } from "../../core/ledger/ledger.ts";
@@ -13,7 +16,7 @@ import { belongsTo } from "../../core/model/pods/ownership.ts";
 import { capturePreconditions } from "../../core/plan/step/effect.ts";
 import type { Effect, Preconditions } from "../../core/plan/step/step.ts";
 import type { EngineCommands } from "./engine-commands.ts";
-import { getUncached, restoreManagedByLabel } from "./managed-by-label.ts";
+import { restoreManagedByLabel } from "./managed-by-label.ts";
 
 /**
  * The cluster has changed since the observation that the effect was planned from. The effect was not executed, and the
@@ -21,7 +24,7 @@ import { getUncached, restoreManagedByLabel } from "./managed-by-label.ts";
  */
 export class StaleObservationError extends Error {
   constructor(what: string) {
-    super(`${what} changed since the decision`);
+    super(`${what} changed after the step was planned`);
     this.name = "StaleObservationError";
   }
 }
@@ -48,7 +51,7 @@ export interface ExecutionResult {
 /**
  * Executes one effect if its preconditions still hold. Every write also has preconditions on content, so that a stale
  * cache, a second operator or a concurrent user edit makes it fail instead of doing harm.
- * @throws `StaleObservationError`, the errors of src/jetcluster/controller/apply/engine-commands.ts if the engine rejects a command or does
+ * @throws `StaleObservationError`, the errors of engine-commands.ts if the engine rejects a command or does
  * not respond, or the errors of src/kube/errors.ts. A failed `test` in a patch is an InvalidError.
  */
 export async function execute(
@@ -57,9 +60,9 @@ export async function execute(
   execution: ExecutionContext,
 ): Promise<ExecutionResult> {
   const now = execution.observeAgain();
-  const evidence = capturePreconditions(clusterContext(now));
-  requireUnchanged(planned, evidence);
-  if (removesMembers(effect)) requirePodsStillReady(planned, evidence);
+  const current = capturePreconditions(clusterContext(now));
+  requireUnchanged(planned, current);
+  if (removesMembers(effect)) requirePodsStillReady(planned, current);
   switch (effect.kind) {
     case "CreateStatefulSet": {
       const body = execution.newStatefulSet(effect.replicas, serializeClusterLedger(now, effect.ledger));
@@ -99,18 +102,10 @@ export async function execute(
     case "DeleteClaim":
       return deleteObject(execution, now, resources.persistentVolumeClaims, effect);
     case "AddFinalizer":
-      return patch(
-        execution,
-        jetClusterRef(now),
-        finalizerPatch(now, (current) => [...current, finalizer]),
-      );
+      return patch(execution, jetClusterRef(now), addFinalizerPatch(now.cluster, finalizer));
     case "RemoveFinalizer":
       if (effect.unseen) await requireNoStatefulSet(now, execution);
-      return patch(
-        execution,
-        jetClusterRef(now),
-        finalizerPatch(now, (current) => current.filter((name) => name !== finalizer)),
-      );
+      return patch(execution, jetClusterRef(now), removeFinalizerPatch(now.cluster, finalizer));
     default:
       await sendEngineCommand(effect, now, execution);
       return {};
@@ -181,7 +176,7 @@ function removesMembers(effect: Effect): boolean {
  * Pods show this immediately, while member responses may be a minute old.
  */
 function requirePodsStillReady(planned: Preconditions, now: Preconditions): void {
-  if (planned.pods.some((uid) => !now.pods.includes(uid))) throw new StaleObservationError("the pods that are ready");
+  if (planned.pods.some((uid) => !now.pods.includes(uid))) throw new StaleObservationError("the set of ready pods");
 }
 
 const statefulSetRef = ({ cluster: { metadata } }: Observation): ObjectRef => ({
@@ -190,7 +185,7 @@ const statefulSetRef = ({ cluster: { metadata } }: Observation): ObjectRef => ({
   name: metadata.name,
 });
 
-const jetClusterRef = (now: Observation): ObjectRef => ({ ...statefulSetRef(now), resource: resources.jetClusters });
+const jetClusterRef = (now: Observation): ObjectRef => ({ ...statefulSetRef(now), resource: jetClusterResource });
 
 async function patch(
   { client, signal }: ExecutionContext,
@@ -250,15 +245,6 @@ async function deleteObject(
     if (!(error instanceof NotFoundError)) throw error;
   }
   return { deleted: { kind: resource.kind, metadata: { name, namespace, uid } } };
-}
-
-function finalizerPatch({ cluster }: Observation, change: (current: string[]) => string[]): JsonPatchOperation[] {
-  const current = cluster.metadata.finalizers;
-  return [
-    { op: "test", path: "/metadata/uid", value: cluster.metadata.uid },
-    ...(current ? [{ op: "test" as const, path: "/metadata/finalizers", value: current }] : []),
-    { op: "add", path: "/metadata/finalizers", value: change(current ?? []) },
-  ];
 }
 
 /**

@@ -1,24 +1,6 @@
 import { fieldManager, label, managedBy } from "../../../api/jetcluster/names.ts";
 import type { KubeClient, ObjectRef } from "../../../kube/client/client.ts";
-import { NotFoundError } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/objects.ts";
-
-/**
- * Reads an object directly from the API server. The caches hold only objects with the operator's label.
- * @returns the object, with or without the label, or undefined if it does not exist.
- */
-export async function getUncached(
-  client: KubeClient,
-  ref: ObjectRef,
-  signal: AbortSignal,
-): Promise<KubeObject | undefined> {
-  try {
-    return await client.get<KubeObject>(ref, { signal });
-  } catch (error) {
-    if (error instanceof NotFoundError) return undefined;
-    throw error;
-  }
-}
 
 /**
  * Restores the managed-by label of an owned object that is missing from the cache. Without the label, the operator

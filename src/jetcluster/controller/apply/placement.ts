@@ -4,10 +4,13 @@ import { annotationPath } from "../../../kube/client/annotation-path.ts";
 import type { KubeClient } from "../../../kube/client/client.ts";
 import { NotFoundError } from "../../../kube/errors.ts";
 import { type KubeObject, resources } from "../../../kube/objects.ts";
+import { WriteRejectedError, type WriteTracker } from "../../../runtime/rejected-writes.ts";
 import { addressSource, requiredPlacements } from "../../core/desired/pod/placement.ts";
 import type { Observation, Placement, PodFacts } from "../../core/model/observation.ts";
 import { formatAddress, missingPlacement, placementRejectionKey, reachedAt } from "../../core/model/pods/placement.ts";
-import { ValueUnavailableError, type WriteTracker } from "../rejected-writes.ts";
+
+/** The value to write is unavailable until the user changes something. */
+class ValueUnavailableError extends WriteRejectedError {}
 
 interface PlacementContext {
   readonly client: KubeClient;

@@ -5,6 +5,7 @@ import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { KubeClient } from "../../../kube/client/client.ts";
 import { type KubeObject, resources } from "../../../kube/objects.ts";
 import { parseQuantity } from "../../../lib/quantity.ts";
+import type { WriteTracker } from "../../../runtime/rejected-writes.ts";
 import { archivePvc } from "../../core/desired/archive/archive-pvc.ts";
 import { type DesiredContext, desiredClusterName } from "../../core/desired/context.ts";
 import { type ClaimRecord, toClaimRecord } from "../../core/ledger/claim-record.ts";
@@ -12,7 +13,6 @@ import { isLedgerIdle, type Ledger } from "../../core/ledger/ledger.ts";
 import type { ClaimFacts, Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { ownedPvcs } from "../../core/model/pods/owned-pvcs.ts";
-import type { WriteTracker } from "../rejected-writes.ts";
 
 /**
  * Reconciles three things on each PVC of a cluster, and writes nothing in steady state:

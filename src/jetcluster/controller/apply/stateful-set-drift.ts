@@ -15,7 +15,7 @@ import { statefulSet } from "../../core/desired/stateful-set.ts";
 /** The patch that reverts drift, and the parts of the StatefulSet that it repairs. */
 export interface Drift {
   readonly operations: readonly JsonPatchOperation[];
-  readonly of: readonly string[];
+  readonly fields: readonly string[];
 }
 
 /** Returns the desired StatefulSet. Its replicas and ledger are placeholders and must not be used. */
@@ -43,7 +43,7 @@ export function detectStatefulSetDrift(live: V1StatefulSet, desired: V1StatefulS
     { op: "test" as const, path: "/metadata/uid", value: live.metadata?.uid ?? "" },
     ...parts.flatMap((part) => part.operations),
   ];
-  return { operations, of: parts.map((part) => part.of) };
+  return { operations, fields: parts.map((part) => part.field) };
 }
 
 /**
@@ -57,7 +57,7 @@ export function serializeComparedFields({ metadata, spec }: V1StatefulSet): stri
 }
 
 interface DriftPart {
-  readonly of: string;
+  readonly field: string;
   readonly operations: readonly JsonPatchOperation[];
 }
 
@@ -72,7 +72,7 @@ function ownerDrift({ metadata }: V1StatefulSet, desired: V1StatefulSet): DriftP
   const value = [...(existing ?? []), ...(desired.metadata?.ownerReferences ?? [])];
   return [
     {
-      of: "metadata.ownerReferences",
+      field: "metadata.ownerReferences",
       operations: [
         { op: "test", path, value: existing ?? null },
         { op: "add", path, value },
@@ -105,7 +105,7 @@ function hashAnnotationDrift(live: V1StatefulSet, desired: V1StatefulSet): Drift
   };
   return [
     {
-      of: "annotations",
+      field: "annotations",
       operations: [
         ...(existing ? [] : createAnnotationsPatch),
         ...missing.flatMap((name): JsonPatchOperation[] => [
@@ -131,10 +131,10 @@ function settingsDrift(live: V1StatefulSet, desired: V1StatefulSet): DriftPart[]
   const fixed = (["updateStrategy", "persistentVolumeClaimRetentionPolicy"] as const).flatMap((field): DriftPart[] => {
     const value = desired.spec?.[field];
     if (!ownedFieldsDiffer(value ?? {}, live.spec?.[field] ?? {})) return [];
-    return [{ of: `spec.${field}`, operations: [{ op: "add", path: `/spec/${field}`, value }] }];
+    return [{ field: `spec.${field}`, operations: [{ op: "add", path: `/spec/${field}`, value }] }];
   });
   if (live.spec?.ordinals === undefined) return fixed;
-  return [...fixed, { of: "spec.ordinals", operations: [{ op: "remove", path: "/spec/ordinals" }] }];
+  return [...fixed, { field: "spec.ordinals", operations: [{ op: "remove", path: "/spec/ordinals" }] }];
 }
 
 function templateDrift(live: V1StatefulSet, desired: V1StatefulSet): DriftPart[] {
@@ -145,7 +145,7 @@ function templateDrift(live: V1StatefulSet, desired: V1StatefulSet): DriftPart[]
   if (!ownedFieldsDiffer(written, found) && !hasExtraEntries(found, written)) return [];
   return [
     {
-      of: "spec.template",
+      field: "spec.template",
       operations: [
         // The operator always writes a template together with its hash.
         { op: "test", path: annotationPath(annotation.templateHash), value: hash },

@@ -1,6 +1,8 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/names.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import type { IndexFunction } from "../../../kube/cache/store.ts";
+import { controllerOf } from "../../../kube/objects.ts";
 import type { ArchiveFacts, ArchiveJobFacts } from "../../core/model/archive/archive.ts";
 import { archiveClaimFacts, archiveJobFacts, backupFacts } from "../../core/model/archive/kubernetes-objects.ts";
 import { belongsTo } from "../../core/model/pods/ownership.ts";
@@ -25,9 +27,16 @@ export function archiveFacts(caches: Caches, cluster: JetCluster, withoutImage =
   };
 }
 
+/**
+ * In most kubectl versions, `kubectl create job --from=cronjob/NAME` sets the CronJob as an owner but not as the
+ * controller, so `ownedBy` would miss such a Job.
+ */
+const byOwningCronJob: IndexFunction = (job) =>
+  (controllerOf(job) ?? job.metadata.ownerReferences?.find(({ kind }) => kind === "CronJob"))?.uid;
+
 function observeBackupJobs(caches: Caches, { metadata }: JetCluster): ArchiveJobFacts[] {
   const cronJob = caches.cronJobs.get(metadata.namespace, childNames(metadata.name).backupCronJob);
   if (!cronJob || !belongsTo(metadata, cronJob)) return [];
-  const jobs = caches.jobs.ownedBy(cronJob.metadata?.uid ?? "");
+  const jobs = caches.jobs.byIndex(byOwningCronJob, cronJob.metadata?.uid ?? "");
   return jobs.map((job) => backupFacts(job, caches.pods.ownedBy(job.metadata?.uid ?? "")));
 }

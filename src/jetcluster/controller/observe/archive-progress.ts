@@ -13,8 +13,16 @@ export interface ProgressSource {
    * Returns the current progress. Never throws.
    * @returns undefined if there is no Job to poll, or if a Job that has just started does not respond yet.
    */
-  observe(key: string, work: ArchiveJobFacts | undefined, signal: AbortSignal): Promise<ProgressFacts | undefined>;
-  forget(key: string): void;
+  observe(
+    state: ProgressState,
+    work: ArchiveJobFacts | undefined,
+    signal: AbortSignal,
+  ): Promise<ProgressFacts | undefined>;
+}
+
+export interface ProgressState {
+  /** Present while there is a Job to poll. */
+  archiveProgress?: CachedProgress | undefined;
 }
 
 export interface ProgressOptions {
@@ -51,29 +59,27 @@ interface CachedProgress {
   readonly at: number;
   /** The progress to report. During a short outage, this is the previous response. */
   readonly facts: ProgressFacts | undefined;
-  readonly silentSince: number | undefined;
+  readonly unresponsiveSince: number | undefined;
 }
 
 export function createProgressSource(options: ProgressOptions): ProgressSource {
-  const cache = new Map<string, CachedProgress>();
   const fetchProgress = createProgressFetcher(options);
   return {
-    async observe(key, work, signal) {
+    async observe(state, work, signal) {
       const host = work && hostToPoll(work);
       if (!work || host === undefined) {
-        cache.delete(key);
+        state.archiveProgress = undefined;
         return undefined;
       }
       const at = options.now();
-      const last = cache.get(key);
+      const last = state.archiveProgress;
       const before = last?.uid === work.uid ? last : undefined;
       // A phase change bypasses the cache, because a pod that has become ready responds even if it did not before.
       if (before?.phase === work.phase && at - before.at < cacheTtl(before)) return before.facts;
       const entry = newCacheEntry(work, at, await fetchProgress(host, signal), before);
-      cache.set(key, entry);
+      state.archiveProgress = entry;
       return entry.facts;
     },
-    forget: (key) => void cache.delete(key),
   };
 }
 
@@ -83,13 +89,13 @@ function newCacheEntry(
   response: ProgressFacts,
   before: CachedProgress | undefined,
 ): CachedProgress {
-  const silentSince = response.known ? undefined : (before?.silentSince ?? at);
-  const isWithinGrace = silentSince !== undefined && at - silentSince < unresponsiveGraceMillis;
-  return { uid, phase, at, silentSince, facts: isWithinGrace ? before?.facts : response };
+  const unresponsiveSince = response.known ? undefined : (before?.unresponsiveSince ?? at);
+  const isWithinGrace = unresponsiveSince !== undefined && at - unresponsiveSince < unresponsiveGraceMillis;
+  return { uid, phase, at, unresponsiveSince, facts: isWithinGrace ? before?.facts : response };
 }
 
-function cacheTtl({ facts, silentSince }: CachedProgress): number {
-  return silentSince === undefined && facts?.known && !facts.progress ? notStartedTtlMillis : cacheTtlMillis;
+function cacheTtl({ facts, unresponsiveSince }: CachedProgress): number {
+  return unresponsiveSince === undefined && facts?.known && !facts.progress ? notStartedTtlMillis : cacheTtlMillis;
 }
 
 /** Returns the address to poll. A finished Job is not polled, because its termination message has the full result. */
@@ -106,7 +112,7 @@ function createProgressFetcher({
   return async (host: string, signal: AbortSignal): Promise<ProgressFacts> => {
     const address = { host, port: progressPort };
     const refusal = addresses.refusal(address);
-    if (refusal) return { known: false, reason: `Refused: ${refusal} is never asked` };
+    if (refusal) return { known: false, reason: `Refused: requests to ${refusal} are not allowed` };
     const reply = await exchange(address, { method: "GET", path: "/progress" }, bounds, signal);
     if (!reply.known) return reply;
     const { status, body } = reply.value;

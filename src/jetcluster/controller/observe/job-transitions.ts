@@ -28,7 +28,7 @@ export function withTransitionTimes(
   now: Millis,
 ): JobsFacts {
   if (!facts.known) return facts;
-  const moving = new Map(
+  const transitions = new Map(
     facts.jobs.filter(isTransitioning).map(({ id, status }): [string, JobTransition] => {
       const [known, entries] = [before.get(id), stored.get(id)];
       if (!known) return [id, { since: now, progressAt: now, stored: entries }];
@@ -38,9 +38,9 @@ export function withTransitionTimes(
     }),
   );
   before.clear();
-  for (const [id, each] of moving) before.set(id, each);
+  for (const [id, each] of transitions) before.set(id, each);
   const jobs = facts.jobs.map((job) => {
-    const known = moving.get(job.id);
+    const known = transitions.get(job.id);
     if (!known) return job;
     return { ...job, moving: { forMillis: now - known.since, idleMillis: now - known.progressAt } };
   });

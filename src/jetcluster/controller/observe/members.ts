@@ -35,7 +35,7 @@ const healthPollTimeouts = { totalMillis: responseTimeoutMillis };
 export interface MemberSource {
   /** Returns the current state of each pod's member. Members are queried in parallel, each with its own deadline. */
   observe(
-    key: string,
+    state: MemberState,
     pods: readonly PodFacts[],
     options: MemberQueryOptions,
     signal: AbortSignal,
@@ -44,9 +44,14 @@ export interface MemberSource {
    * Polls only the health of the members that were in steady state when last observed.
    * @returns false if anything has changed.
    */
-  saySame(key: string, signal: AbortSignal): Promise<boolean>;
+  isUnchanged(state: MemberState, signal: AbortSignal): Promise<boolean>;
   /** Discards all cached responses of a cluster. */
-  forget(key: string): void;
+  invalidate(state: MemberState): void;
+}
+
+export interface MemberState {
+  /** The last response of each member, by pod UID. */
+  memberResponses?: Map<string, CachedResponse> | undefined;
 }
 
 interface MemberQueryOptions {
@@ -57,9 +62,9 @@ interface MemberQueryOptions {
    * Forces a full query of every member. A member that was replaced between two polls reports the same health as its
    * predecessor. When it matters how long a view has been stable, that must not be mistaken for the same view.
    */
-  readonly thorough: boolean;
+  readonly forceFullQuery: boolean;
   /** Leaves no connection open, because a save counts connections and would mistake the operator's for a client's. */
-  readonly brief?: boolean;
+  readonly closeConnections?: boolean;
 }
 
 interface CachedResponse {
@@ -75,11 +80,11 @@ interface CachedResponse {
    * Whether the member is in steady state, so that this response can be reused. A member in transition gets a full
    * query every time.
    */
-  readonly quiet: boolean;
+  readonly isSteady: boolean;
   readonly health: MemberHealth | undefined;
   readonly facts: MemberFacts;
   /** True if a health poll between reconciles got no response and no reconcile has reported that yet. */
-  readonly isUntold?: boolean;
+  readonly timeoutUnreported?: boolean;
 }
 
 /**
@@ -87,17 +92,16 @@ interface CachedResponse {
  * that nothing has changed. A full query follows if the health changes or a minute has passed.
  */
 export function createMemberSource(
-  brief: ReadOnlyRestClient,
+  unpooledRest: ReadOnlyRestClient,
   now: () => number,
   pooledRest?: PooledRestClient,
 ): MemberSource {
-  const cache = new Map<string, Map<string, CachedResponse>>();
   return {
-    async observe(key, pods, options, signal) {
-      const before = cache.get(key) ?? new Map<string, CachedResponse>();
+    async observe(state, pods, options, signal) {
+      const before = state.memberResponses ?? new Map<string, CachedResponse>();
       const reachable = pods.filter((pod) => pod.address !== undefined);
-      const rest = options.brief ? brief : (pooledRest ?? brief);
-      if (options.brief)
+      const rest = options.closeConnections ? unpooledRest : (pooledRest ?? unpooledRest);
+      if (options.closeConnections)
         for (const { address = "" } of reachable) pooledRest?.hangUp({ host: address, port: options.port });
       const queryAll = (last: (pod: PodFacts) => CachedResponse | undefined) =>
         Promise.all(
@@ -121,15 +125,15 @@ export function createMemberSource(
         };
         after = new Map(await queryAll(reuseTimeout));
       }
-      cache.set(key, after);
+      state.memberResponses = after;
       return [...after.values()].map((found) => found.facts);
     },
-    async saySame(key, signal) {
-      const before = cache.get(key) ?? new Map<string, CachedResponse>();
+    async isUnchanged(state, signal) {
+      const before = state.memberResponses ?? new Map<string, CachedResponse>();
       const all = Array.from(before.values());
       const responses = await Promise.all(
         all.map((last) =>
-          last.quiet ? (pooledRest ?? brief).health(last.address, signal, healthPollTimeouts) : undefined,
+          last.isSteady ? (pooledRest ?? unpooledRest).health(last.address, signal, healthPollTimeouts) : undefined,
         ),
       );
       const same = all.map((last, index) => {
@@ -139,13 +143,15 @@ export function createMemberSource(
         before.set(last.facts.podUid, {
           ...last,
           ...unresponsiveEntry(now(), last.facts, health.reason),
-          isUntold: true,
+          timeoutUnreported: true,
         });
         return false;
       });
       return !same.includes(false);
     },
-    forget: (key) => void cache.delete(key),
+    invalidate(state) {
+      state.memberResponses = undefined;
+    },
   };
 }
 
@@ -166,7 +172,8 @@ async function queryMember(
   signal: AbortSignal,
 ): Promise<CachedResponse> {
   const at = now();
-  if (last?.isUntold && at - last.at < timeoutReuseMillis) return { ...last, at, fullAt: at, isUntold: false };
+  if (last?.timeoutUnreported && at - last.at < timeoutReuseMillis)
+    return { ...last, at, fullAt: at, timeoutUnreported: false };
   if (last && at - last.at < responseTtlMillis) return last;
   const address: MemberAddress = { host: pod.address ?? "", port: options.port };
   const wasUnresponsive = last?.facts.known === false;
@@ -183,8 +190,8 @@ async function queryMember(
   });
   if (!health.known) return noResponse(health.reason);
   if (
-    !options.thorough &&
-    last?.quiet &&
+    !options.forceFullQuery &&
+    last?.isSteady &&
     last.health &&
     isSameHealth(last.health, health.value) &&
     at - last.fullAt < fullQueryIntervalMillis
@@ -202,8 +209,8 @@ async function queryMember(
   const newest = justJoined ? await rest.health(address, signal) : health;
   if (!newest.known) return noResponse(newest.reason);
   const facts = buildMemberFacts(pod, newest.value, view.value, ready?.value);
-  const quiet = facts.known && facts.safe && facts.migrations === 0 && facts.joinedByOwnWord !== false;
-  return { address, at, fullAt: at, startedAt: pod.startedAt, quiet, health: newest.value, facts };
+  const isSteady = facts.known && facts.safe && facts.migrations === 0 && facts.joinedByOwnWord !== false;
+  return { address, at, fullAt: at, startedAt: pod.startedAt, isSteady, health: newest.value, facts };
 }
 
 type PodIdentity = Pick<MemberFacts, "pod" | "podUid">;
@@ -213,7 +220,7 @@ function unresponsiveEntry(
   { pod, podUid }: PodIdentity,
   reason: string,
 ): Omit<CachedResponse, "address" | "startedAt"> {
-  return { at, fullAt: at, quiet: false, health: undefined, facts: { pod, podUid, known: false, reason } };
+  return { at, fullAt: at, isSteady: false, health: undefined, facts: { pod, podUid, known: false, reason } };
 }
 
 function buildMemberFacts(
@@ -228,7 +235,7 @@ function buildMemberFacts(
   if (memberIp(self.address) !== pod.address) {
     return unknownMemberFacts(
       pod,
-      `Refused: it says that it is at ${memberIp(self.address)}, and its pod is at ${pod.address}`,
+      `Refused: the member reports the address ${memberIp(self.address)}, but its pod has ${pod.address}`,
     );
   }
   return {

@@ -21,12 +21,12 @@ export interface PendingObjects {
   /** The unbound PVC that no pod uses yet. A member's PVC is never unused, because it is created with its pod. */
   readonly unusedClaim?: string;
   /** The unbound PVC for which status reports that no volume can be provisioned. */
-  readonly refusedClaim?: string;
+  readonly unprovisionedClaim?: string;
   /**
    * How long status has already reported a blocker, so that a restarted operator does not wait out the grace period
    * again.
    */
-  readonly saidFor: Millis;
+  readonly blockedForMillis: Millis;
 }
 
 export interface UnstartedPod {
@@ -73,8 +73,9 @@ export function pendingObjects({
       ...(isArchivePvcPending ? [archivePvc] : []),
     ].map((claim) => claim.name),
     ...(isArchivePvcPending && !archive?.work && { unusedClaim: archivePvc.name }),
-    ...(isArchivePvcPending && isProvisioningRejected(cluster, archivePvc) && { refusedClaim: archivePvc.name }),
-    saidFor: Math.max(0, ...(cluster.status?.blockedBy ?? []).map(({ since }) => now - Date.parse(since))) || 0,
+    ...(isArchivePvcPending && isProvisioningRejected(cluster, archivePvc) && { unprovisionedClaim: archivePvc.name }),
+    blockedForMillis:
+      Math.max(0, ...(cluster.status?.blockedBy ?? []).map(({ since }) => now - Date.parse(since))) || 0,
   };
 }
 

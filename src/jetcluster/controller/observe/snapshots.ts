@@ -14,6 +14,7 @@ import {
   tallyApplies,
 } from "../../core/model/jobs/snapshot-completeness.ts";
 import type { Millis, SnapshotCompleteness } from "../../core/model/observation.ts";
+import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./background-work.ts";
 
 /**
  * Checks in the background whether the large snapshots of running jobs are complete. A reconcile reads the latest
@@ -22,21 +23,22 @@ import type { Millis, SnapshotCompleteness } from "../../core/model/observation.
  */
 export interface SnapshotSource {
   /** Returns the current result for each job without waiting. `jobs` must list all of the cluster's jobs. */
-  look(
-    key: string,
+  observe(
+    state: SnapshotState,
     cluster: SnapshotCluster,
     jobs: readonly SnapshotCheckRequest[],
   ): ReadonlyMap<JobId, SnapshotCompleteness>;
-  /** Like `look`, for one job whose record has not been reread. Returns undefined if the job is not tracked. */
-  latest(key: string, id: string): SnapshotCompleteness | undefined;
-  /** Aborts the running checks of this cluster and discards its results. */
-  forget(key: string): void;
-  /** Aborts all checks, leaving no connection or timer behind. */
-  stop(): void;
+  /** Like `observe`, for one job whose record has not been reread. Returns undefined if the job is not tracked. */
+  latest(state: SnapshotState, id: string): SnapshotCompleteness | undefined;
 }
 
-interface SnapshotCluster {
-  readonly asked: MemberTarget;
+export interface SnapshotState extends WorkOwner {
+  /** The jobs whose snapshots are checked, by job ID. */
+  snapshotChecks?: Map<string, TrackedJob>;
+}
+
+export interface SnapshotCluster {
+  readonly target: MemberTarget;
   readonly members: number;
 }
 
@@ -52,8 +54,7 @@ interface TrackedJob {
   tally: SnapshotTally;
   /** The earliest time of the next check. */
   dueAt: Millis;
-  /** Aborts the check that is in progress, if any. */
-  going: AbortController | undefined;
+  runningCheck: BackgroundWork | undefined;
 }
 
 /**
@@ -85,37 +86,42 @@ export function createSnapshotSource(
   now: () => Millis,
   onChange: (key: string) => void,
 ): SnapshotSource {
-  const clusters = new Map<string, Map<string, TrackedJob>>();
   let runningChecks = 0;
 
-  const runCheck = async (key: string, request: SnapshotCheckRequest, asked: MemberTarget, tracked: TrackedJob) => {
-    const controller = new AbortController();
-    tracked.going = controller;
+  const runCheck = async (
+    state: SnapshotState,
+    request: SnapshotCheckRequest,
+    target: MemberTarget,
+    tracked: TrackedJob,
+  ) => {
+    const work = beginBackgroundWork(state);
+    tracked.runningCheck = work;
     runningChecks += 1;
     const before = completenessFromTally(tracked.tally, now()).kind;
     try {
-      await compareUntilKnown(request, asked, tracked, controller.signal);
+      await compareUntilKnown(request, target, tracked, work.signal);
     } finally {
+      work.finish();
       runningChecks -= 1;
-      tracked.going = undefined;
+      tracked.runningCheck = undefined;
     }
-    if (controller.signal.aborted) return;
+    if (work.signal.aborted) return;
     const after = completenessFromTally(tracked.tally, now()).kind;
     tracked.dueAt = now() + (after === "Complete" ? recheckCompleteMillis : recheckIncompleteMillis);
-    if (after !== before) onChange(key);
+    if (after !== before) onChange(state.key);
   };
 
   /** Checks consecutive snapshots until there is a verdict or a comparison fails. */
   const compareUntilKnown = async (
     request: SnapshotCheckRequest,
-    asked: MemberTarget,
+    target: MemberTarget,
     tracked: TrackedJob,
     signal: AbortSignal,
   ) => {
     const intervals = (requiredCompleteSnapshots + 2) * (request.intervalMillis ?? defaultSnapshotIntervalMillis);
     const watch = { snapshots: requiredCompleteSnapshots, watchMillis: intervals + metricsReadMillis };
     do {
-      const response = await jobs.checkSnapshot(asked, request.id, watch, signal);
+      const response = await jobs.checkSnapshot(target, request.id, watch, signal);
       if (signal.aborted) return;
       const trouble = comparisonProblem(response);
       if (!response.known || trouble !== undefined) {
@@ -132,12 +138,12 @@ export function createSnapshotSource(
   };
 
   const evaluateJob = (
-    key: string,
-    { asked, members }: SnapshotCluster,
+    state: SnapshotState,
+    { target, members }: SnapshotCluster,
     request: SnapshotCheckRequest,
   ): SnapshotCompleteness => {
-    const trackedJobs = clusters.get(key) ?? new Map<string, TrackedJob>();
-    clusters.set(key, trackedJobs);
+    state.snapshotChecks ??= new Map();
+    const trackedJobs = state.snapshotChecks;
     const found = trackedJobs.get(request.id);
     const { record } = request;
     if (!record.known) {
@@ -162,9 +168,9 @@ export function createSnapshotSource(
     }
     const same = before && tallyApplies(before.tally, size);
     if (before && !same) stopTracking(trackedJobs, request.id);
-    const tracked = same ? before : { tally: newTally(size, now()), dueAt: now(), going: undefined };
+    const tracked = same ? before : { tally: newTally(size, now()), dueAt: now(), runningCheck: undefined };
     trackedJobs.set(request.id, tracked);
-    if (request.running) startCheckIfDue(key, request, asked, tracked);
+    if (request.running) startCheckIfDue(state, request, target, tracked);
     return completenessFromTally(tracked.tally, now());
   };
 
@@ -173,40 +179,38 @@ export function createSnapshotSource(
    * it forever.
    */
   const trackUnreadableJob = (trouble: string, members: number): TrackedJob => ({
-    ...{ dueAt: now(), going: undefined },
+    dueAt: now(),
+    runningCheck: undefined,
     tally: { ...newTally({ chunks: 0, members }, now()), trouble },
   });
 
-  const startCheckIfDue = (key: string, request: SnapshotCheckRequest, asked: MemberTarget, tracked: TrackedJob) => {
+  const startCheckIfDue = (
+    state: SnapshotState,
+    request: SnapshotCheckRequest,
+    target: MemberTarget,
+    tracked: TrackedJob,
+  ) => {
     const { intervalMillis } = request;
     if (intervalMillis !== undefined && intervalMillis > maxSnapshotIntervalMillis) {
       tracked.tally = { ...tracked.tally, trouble: `its snapshots are ${intervalMillis / 1_000} s apart` };
       return;
     }
-    const clusterChecks = [...(clusters.get(key)?.values() ?? [])].filter((each) => each.going).length;
+    const clusterChecks = [...(state.snapshotChecks?.values() ?? [])].filter((each) => each.runningCheck).length;
     const hasFreeSlot =
       runningChecks < (clusterChecks < 2 ? maxConcurrentChecks : maxConcurrentChecks - slotsReservedForOthers);
-    if (hasFreeSlot && !tracked.going && now() >= tracked.dueAt) void runCheck(key, request, asked, tracked);
+    if (hasFreeSlot && !tracked.runningCheck && now() >= tracked.dueAt) void runCheck(state, request, target, tracked);
   };
 
   return {
-    look(key, cluster, requests) {
+    observe(state, cluster, requests) {
       const ids = new Set<string>(requests.map((request) => request.id));
-      const trackedJobs = clusters.get(key);
+      const trackedJobs = state.snapshotChecks;
       for (const id of trackedJobs?.keys() ?? []) if (trackedJobs && !ids.has(id)) stopTracking(trackedJobs, id);
-      return new Map(requests.map((request) => [request.id, evaluateJob(key, cluster, request)]));
+      return new Map(requests.map((request) => [request.id, evaluateJob(state, cluster, request)]));
     },
-    latest(key, id) {
-      const tracked = clusters.get(key)?.get(id);
+    latest(state, id) {
+      const tracked = state.snapshotChecks?.get(id);
       return tracked && completenessFromTally(tracked.tally, now());
-    },
-    forget(key) {
-      for (const tracked of clusters.get(key)?.values() ?? []) tracked.going?.abort();
-      clusters.delete(key);
-    },
-    stop() {
-      for (const trackedJobs of clusters.values()) for (const tracked of trackedJobs.values()) tracked.going?.abort();
-      clusters.clear();
     },
   };
 }
@@ -217,7 +221,7 @@ function isUnread({ tally }: TrackedJob): boolean {
 }
 
 function stopTracking(trackedJobs: Map<string, TrackedJob>, id: string): void {
-  trackedJobs.get(id)?.going?.abort();
+  trackedJobs.get(id)?.runningCheck?.abort();
   trackedJobs.delete(id);
 }
 
@@ -226,7 +230,7 @@ function stopTracking(trackedJobs: Map<string, TrackedJob>, id: string): void {
  * so the comparison proves nothing.
  */
 function comparisonProblem(response: Awaited<ReturnType<EngineJobs["checkSnapshot"]>>): string | undefined {
-  if (!response.known) return `nothing could be compared (${response.reason})`;
+  if (!response.known) return `its entry counts could not be compared (${response.reason})`;
   const { emitted, stored } = response.value;
-  return stored > emitted ? "its members' metrics count less than was stored" : undefined;
+  return stored > emitted ? "the members' metrics report fewer entries than were stored" : undefined;
 }

@@ -7,6 +7,7 @@ import { underReplicatedStructures } from "../../core/model/membership/under-rep
 import { memberIp } from "../../core/model/membership/views.ts";
 import type { ConfigFacts, KnownMember } from "../../core/model/observation.ts";
 import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
+import { beginBackgroundWork, type WorkOwner } from "./background-work.ts";
 
 /**
  * Measures how much state a stop would have to save. Members are queried rarely, and only while the cluster is complete
@@ -18,10 +19,12 @@ export interface StateSizeSource {
    * Starts a measurement if one is due.
    * @returns the last result, or undefined before the first one.
    */
-  observe(key: string, request: StateSizeRequest): StateSizeFacts | undefined;
-  forget(key: string): void;
-  /** Aborts all measurements in progress. */
-  stop(): void;
+  observe(state: StateSizeState, request: StateSizeRequest): StateSizeFacts | undefined;
+}
+
+export interface StateSizeState extends WorkOwner {
+  stateSize?: CachedMeasurement;
+  isMeasuringStateSize?: boolean;
 }
 
 export interface StateSizeRequest {
@@ -45,12 +48,12 @@ const maxIntervalMillis = 600_000;
 interface CachedMeasurement {
   readonly at: number;
   /** How long the result is valid, in milliseconds. */
-  readonly stands: number;
+  readonly validForMillis: number;
   /**
    * The generation and members that the result applies to. A new spec may count other maps or be about to stop the
    * cluster, and other members may hold other data.
    */
-  readonly about: string;
+  readonly requestKey: string;
   readonly facts: StateSizeFacts;
 }
 
@@ -63,38 +66,28 @@ export function createStateSizeSource(
   now: () => number,
   onChange: (key: string) => void,
 ): StateSizeSource {
-  const measurements = new Map<string, CachedMeasurement>();
-  const inFlight = new Map<string, AbortController>();
-  const forget = (key: string) => {
-    measurements.delete(key);
-    inFlight.get(key)?.abort();
-    inFlight.delete(key);
-  };
-  const refresh = async (key: string, request: StateSizeRequest) => {
-    const controller = new AbortController();
-    inFlight.set(key, controller);
-    const found = await measureStateSize(mapStats, request, controller.signal);
-    if (inFlight.get(key) !== controller) return;
-    inFlight.delete(key);
-    const before = measurements.get(key);
-    const about = requestKey(request);
-    const facts = chooseResult(before?.facts, found, before?.about === about);
-    const stands = before && found.known ? Math.min(maxIntervalMillis, 2 * before.stands) : initialIntervalMillis;
-    measurements.set(key, { at: now(), stands, about, facts });
-    if (facts !== before?.facts || about !== before.about) onChange(key);
+  const refresh = async (state: StateSizeState, request: StateSizeRequest) => {
+    const work = beginBackgroundWork(state);
+    state.isMeasuringStateSize = true;
+    const found = await measureStateSize(mapStats, request, work.signal);
+    state.isMeasuringStateSize = false;
+    work.finish();
+    if (work.signal.aborted) return;
+    const before = state.stateSize;
+    const key = requestKey(request);
+    const facts = chooseResult(before, found, key);
+    const validForMillis =
+      before && found.known ? Math.min(maxIntervalMillis, 2 * before.validForMillis) : initialIntervalMillis;
+    state.stateSize = { at: now(), validForMillis, requestKey: key, facts };
+    if (facts !== before?.facts || key !== before.requestKey) onChange(state.key);
   };
   return {
-    observe(key, request) {
-      const { members } = request;
-      const last = measurements.get(key);
-      const due = members.length > 0 && !inFlight.has(key) && !(last && isFresh(last, request, now()));
-      if (due) void refresh(key, request);
-      const isOutdated = last !== undefined && inFlight.has(key) && last.about !== requestKey(request);
+    observe(state, request) {
+      const last = state.stateSize;
+      const isDue = request.members.length > 0 && !(last && isFresh(last, request, now()));
+      if (isDue && !state.isMeasuringStateSize) void refresh(state, request);
+      const isOutdated = last !== undefined && state.isMeasuringStateSize && last.requestKey !== requestKey(request);
       return isOutdated ? { ...last.facts, outdated: true } : last?.facts;
-    },
-    forget,
-    stop() {
-      for (const key of [...inFlight.keys()]) forget(key);
     },
   };
 }
@@ -103,12 +96,13 @@ export function createStateSizeSource(
  * Chooses the result to report. A failed measurement keeps the previous result. After a spec edit, which is how a stop
  * begins, the newest statistics are always reported.
  */
-function chooseResult(last: StateSizeFacts | undefined, found: StateSizeFacts, isSameRequest: boolean): StateSizeFacts {
+function chooseResult(before: CachedMeasurement | undefined, found: StateSizeFacts, key: string): StateSizeFacts {
+  const last = before?.facts;
   if (!last?.known) return found;
   if (!found.known) return last;
   // The members may report their maps but fail to respond to the other requests.
   const merged = found.notKept ? found : { ...last, ...found };
-  return isSameRequest && !hasStateSizeChanged(last, merged) ? last : merged;
+  return before?.requestKey === key && !hasStateSizeChanged(last, merged) ? last : merged;
 }
 
 /** Caches the key of each request, because an idle cluster is polled repeatedly with the same request object. */
@@ -116,14 +110,14 @@ const requestKeys = new WeakMap<StateSizeRequest, string>();
 
 function requestKey(request: StateSizeRequest): string {
   const { cluster, members } = request;
-  const about =
+  const key =
     requestKeys.get(request) ?? [cluster.metadata.generation, ...members.map(({ uuid }) => uuid).sort()].join(" ");
-  requestKeys.set(request, about);
-  return about;
+  requestKeys.set(request, key);
+  return key;
 }
 
-function isFresh({ at, stands, about }: CachedMeasurement, request: StateSizeRequest, now: number): boolean {
-  return about === requestKey(request) && now - at < stands;
+function isFresh(last: CachedMeasurement, request: StateSizeRequest, now: number): boolean {
+  return last.requestKey === requestKey(request) && now - last.at < last.validForMillis;
 }
 
 async function measureStateSize(

@@ -5,9 +5,13 @@ import {
   idlePollMillis,
 } from "../../../../src/jetcluster/controller/health-poller.ts";
 import { manualClock, settle } from "../../kube/manual-clock.ts";
+import { emptyStates } from "./state-fixture.ts";
 
 const key = "shop/orders";
-const idleResult: ClusterReconcileResult = { requeueAfterMillis: idlePollMillis, quietMillis: 3 * idlePollMillis };
+const idleResult: ClusterReconcileResult = {
+  requeueAfterMillis: idlePollMillis,
+  resyncAfterMillis: 3 * idlePollMillis,
+};
 
 function startPoller() {
   const world = {
@@ -20,18 +24,19 @@ function startPoller() {
   };
   const clock = manualClock();
   const poller = createHealthPoller({
-    async pass() {
+    states: emptyStates(),
+    async reconcile() {
       world.passes += 1;
       return world.result;
     },
     observer: {
-      saySame(clusterKey) {
+      isUnchanged({ key: clusterKey }) {
         world.asked.push(clusterKey);
         return world.answer(clusterKey);
       },
     },
     clock,
-    onNews: (clusterKey) => world.news.push(clusterKey),
+    onChange: (clusterKey) => world.news.push(clusterKey),
     onError: (_, error) => world.errors.push(error),
   });
   const lifetime = new AbortController();

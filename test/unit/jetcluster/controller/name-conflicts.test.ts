@@ -2,15 +2,14 @@ import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { createChildren } from "../../../../src/jetcluster/controller/apply/children.ts";
 import type { Caches } from "../../../../src/jetcluster/controller/caches.ts";
-import { createNameConflicts } from "../../../../src/jetcluster/controller/name-conflicts.ts";
-import { createReconciler, type ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconciler.ts";
-import { createRejectedWrites } from "../../../../src/jetcluster/controller/rejected-writes.ts";
-import { createStatusCache } from "../../../../src/jetcluster/controller/status-cache.ts";
+import type { ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconcile-context.ts";
+import { createReconciler } from "../../../../src/jetcluster/controller/reconciler.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import type { KubeClient, ObjectRef } from "../../../../src/kube/client/client.ts";
 import { apiError } from "../../../../src/kube/errors.ts";
 import { desiredContext } from "../core/desired/desired-fixture.ts";
 import { observe } from "../core/observation-fixture.ts";
+import { statesWith } from "./state-fixture.ts";
 
 /**
  * Simulates an API server with an unrelated StatefulSet of the same name. It lacks the operator's label, so no cache
@@ -20,10 +19,10 @@ function createHarness() {
   const at = { strangers: true, ours: false, labels: { team: "a" } as Record<string, string> };
   const log: string[] = [];
   const cached = new Map<string, unknown>();
-  const nameConflicts = createNameConflicts();
+  const states = statesWith();
   let status: JetClusterStatus | undefined;
   const currentObservation = () =>
-    observe({ spec: { replicas: 3 }, namesTaken: nameConflicts.of("shop/orders"), ...(status && { status }) });
+    observe({ spec: { replicas: 3 }, namesTaken: states.get("shop/orders").nameConflicts, ...(status && { status }) });
   const client = {
     async get({ resource, name }: ObjectRef) {
       const controller = { kind: "JetCluster", uid: currentObservation().cluster.metadata.uid, controller: true };
@@ -56,23 +55,18 @@ function createHarness() {
   } as unknown as KubeClient;
   const cacheFor = (plural: string) => ({ get: (_: string, name: string) => cached.get(`${plural} ${name}`) });
   const caches = new Proxy({}, { get: (_, resource) => cacheFor(String(resource).toLowerCase()) }) as Caches;
-  const { cluster: _, engine: __, ...desired } = desiredContext();
+  const { cluster: _, engine: __, ...settings } = desiredContext();
   const dependencies = {
-    ...{
-      client,
-      desired,
-      nameConflicts,
-      ownStatus: createStatusCache(),
-      refusals: createRejectedWrites(() => undefined),
-      children: createChildren(client, caches),
-    },
+    client,
+    settings,
+    states,
+    children: createChildren(client, caches),
     observer: {
       cluster: () => currentObservation().cluster,
       observe: async () => currentObservation(),
-      again: (seen: Observation) => seen,
-      outdated: () => {},
+      rereadCaches: (_: unknown, seen: Observation) => seen,
+      invalidate: () => {},
     },
-    expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
     events: { record: () => undefined },
     onObserved: () => undefined,
   } as unknown as ReconcilerDependencies;

@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
-import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { classifyEvent, type Urgency } from "../../../../src/jetcluster/controller/predicates.ts";
-import { createStatusCache } from "../../../../src/jetcluster/controller/status-cache.ts";
 import type { StoreChange } from "../../../../src/kube/cache/store.ts";
 import type { KubeObject } from "../../../../src/kube/objects.ts";
+import { emptyStates } from "./state-fixture.ts";
 
 const metadata = { name: "orders", namespace: "shop", uid: "u", generation: 1 };
 const object = (kind: string, status?: object, more: object = {}) =>
@@ -45,25 +44,16 @@ test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
   ["a pod that runs", object("Pod", pending), object("Pod", { phase: "Running" }), "Now"],
   ["a pod that is gone", object("Pod", pending), undefined, "Now"],
 ])("%s", (_, previous, next, urgency) => {
-  expect(classifyEvent(change(previous, next), createStatusCache())).toBe(urgency);
+  expect(classifyEvent(change(previous, next), emptyStates())).toBe(urgency);
 });
 
 test("ignores the watch event for the operator's own status write once, and only if nothing else changed", () => {
   const status = { replicas: 3 };
-  const classifyTwice = (next: KubeObject, ownStatus = createStatusCache()) => {
-    ownStatus.expect("shop/orders", status);
-    return [1, 2].map(() => classifyEvent(change(object("JetCluster"), next), ownStatus));
+  const classifyTwice = (next: KubeObject, states = emptyStates()) => {
+    states.get("shop/orders").statusCache.expect(status);
+    return [1, 2].map(() => classifyEvent(change(object("JetCluster"), next), states));
   };
   expect(classifyTwice(object("JetCluster", status))).toEqual(["Never", "Now"]);
   expect(classifyTwice(object("JetCluster", { replicas: 5 }))).toEqual(["Now", "Now"]);
   expect(classifyTwice(object("JetCluster", status, { generation: 2 }))).toEqual(["Now", "Now"]);
-});
-
-test("restores a wiped status even if no reconcile has read it yet", () => {
-  const ownStatus = createStatusCache();
-  const status = { replicas: 3 };
-  ownStatus.restored(object("JetCluster", { replicas: 1 }) as JetCluster);
-  ownStatus.expect("shop/orders", status);
-  ownStatus.isEcho(object("JetCluster", status) as JetCluster);
-  expect(ownStatus.restored(object("JetCluster") as JetCluster).status).toEqual(status);
 });

@@ -2,20 +2,22 @@ import { Writable } from "node:stream";
 import { describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { finalizer } from "../../../../src/api/jetcluster/names.ts";
-import { createNameConflicts } from "../../../../src/jetcluster/controller/name-conflicts.ts";
-import { createReconciler, type ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconciler.ts";
-import { createRejectedWrites, type WriteTracker } from "../../../../src/jetcluster/controller/rejected-writes.ts";
-import { createStatusCache } from "../../../../src/jetcluster/controller/status-cache.ts";
+import type { PerClusterState } from "../../../../src/jetcluster/controller/cluster-state.ts";
+import { rejectionFacts } from "../../../../src/jetcluster/controller/observe/cached-observation.ts";
+import type { ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconcile-context.ts";
+import { createReconciler } from "../../../../src/jetcluster/controller/reconciler.ts";
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { capturePreconditions } from "../../../../src/jetcluster/core/plan/step/effect.ts";
 import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
-import { createExpectations } from "../../../../src/kube/cache/expectations.ts";
 import type { JsonPatchOperation, KubeClient } from "../../../../src/kube/client/client.ts";
 import { apiError } from "../../../../src/kube/errors.ts";
 import { createLogger } from "../../../../src/observability/logger.ts";
+import { createRejectedWrites, type WriteTracker } from "../../../../src/runtime/rejected-writes.ts";
+import { createStatusCache } from "../../../../src/runtime/status-writer.ts";
 import { now, observe } from "../core/observation-fixture.ts";
+import { statesWith } from "./state-fixture.ts";
 
 const deletingMetadata = {
   finalizers: [finalizer],
@@ -43,16 +45,13 @@ test("removes the finalizer in a terminating namespace that rejects every child"
     observer: {
       cluster: () => observation.cluster,
       observe: async () => observation,
-      again: () => observation,
-      outdated: () => {},
+      rereadCaches: () => observation,
+      invalidate: () => {},
     },
     children: { ensure: reject },
-    nameConflicts: createNameConflicts(),
-    refusals: createRejectedWrites(() => undefined),
-    expectations: createExpectations(() => ({ get: () => undefined, reachedVersion: () => undefined })),
+    states: statesWith(),
     events: { record: () => undefined },
-    ownStatus: createStatusCache(),
-    desired: {},
+    settings: {},
     onObserved: () => undefined,
   } as unknown as ReconcilerDependencies;
   await createReconciler(dependencies)("shop/orders", new AbortController().signal);
@@ -60,14 +59,14 @@ test("removes the finalizer in a terminating namespace that rejects every child"
 });
 
 test("creates no pods while a child is rejected, reports it in the status, and resumes once the child is accepted", async () => {
-  const refusals = createRejectedWrites(() => undefined);
+  const rejectedWrites = createRejectedWrites(() => undefined);
   let allowed = false;
   let now = 0;
   const written: string[] = [];
   const checks: (string | undefined)[] = [];
   const nextObservation = () => {
     now += 70_000;
-    return { ...observe({}), now, refused: refusals.of("shop/orders") };
+    return { ...observe({}), now, refused: rejectionFacts(rejectedWrites.current()) };
   };
   const dependencies = {
     client: {
@@ -83,8 +82,8 @@ test("creates no pods while a child is rejected, reports it in the status, and r
     observer: {
       cluster: () => observe({}).cluster,
       observe: async () => nextObservation(),
-      again: (observed: Observation) => observed,
-      outdated: () => {},
+      rereadCaches: (_: unknown, observed: Observation) => observed,
+      invalidate: () => {},
     },
     children: {
       newStatefulSet: () => ({}),
@@ -101,11 +100,9 @@ test("creates no pods while a child is rejected, reports it in the status, and r
         return { written: [], deleted: [], taken: [], reverted: [] };
       },
     },
-    ...{ refusals, nameConflicts: createNameConflicts() },
-    expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
+    states: statesWith({ rejectedWrites }),
     events: { record: () => undefined },
-    ownStatus: createStatusCache(),
-    desired: {},
+    settings: {},
     onObserved: () => undefined,
   } as unknown as ReconcilerDependencies;
   const reconcile = createReconciler(dependencies);
@@ -126,14 +123,11 @@ test("invalidates cached member responses even after a failed effect, because it
     observer: {
       cluster: () => observation.cluster,
       observe: async () => observation,
-      again: () => observation,
-      outdated: (key: string) => void invalidated.push(key),
+      rereadCaches: () => observation,
+      invalidate: ({ key }: PerClusterState) => void invalidated.push(key),
     },
-    nameConflicts: createNameConflicts(),
-    refusals: createRejectedWrites(() => undefined),
-    expectations: createExpectations(() => ({ get: () => undefined, reachedVersion: () => undefined })),
-    ownStatus: createStatusCache(),
-    desired: {},
+    states: statesWith(),
+    settings: {},
     onObserved: () => undefined,
   } as unknown as ReconcilerDependencies;
   await expect(createReconciler(dependencies)("shop/orders", new AbortController().signal)).rejects.toThrow(
@@ -145,7 +139,7 @@ test("invalidates cached member responses even after a failed effect, because it
 test("executes the step even if the API server rejects the status", async () => {
   const written: string[] = [];
   const logged: string[] = [];
-  const refusals = createRejectedWrites((_, { says }) => logged.push(says));
+  const rejectedWrites = createRejectedWrites(({ message }) => logged.push(message));
   const dependencies = {
     client: {
       apply: () => Promise.reject(apiError("PATCH", 500, { message: ".status.news: field not declared in schema" })),
@@ -156,19 +150,17 @@ test("executes the step even if the API server rejects the status", async () => 
     },
     observer: {
       cluster: () => observe({}).cluster,
-      observe: async () => observe({ refused: refusals.of("shop/orders") }),
-      again: (observed: Observation) => observed,
-      outdated: () => {},
+      observe: async () => observe({ refused: rejectionFacts(rejectedWrites.current()) }),
+      rereadCaches: (_: unknown, observed: Observation) => observed,
+      invalidate: () => {},
     },
     children: {
       newStatefulSet: () => ({}),
       ensure: async () => ({ written: [], deleted: [], taken: [], reverted: [] }),
     },
-    ...{ refusals, nameConflicts: createNameConflicts() },
-    expectations: { satisfied: () => true, expect: () => undefined, expectGone: () => undefined },
+    states: statesWith({ rejectedWrites }),
     events: { record: () => undefined },
-    ownStatus: createStatusCache(),
-    desired: {},
+    settings: {},
     onObserved: () => undefined,
   } as unknown as ReconcilerDependencies;
   const reconcile = createReconciler(dependencies);
@@ -177,19 +169,17 @@ test("executes the step even if the API server rejects the status", async () => 
     written: ["StatefulSet", "StatefulSet"],
     logged: [".status.news: field not declared in schema"],
   });
-  expect(refusals.of("shop/orders")).toEqual([]);
+  expect(rejectedWrites.current()).toEqual([]);
 });
 
 /** Returns reconciler dependencies that do nothing, except for the overrides in `more`. */
 function createDependencies(observation: Observation, more: object): ReconcilerDependencies {
   return {
-    observer: { cluster: () => observation.cluster, observe: async () => observation, outdated: () => {} },
+    observer: { cluster: () => observation.cluster, observe: async () => observation, invalidate: () => {} },
     children: { ensure: async () => ({ written: [], deleted: [], taken: [], reverted: [] }) },
-    ...{ refusals: createRejectedWrites(() => undefined), nameConflicts: createNameConflicts() },
-    expectations: { satisfied: () => true, expect: () => undefined },
+    states: statesWith(),
     events: { record: () => undefined },
-    ownStatus: createStatusCache(),
-    desired: {},
+    settings: {},
     onObserved: () => undefined,
     ...more,
   } as unknown as ReconcilerDependencies;
@@ -216,7 +206,7 @@ test("switches to health polling only if nothing is pending that polling the mem
   const resyncDelay = async (observation: Observation) => {
     const client = { apply: async () => ({ kind: "JetCluster", metadata: observation.cluster.metadata }) };
     const reconcile = createReconciler(createDependencies(observation, { plan: () => ({ kind: "done" }), client }));
-    return (await reconcile("shop/orders", new AbortController().signal)).quietMillis;
+    return (await reconcile("shop/orders", new AbortController().signal)).resyncAfterMillis;
   };
   const healthy = observe({ size: 3 });
   expect(await resyncDelay(healthy)).toBeGreaterThan(0);
@@ -266,8 +256,8 @@ test("restores a wiped status, including jobs that have since disappeared", asyn
   };
   const observer = {
     cluster: () => stored,
-    observe: async (read: JetCluster) => ({ ...observe({ size: 3 }), cluster: read }),
-    outdated: () => {},
+    observe: async (_: unknown, read: JetCluster) => ({ ...observe({ size: 3 }), cluster: read }),
+    invalidate: () => {},
   };
   const more = { client, observer, plan: () => ({ kind: "done" }) };
   const reconcile = createReconciler(createDependencies(observe({ size: 3 }), more));
@@ -323,7 +313,7 @@ test("marks a new cluster Ready only after its Service admits clients", async ()
 
 test("needs no further reconcile for the watch event of its own final status write", async () => {
   const observation = observe({ size: 3 });
-  const ownStatus = createStatusCache();
+  const statusCache = createStatusCache<JetCluster>();
   let written = observation.cluster;
   const client = {
     async apply(_: unknown, { status }: JetCluster) {
@@ -331,9 +321,9 @@ test("needs no further reconcile for the watch event of its own final status wri
       return written;
     },
   };
-  const reconcile = createReconciler(createDependencies(observation, { client, ownStatus }));
-  expect(await reconcile("shop/orders", new AbortController().signal)).toMatchObject({ quietMillis: 600_000 });
-  expect(ownStatus.isEcho(written)).toBe(true);
+  const reconcile = createReconciler(createDependencies(observation, { client, states: statesWith({ statusCache }) }));
+  expect(await reconcile("shop/orders", new AbortController().signal)).toMatchObject({ resyncAfterMillis: 600_000 });
+  expect(statusCache.isOwnWrite(written)).toBe(true);
 });
 
 test("writes a deferred status when the write of a child fails", async () => {
@@ -380,7 +370,7 @@ describe("the log of a reconcile", () => {
   ])("has one debug line with the step, the blockers and the requeue time: $kind", async (step, fields) => {
     const { lines, run } = logged({ plan: () => step });
     const result = await run();
-    const requeueAfterMillis = result.quietMillis ?? result.requeueAfterMillis;
+    const requeueAfterMillis = result.resyncAfterMillis ?? result.requeueAfterMillis;
     const identity = { namespace: "shop", name: "orders", reconcileID: expect.any(String) };
     expect(lines).toMatchObject([{ level: "debug", ...identity, ...fields, requeueAfterMillis }]);
   });
@@ -389,8 +379,8 @@ describe("the log of a reconcile", () => {
     const observer = {
       cluster: () => observation.cluster,
       observe: async () => observation,
-      again: () => observation,
-      outdated: () => {},
+      rereadCaches: () => observation,
+      invalidate: () => {},
     };
     const step = {
       kind: "effect",
@@ -408,7 +398,8 @@ describe("the log of a reconcile", () => {
   });
 
   test("records why a reconcile was skipped", async () => {
-    const { lines, run } = logged({ expectations: { satisfied: () => false } });
+    const expectations = { satisfied: () => false, expect: () => {}, expectGone: () => {} };
+    const { lines, run } = logged({ states: statesWith({ expectations }) });
     await run();
     expect(lines).toMatchObject([{ step: "CacheStale", requeueAfterMillis: 200 }]);
   });

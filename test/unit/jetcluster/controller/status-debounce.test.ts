@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createStatusDebouncer } from "../../../../src/jetcluster/controller/status-debounce.ts";
+import { debounceStatus } from "../../../../src/jetcluster/controller/status-debounce.ts";
 import { openLedger } from "../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { RejectedRequest } from "../../../../src/jetcluster/core/model/observation.ts";
@@ -14,16 +14,15 @@ const ready = (status: "True" | "False", reason = "R") => ({
   conditions: [{ type: "Ready", status, reason, message: "", lastTransitionTime: "2026-01-01T00:00:00Z" }],
 });
 
-const key = "shop/orders";
 const changedStatus = { ...ready("False"), replicas: 3 };
 
 /** Simulates one reconcile per step, four seconds apart, and returns for each whether its status write is deferred. */
 function deferredWrites(status: "True" | "False" | undefined, steps: readonly Step[]): boolean[] {
-  const debouncer = createStatusDebouncer();
+  const state = {};
   const observation = observe(status ? { status: ready(status) } : {});
   return steps.map(
     (step, index) =>
-      debouncer.timingOf(key, { ...observation, now: now + index * 4_000 }, step, changedStatus).write === "Later",
+      debounceStatus(state, { ...observation, now: now + index * 4_000 }, step, changedStatus).write === "Later",
   );
 }
 
@@ -47,12 +46,8 @@ test("writes the status immediately for a new cluster, for a Ready cluster and b
 test("does not defer the status for a write that is rejected or that waits for a rejected child", () => {
   const createStep = plan(observe({}));
   const isDeferred = (step: Step, rejection: RejectedRequest) =>
-    createStatusDebouncer().timingOf(
-      key,
-      observe({ status: ready("False"), refused: [rejection] }),
-      step,
-      changedStatus,
-    ).write === "Later";
+    debounceStatus({}, observe({ status: ready("False"), refused: [rejection] }), step, changedStatus).write ===
+    "Later";
   expect(isDeferred(createStep, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(false);
   expect(isDeferred(apiWriteStep, { object: "JetCluster/orders", effect: "AddFinalizer", says: "no" })).toBe(false);
   expect(isDeferred(apiWriteStep, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(true);
@@ -64,10 +59,10 @@ const forming: Case = {
 };
 
 function timings(scenario: Case, seconds: readonly number[], status = changedStatus) {
-  const debouncer = createStatusDebouncer();
+  const state = {};
   const observation = observe(scenario);
   return seconds.map((at) =>
-    debouncer.timingOf(key, { ...observation, now: now + at * 1_000 }, plan(observation), status),
+    debounceStatus(state, { ...observation, now: now + at * 1_000 }, plan(observation), status),
   );
 }
 

@@ -24,7 +24,7 @@ const object = (version: string, uid = "u", more: Partial<KubeObject["metadata"]
 
 describe("expectations", () => {
   test("are satisfied when nothing was written", () => {
-    expect(setUp().expectations.satisfied("k")).toBe(true);
+    expect(setUp().expectations.satisfied()).toBe(true);
   });
 
   test.each([
@@ -34,47 +34,46 @@ describe("expectations", () => {
     ["older, although greater as text", "9", false],
   ])("a cached version that is %s", (_, cached, satisfied) => {
     const { expectations, show } = setUp();
-    expectations.expect("k", object("100"));
+    expectations.expect(object("100"));
     show(object(cached));
-    expect(expectations.satisfied("k")).toBe(satisfied);
+    expect(expectations.satisfied()).toBe(satisfied);
   });
 
   test("are not satisfied until a created object appears in the cache", () => {
     const { expectations, show } = setUp();
-    expectations.expect("k", object("100"));
-    expect(expectations.satisfied("k")).toBe(false);
+    expectations.expect(object("100"));
+    expect(expectations.satisfied()).toBe(false);
     show(object("100"));
-    expect(expectations.satisfied("k")).toBe(true);
+    expect(expectations.satisfied()).toBe(true);
   });
 
   test("are satisfied once the cache has passed the version of a written object that was then deleted", () => {
     const { expectations, reach } = setUp();
-    expectations.expect("k", object("100"));
+    expectations.expect(object("100"));
     reach("99");
-    expect(expectations.satisfied("k")).toBe(false);
+    expect(expectations.satisfied()).toBe(false);
     reach("101");
-    expect(expectations.satisfied("k")).toBe(true);
+    expect(expectations.satisfied()).toBe(true);
   });
 
   test("a later write of the same object replaces the earlier one", () => {
     const { expectations, show } = setUp();
-    expectations.expect("k", object("100"));
-    expectations.expect("k", object("200"));
+    expectations.expect(object("100"));
+    expectations.expect(object("200"));
     show(object("150"));
-    expect(expectations.satisfied("k")).toBe(false);
+    expect(expectations.satisfied()).toBe(false);
   });
 
-  test("the writes of one key do not block another key", () => {
-    const { expectations } = setUp();
-    expectations.expect("k", object("100"));
-    expect(expectations.satisfied("other")).toBe(true);
+  test("the writes for one object do not block another object", () => {
+    setUp().expectations.expect(object("100"));
+    expect(setUp().expectations.satisfied()).toBe(true);
   });
 
   test("a deleted object must be gone, terminating or replaced", () => {
     const { expectations, show, hide } = setUp();
     const deleted = object("100");
-    const isSatisfied = () => expectations.satisfied("k");
-    const expectGone = () => expectations.expectGone("k", deleted);
+    const isSatisfied = () => expectations.satisfied();
+    const expectGone = () => expectations.expectGone(deleted);
     show(deleted);
     expectGone();
     expect(isSatisfied()).toBe(false);
@@ -86,12 +85,5 @@ describe("expectations", () => {
     expectGone();
     hide("a");
     expect(isSatisfied()).toBe(true);
-  });
-
-  test("a forgotten key is satisfied", () => {
-    const { expectations } = setUp();
-    expectations.expect("k", object("100"));
-    expectations.forget("k");
-    expect(expectations.satisfied("k")).toBe(true);
   });
 });

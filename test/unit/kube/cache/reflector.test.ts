@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { createInformer } from "../../../../src/kube/cache/informer.ts";
-import { apiError, TransportError } from "../../../../src/kube/errors.ts";
+import { apiError, IdleStreamError, TransportError } from "../../../../src/kube/errors.ts";
 import { type KubeList, type KubeObject, resources } from "../../../../src/kube/objects.ts";
 import { scriptedWatches } from "../fake-client.ts";
 import { manualClock, settle } from "../manual-clock.ts";
@@ -29,12 +29,16 @@ async function setUp(...lists: (KubeList<KubeObject> | Error)[]) {
   });
   const changes: string[] = [];
   const failures: number[] = [];
+  const idle: string[] = [];
   const informer = createInformer({
     client,
     resource: resources.pods,
     clock,
     onChange: (change) => changes.push(`${change.type} ${(change.object ?? change.previous)?.metadata.name}`),
-    observer: { failed: (_, __, retryMillis) => failures.push(retryMillis) },
+    observer: {
+      failed: (_, __, retryMillis) => failures.push(retryMillis),
+      watchIdle: (resource) => idle.push(resource),
+    },
   });
   const run = informer.run(stop.signal);
   await settle();
@@ -43,7 +47,7 @@ async function setUp(...lists: (KubeList<KubeObject> | Error)[]) {
     if (!found) throw new Error("no watch was opened");
     return found;
   };
-  return { clock, informer, changes, failures, asked, opened, watch, run };
+  return { clock, informer, changes, failures, idle, asked, opened, watch, run };
 }
 
 describe("a reflector", () => {
@@ -101,6 +105,18 @@ describe("a reflector", () => {
     expect(opened).toHaveLength(2);
     expect(watch().query.resourceVersion).toBe("25");
     expect(asked).toHaveLength(1);
+  });
+
+  test("reopens an idle watch immediately, and reports a failure only if that fails", async () => {
+    const { clock, opened, watch, asked, failures, idle } = await setUp(listAt(10));
+    await clock.pass(100_000);
+    watch().end(new TransportError("GET pods", new IdleStreamError(100_000)));
+    await settle();
+    expect(opened.map(({ query }) => query.resourceVersion)).toEqual(["10", "10"]);
+    expect({ failures, idle, lists: asked.length }).toEqual({ failures: [], idle: ["pods"], lists: 1 });
+    watch().end(new TransportError("GET pods", new Error("ECONNREFUSED")));
+    await settle();
+    expect(failures).toHaveLength(1);
   });
 
   test("advances the cache's resource version on a bookmark", async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createStore } from "../../../../src/kube/cache/store.ts";
+import { createStore, type IndexFunction } from "../../../../src/kube/cache/store.ts";
 import type { KubeObject } from "../../../../src/kube/objects.ts";
 
 function object(name: string, version: string, owner?: string, namespace = "ns"): KubeObject {
@@ -76,12 +76,15 @@ describe("a store", () => {
     expect(store.ownedBy("x")).toEqual([]);
   });
 
-  test("indexes a Job under its CronJob even if the user created the Job with kubectl", () => {
+  test("builds an index on first use, and then keeps it up to date", () => {
+    const byParity: IndexFunction = ({ metadata }) => (Number(metadata.resourceVersion) % 2 === 1 ? "odd" : undefined);
     const store = createStore();
-    const job = object("a", "1");
-    job.metadata.ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name: "x", uid: "x" }];
-    store.put(job);
-    expect(names(store.ownedBy("x"))).toEqual(["a"]);
+    for (const each of [object("a", "1"), object("b", "2"), object("c", "3")]) store.put(each);
+    expect(names(store.byIndex(byParity, "odd"))).toEqual(["a", "c"]);
+    store.put(object("a", "4"));
+    store.put(object("b", "5"));
+    store.remove(object("c", "6"));
+    expect(names(store.byIndex(byParity, "odd"))).toEqual(["b"]);
   });
 
   test("replaces its content with a list, and returns what was added, updated and deleted", () => {

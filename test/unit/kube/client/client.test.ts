@@ -301,6 +301,11 @@ describe("a watch", () => {
     expect(String(error)).toMatch(/\b\d{7,}\b/);
   });
 
+  test("identifies an idle stream by the cause of its error", async () => {
+    const { error } = await read(await setUp((_, response) => response.flushHeaders()), 200);
+    expect(error).toMatchObject({ name: "TransportError", cause: { name: "IdleStreamError" } });
+  });
+
   test.each<[string, StubHandler]>([
     ["that is cut off", (_, response) => response.write(line("a"), () => response.destroy())],
     ["with a malformed line", (_, response) => response.end(`${line("a")}{no json\n`)],

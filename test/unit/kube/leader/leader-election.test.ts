@@ -54,7 +54,7 @@ describe("leader election", () => {
       const second = candidate(server, clock, "second");
       const actions = {
         release: () => election.release(),
-        look: () => second.election.look(stop.signal),
+        look: () => second.election.readBaseline(stop.signal),
         async third() {
           const third = createLeaderElection(server.client, {
             namespace: "ns",

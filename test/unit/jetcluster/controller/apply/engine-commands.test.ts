@@ -3,10 +3,10 @@ import { type Answer, known, unknown } from "../../../../../src/engine/answer.ts
 import type { EngineJobs } from "../../../../../src/engine/jobs/client.ts";
 import type { EngineRest, MemberAddress, MemberHealth } from "../../../../../src/engine/rest/client.ts";
 import {
-  CommandRefused,
+  CommandRejectedError,
   createEngineCommands,
 } from "../../../../../src/jetcluster/controller/apply/engine-commands.ts";
-import { createRejectedWrites } from "../../../../../src/jetcluster/controller/rejected-writes.ts";
+import { createRejectedWrites } from "../../../../../src/runtime/rejected-writes.ts";
 import { naming } from "../../../../naming.ts";
 import { addressAt, now, observe } from "../../core/observation-fixture.ts";
 
@@ -23,14 +23,14 @@ const refused: Answer<never> = unknown("Refused", "status 500, member x refuses"
 
 test("reports a rejected state change with the engine's message, and records it for the next reconcile", async () => {
   await expect(requestPassive(refused)).rejects.toThrow(/PASSIVE: Refused: status 500, member x refuses$/);
-  await expect(requestPassive(refused)).rejects.toThrow(CommandRefused);
+  await expect(requestPassive(refused)).rejects.toThrow(CommandRejectedError);
   const rejectedWrites = createRejectedWrites(() => undefined);
-  const writes = rejectedWrites.begin("shop/orders", "effect", { now: 0, generation: 1 });
+  const writes = rejectedWrites.begin("effect", { now: 0, generation: 1 });
   const request = { object: "Engine/orders", effect: "ChangeClusterState" };
   expect(await writes.attempt(request, () => requestPassive(refused))).toBeUndefined();
   writes.end();
-  expect(rejectedWrites.of("shop/orders")).toEqual([
-    { ...request, says: naming(/PASSIVE: Refused: status 500, member x refuses$/) },
+  expect(rejectedWrites.current()).toEqual([
+    { ...request, message: naming(/PASSIVE: Refused: status 500, member x refuses$/) },
   ]);
 });
 
@@ -39,8 +39,8 @@ test("reports a rejected job command, and retries one that got no response", asy
     const jobs = { resume: async () => response } as unknown as EngineJobs;
     return createEngineCommands({} as EngineRest, jobs).resumeJob(observe({ size: 3 }), "r", signal);
   };
-  await expect(resume(unknown("Refused", "Job r not yet discovered"))).rejects.toThrow(CommandRefused);
-  await expect(resume(unknown("NoAnswer", "connection refused"))).rejects.not.toThrow(CommandRefused);
+  await expect(resume(unknown("Refused", "Job r not yet discovered"))).rejects.toThrow(CommandRejectedError);
+  await expect(resume(unknown("NoAnswer", "connection refused"))).rejects.not.toThrow(CommandRejectedError);
 });
 
 test("ignores a missing or successful response to a state change, because the state is verified by observation", async () => {

@@ -55,7 +55,7 @@ test("completes a lossless stop only if a final check finds every member PASSIVE
 });
 
 test("does not scale down if a member became ACTIVE after the last observation", async () => {
-  expect(await executeScaleToZero(["orders-1 says ACTIVE"])).toEqual([]);
+  expect(await executeScaleToZero(["orders-1 reports ACTIVE"])).toEqual([]);
 });
 
 test("does not delete a member if another one has just become unready", async () => {

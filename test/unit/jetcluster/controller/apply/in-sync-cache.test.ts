@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { createChildren } from "../../../../../src/jetcluster/controller/apply/children.ts";
 import type { Caches } from "../../../../../src/jetcluster/controller/caches.ts";
-import { createRejectedWrites } from "../../../../../src/jetcluster/controller/rejected-writes.ts";
 import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
 import type { KubeClient, ObjectRef } from "../../../../../src/kube/client/client.ts";
 import { resources } from "../../../../../src/kube/objects.ts";
+import { createRejectedWrites } from "../../../../../src/runtime/rejected-writes.ts";
 import { desiredContext } from "../../core/desired/desired-fixture.ts";
 import { observe } from "../../core/observation-fixture.ts";
 
@@ -31,7 +31,7 @@ async function setUpInSync() {
   const context = desiredContext();
   const ensure = async (more: Partial<DesiredContext> = {}) => {
     reads = 0;
-    const writes = createRejectedWrites(() => {}).begin("", "children", { now: 0, generation: 1 });
+    const writes = createRejectedWrites(() => {}).begin("children", { now: 0, generation: 1 });
     const { written } = await children.ensure(
       { ...context, ...more },
       observe({}),

@@ -2,7 +2,6 @@ import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import { annotation } from "../../../../../src/api/jetcluster/names.ts";
 import { ensurePvcs } from "../../../../../src/jetcluster/controller/apply/pvcs.ts";
-import { createRejectedWrites } from "../../../../../src/jetcluster/controller/rejected-writes.ts";
 import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
 import {
   type ClaimRecord,
@@ -13,6 +12,7 @@ import type { ArchiveFacts } from "../../../../../src/jetcluster/core/model/arch
 import { archiveClaimFacts } from "../../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
 import type { KubeClient } from "../../../../../src/kube/client/client.ts";
 import { ForbiddenError } from "../../../../../src/kube/errors.ts";
+import { createRejectedWrites } from "../../../../../src/runtime/rejected-writes.ts";
 import { archiveMode, claim, savedArchive } from "../../core/archive-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../../core/observation-fixture.ts";
 
@@ -38,9 +38,9 @@ async function reconcileSize(requested: string, size: string, rejectWrite = fals
     },
   } as unknown as KubeClient;
   const context = { cluster: observation.cluster, engine: observation.engine } as DesiredContext;
-  const writes = createRejectedWrites(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  const writes = createRejectedWrites(() => undefined).begin("children", { now, generation: 1 });
   const written = await ensurePvcs(client, context, observation, writes, signal);
-  return { sizes, written: written.length, refused: writes.refused().map(({ object }) => object) };
+  return { sizes, written: written.length, refused: writes.rejected().map(({ object }) => object) };
 }
 
 test("writes nothing when the API server has only normalized the size", async () => {
@@ -85,7 +85,7 @@ async function writtenRecords(found: ClaimRecord, scenario: Case, more: Partial<
     },
   } as unknown as KubeClient;
   const context = { cluster: observation.cluster, engine: observation.engine } as DesiredContext;
-  const writes = createRejectedWrites(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  const writes = createRejectedWrites(() => undefined).begin("children", { now, generation: 1 });
   await ensurePvcs(client, context, observation, writes, signal);
   return written;
 }
@@ -169,7 +169,7 @@ test.each([
     },
   } as unknown as KubeClient;
   const context = { cluster: observation.cluster, archiveHasLegacyOwner: facts()?.hasLegacyOwner } as DesiredContext;
-  const writes = createRejectedWrites(() => undefined).begin("shop/orders", "children", { now, generation: 1 });
+  const writes = createRejectedWrites(() => undefined).begin("children", { now, generation: 1 });
   await ensurePvcs(client, context, observation, writes, signal);
   expect(facts()?.stamp?.archive?.generation).toBe(5);
   expect(facts()?.hasLegacyOwner).toBe(expected);

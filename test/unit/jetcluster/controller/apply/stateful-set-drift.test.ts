@@ -1,7 +1,7 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { annotation } from "../../../../../src/api/jetcluster/names.ts";
-import { newDriftCache, revertManualChanges } from "../../../../../src/jetcluster/controller/apply/children.ts";
+import { newDriftCache, revertManualChanges } from "../../../../../src/jetcluster/controller/apply/revert-drift.ts";
 import {
   desiredStatefulSet,
   detectStatefulSetDrift,
@@ -50,7 +50,7 @@ describe("reverts manual changes to the StatefulSet", () => {
     ["metadata.ownerReferences", (live) => delete live.metadata!.ownerReferences],
   ])("%s (%#)", (of, change) => {
     const live = edited(change);
-    expect(detectStatefulSetDrift(live, desiredStatefulSet(context))?.of).toEqual([of]);
+    expect(detectStatefulSetDrift(live, desiredStatefulSet(context))?.fields).toEqual([of]);
     expect(reverted(live)).toEqual(edited(() => {}));
   });
 
@@ -82,7 +82,7 @@ describe("does not revert", () => {
     const other = desiredContext({ spec: { jvm: { heapPercent: 50 } } });
     const live = edited((it) => Object.assign(container(it), { image: "somebody/hazelcast" }), other);
     expect(detectStatefulSetDrift(live, desiredStatefulSet(context))).toBeUndefined();
-    expect(detectStatefulSetDrift(live, desiredStatefulSet(other))?.of).toEqual(["spec.template"]);
+    expect(detectStatefulSetDrift(live, desiredStatefulSet(other))?.fields).toEqual(["spec.template"]);
   });
 });
 
@@ -122,7 +122,7 @@ test("writes a template that a webhook mutates only once, and again only after a
     live = structuredClone(live);
     live.status = { replicas: writes };
     live.spec!.replicas = writes;
-    return (await revertManualChanges(client, caches, context, driftCache, new AbortController().signal)).of;
+    return (await revertManualChanges(client, caches, context, driftCache, new AbortController().signal)).fields;
   };
   expect([await reconcileOnce(), await reconcileOnce(), await reconcileOnce(), writes]).toEqual([[], [], [], 1]);
   container(live).env?.pop();

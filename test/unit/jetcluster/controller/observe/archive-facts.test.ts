@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Caches } from "../../../../../src/jetcluster/controller/caches.ts";
 import { archiveFacts } from "../../../../../src/jetcluster/controller/observe/archive-facts.ts";
+import { createStore } from "../../../../../src/kube/cache/store.ts";
 import { naming } from "../../../../naming.ts";
 import { observe } from "../../core/observation-fixture.ts";
 
@@ -83,7 +84,7 @@ function observeBackups(conditions: readonly object[], pods: readonly object[], 
     cronJobs: { get: () => ({ metadata: { uid: "cron", ownerReferences: [{ controller: true, uid: owner }] } }) },
     jobs: {
       get: () => undefined,
-      ownedBy: (uid: string) =>
+      byIndex: (_: unknown, uid: string) =>
         uid === "cron" ? [{ metadata: { name: "orders-backup-1" }, status: { conditions } }] : [],
     },
     pods: { ownedBy: () => pods },
@@ -129,4 +130,17 @@ test("uses the Job's completion time when the backup's pod is gone, so that an o
   const completionTime = "2026-01-01T00:02:00Z";
   const status = { conditions: [{ type: "Complete", status: "True" }], completionTime };
   expect(observeArchiveJob({ status })).toMatchObject({ phase: "Succeeded", endedAt: Date.parse(completionTime) });
+});
+
+test("finds a backup Job that the user created with kubectl, although the CronJob is not its controller", () => {
+  const jobs = createStore();
+  const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "orders-backup", uid: "cron" };
+  jobs.put({ metadata: { name: "manual", namespace: "shop", uid: "j", ownerReferences: [owner] } });
+  const caches = {
+    persistentVolumeClaims: { get: () => ({ metadata: { name: "orders-archive" } }) },
+    jobs,
+    pods: { ownedBy: () => [] },
+    cronJobs: { get: () => ({ metadata: { uid: "cron", ownerReferences } }) },
+  };
+  expect(archiveFacts(caches as unknown as Caches, cluster)?.backups).toMatchObject([{ name: "manual" }]);
 });

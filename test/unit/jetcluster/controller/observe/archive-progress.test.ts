@@ -8,7 +8,6 @@ import { freePort } from "../../../../integration/free-port.ts";
 import { naming } from "../../../../naming.ts";
 
 const { signal } = new AbortController();
-const key = "shop/orders";
 const runningJob: ArchiveJobFacts = {
   ...{ name: "orders-archive", uid: "j1", run: "save/n", phase: "Ready", deleting: false, address: "127.0.0.1" },
   ...{ endedAt: undefined, trouble: undefined, result: undefined },
@@ -17,11 +16,12 @@ const progress = { step: "copying", entries: 1, entriesTotal: 2, bytes: 3, bytes
 
 function createHarness(port: number, limits = {}) {
   let now = 5;
+  const state = {};
   const progressSource = createProgressSource({ now: () => now, addresses: podOrLoopbackAddresses(), port, limits });
   return {
     at: (seconds: number, job: ArchiveJobFacts | undefined = runningJob) => {
       now = 5 + seconds * 1_000;
-      return progressSource.observe(key, job, signal);
+      return progressSource.observe(state, job, signal);
     },
     /** Polls repeatedly for 30 seconds and returns the last result. */
     async afterLong() {
@@ -30,7 +30,7 @@ function createHarness(port: number, limits = {}) {
     },
     nobodyAt: (seconds: number) => {
       now = 5 + seconds * 1_000;
-      return progressSource.observe(key, undefined, signal);
+      return progressSource.observe(state, undefined, signal);
     },
   };
 }
@@ -158,9 +158,10 @@ describe("the progress of the archive Job", () => {
   test("is never requested from an address that cannot belong to a pod", async () => {
     let now = 0;
     const harness = createProgressSource({ now: () => now });
-    await harness.observe(key, runningJob, signal);
+    const state = {};
+    await harness.observe(state, runningJob, signal);
     now = 30_000;
-    expect(await harness.observe(key, runningJob, signal)).toMatchObject({
+    expect(await harness.observe(state, runningJob, signal)).toMatchObject({
       known: false,
       reason: naming(/^Refused: /),
     });

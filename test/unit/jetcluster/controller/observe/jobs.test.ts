@@ -1,10 +1,11 @@
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { type Answer, unknown } from "../../../../../src/engine/answer.ts";
 import type { EngineJobs, Job, JobDetails, JobList, JobStatus } from "../../../../../src/engine/jobs/client.ts";
+import { splitSideState } from "../../../../../src/jetcluster/controller/cluster-state.ts";
 import {
   createJobSource,
   type JobListRequest,
-  splitSideKeys,
+  type JobState,
 } from "../../../../../src/jetcluster/controller/observe/jobs.ts";
 import {
   createSnapshotSource,
@@ -12,13 +13,18 @@ import {
 } from "../../../../../src/jetcluster/controller/observe/snapshots.ts";
 import type { KnownMember } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { observe } from "../../core/observation-fixture.ts";
+import { emptyStates } from "../state-fixture.ts";
 
 const { signal } = new AbortController();
+const states = emptyStates();
+const cluster = () => states.get("a/b");
+beforeEach(() => states.clear());
+
 const members = (size: number) => observe({ size }).members.filter((m): m is KnownMember => m.known);
 const listRequest = (more: Partial<JobListRequest> = {}): JobListRequest => ({
   members: members(3),
   clusterName: "orders",
-  quiet: false,
+  isSteady: false,
   ...more,
 });
 
@@ -84,8 +90,12 @@ function createSource(jobs: EngineJobs) {
   return createJobSource(jobs, snapshots, now);
 }
 
-async function observeJob(source: ReturnType<typeof createJobSource>, key = "a/b", request = listRequest()) {
-  const facts = await source.observe(key, request, signal);
+async function observeJob(
+  source: ReturnType<typeof createJobSource>,
+  state: JobState = cluster(),
+  request = listRequest(),
+) {
+  const facts = await source.observe(state, request, signal);
   return facts.known ? facts.jobs[0] : undefined;
 }
 
@@ -109,11 +119,11 @@ test("distinguishes data in an incompatible serialization from members that do n
     ...unknown("Refused", "Not in GZIP format"),
     exception: "HazelcastSerializationException",
   });
-  const unreadable = await createSource({ ...jobs, list } as EngineJobs).observe("a/b", listRequest(), signal);
+  const unreadable = await createSource({ ...jobs, list } as EngineJobs).observe(cluster(), listRequest(), signal);
   expect(unreadable).toMatchObject({ known: false, otherSerialization: true });
   const { state, jobs: silent } = fakeEngine();
   state.known = false;
-  expect(await createSource(silent).observe("a/b", listRequest(), signal)).not.toHaveProperty("otherSerialization");
+  expect(await createSource(silent).observe(cluster(), listRequest(), signal)).not.toHaveProperty("otherSerialization");
 });
 
 describe("the cached state of a job", () => {
@@ -146,13 +156,13 @@ describe("the cached state of a job", () => {
   test("is dropped with the cluster, including the state for each side of a split", async () => {
     const { jobs } = fakeEngine();
     const source = createSource(jobs);
-    const side = splitSideKeys("a/b")[1] ?? "";
-    for (const key of ["a/b", side, "a/b", side, "a/b", side]) await observeJob(source, key);
-    expect((await observeJob(source, side))?.lastActive).toBeDefined();
-    source.forget("a/b");
-    for (const key of ["a/b", side]) {
-      expect(await observeJob(source, key)).toBeUndefined();
-      expect((await observeJob(source, key))?.lastActive).toBeUndefined();
+    const side = () => splitSideState(cluster(), 1);
+    for (const state of [cluster, side, cluster, side, cluster, side]) await observeJob(source, state());
+    expect((await observeJob(source, side()))?.lastActive).toBeDefined();
+    states.delete("a/b");
+    for (const state of [cluster, side]) {
+      expect(await observeJob(source, state())).toBeUndefined();
+      expect((await observeJob(source, state()))?.lastActive).toBeUndefined();
     }
   });
 });
@@ -160,12 +170,12 @@ describe("the cached state of a job", () => {
 test("reuses a recent job list in the steady state, unless the members have changed", async () => {
   const { state, jobs } = fakeEngine();
   const source = createSource(jobs);
-  const quiet = listRequest({ quiet: true });
-  await observeJob(source, "a/b", quiet);
-  await observeJob(source, "a/b", quiet);
-  await observeJob(source, "a/b", quiet);
+  const isSteady = listRequest({ isSteady: true });
+  await observeJob(source, cluster(), isSteady);
+  await observeJob(source, cluster(), isSteady);
+  await observeJob(source, cluster(), isSteady);
   expect(state.lists).toBe(2);
-  await observeJob(source, "a/b", { ...quiet, members: members(2) });
+  await observeJob(source, cluster(), { ...isSteady, members: members(2) });
   expect(state.lists).toBe(3);
 });
 
@@ -203,9 +213,10 @@ describe("a job list is trusted", () => {
       () => undefined,
     );
     const source = createJobSource(jobs, snapshots, () => times[look] ?? 0);
+    states.clear();
     let known = false;
     for (look = 0; look < lists.length; look += 1) {
-      known = (await source.observe("a/b", listRequest(), signal)).known;
+      known = (await source.observe(cluster(), listRequest(), signal)).known;
     }
     return known;
   }
@@ -287,13 +298,13 @@ describe("health polling between reconciles", () => {
         hangUp: () => void world.hungUp++,
       },
     );
-    await observeJob(source, "a/b", first);
+    await observeJob(source, cluster(), first);
     world.now += 2_000;
-    await observeJob(source, "a/b", first);
+    await observeJob(source, cluster(), first);
     world.lists = 0;
     const look = () => {
       world.now += 10_000;
-      return source.saySame("a/b", signal);
+      return source.isUnchanged(cluster(), signal);
     };
     return { world, source, threeLooks: async () => [await look(), await look(), await look()] };
   }
@@ -317,16 +328,16 @@ describe("health polling between reconciles", () => {
     const { world, source, threeLooks } = await setUpSteadyState();
     Object.assign(world, change);
     expect(await threeLooks()).toEqual([true, true, false]);
-    await observeJob(source, "a/b", listRequest({ quiet: true }));
+    await observeJob(source, cluster(), listRequest({ isSteady: true }));
     expect([world.lists, world.kept]).toEqual([2, 1]);
   });
 
   test.each([
-    { when: "a whole cluster at rest", asked: listRequest({ quiet: true }), kept: 2 },
+    { when: "a whole cluster at rest", asked: listRequest({ isSteady: true }), kept: 2 },
     { when: "a cluster with something under way", asked: listRequest(), kept: 0 },
     {
       when: "a cluster that lacks a member",
-      asked: listRequest({ quiet: true, members: members(3).slice(0, 2) }),
+      asked: listRequest({ isSteady: true, members: members(3).slice(0, 2) }),
       kept: 0,
     },
   ])("reconciles of $when send $kept requests on the pooled connection", async ({ asked, kept }) => {
@@ -334,29 +345,29 @@ describe("health polling between reconciles", () => {
   });
 
   test("does not try the pooled connection first after a failed list request", async () => {
-    const { world, source } = await setUpSteadyState(listRequest({ quiet: true }));
+    const { world, source } = await setUpSteadyState(listRequest({ isSteady: true }));
     Object.assign(world, { now: 60_000, known: false, kept: 0 });
-    for (const _ of [1, 2, 3]) await observeJob(source, "a/b", listRequest({ quiet: true }));
+    for (const _ of [1, 2, 3]) await observeJob(source, cluster(), listRequest({ isSteady: true }));
     expect(world).toMatchObject({ kept: 1, lists: 4 });
   });
 
   test("reconnects when the pooled connection reports different members, because its cluster ID may be stale", async () => {
-    const { world, source } = await setUpSteadyState(listRequest({ quiet: true }));
+    const { world, source } = await setUpSteadyState(listRequest({ isSteady: true }));
     Object.assign(world, { now: 60_000, uuids: ["others"], kept: 0, hungUp: 0 });
-    await observeJob(source, "a/b", listRequest({ quiet: true }));
+    await observeJob(source, cluster(), listRequest({ isSteady: true }));
     expect(world).toMatchObject({ kept: 1, hungUp: 1, lists: 2 });
   });
 });
 
 test("evaluates snapshots by the share of the most loaded member when zones make that share larger", async () => {
   const sharesUsed: number[] = [];
-  const look: SnapshotSource["look"] = (_, { members: shares }) => {
+  const look: SnapshotSource["observe"] = (_, { members: shares }) => {
     sharesUsed.push(shares);
     return new Map();
   };
   let clock = 0;
-  const source = createJobSource(fakeEngine().jobs, { look } as SnapshotSource, () => ++clock * 1_000);
+  const source = createJobSource(fakeEngine().jobs, { observe: look } as SnapshotSource, () => ++clock * 1_000);
   for (const more of [{}, {}, { shares: 3 }])
-    await source.observe("a/b", listRequest({ members: members(5), ...more }), signal);
+    await source.observe(cluster(), listRequest({ members: members(5), ...more }), signal);
   expect(sharesUsed.slice(-2)).toEqual([5, 3]);
 });

@@ -26,13 +26,14 @@ function createHarness() {
     view: async () => known({ members: [{ uuid, address, local: true }] }),
   } as unknown as EngineRest;
   const source = createMemberSource(rest, () => now);
+  const cluster = {};
   return {
     replace: () => {
       uuid = "after";
     },
-    async look(thorough: boolean, running = pods) {
+    async look(forceFullQuery: boolean, running = pods) {
       now += 10_000;
-      const [member] = await source.observe("shop/orders", running, { ...queryOptions, thorough }, signal);
+      const [member] = await source.observe(cluster, running, { ...queryOptions, forceFullQuery }, signal);
       return member?.known ? member.uuid : member?.reason;
     },
   };
@@ -64,7 +65,8 @@ test("rejects a member that reports an address other than its pod's, because req
     view: async () => known({ members: [{ uuid: "a", address: elsewhere, local: true }] }),
   } as unknown as EngineRest;
   const source = createMemberSource(rest, () => 0);
-  const [member] = await source.observe("shop/orders", pods, { ...queryOptions, thorough: true }, signal);
+  const cluster = {};
+  const [member] = await source.observe(cluster, pods, { ...queryOptions, forceFullQuery: true }, signal);
   const reason = naming(/^Refused: /, "10.9.9.9", addressAt(0));
   expect(member).toMatchObject({ known: false, reason });
 });
@@ -81,14 +83,15 @@ test("polls an idle member for changes between reconciles, and does not wait twi
     view: async () => known({ members: [{ uuid: "a", address: `[${addressAt(0)}]:5701`, local: true }] }),
   } as unknown as EngineRest;
   const source = createMemberSource(rest, () => now);
-  const observeMembers = () => source.observe("shop/orders", pods, { ...queryOptions, thorough: false }, signal);
+  const cluster = {};
+  const observeMembers = () => source.observe(cluster, pods, { ...queryOptions, forceFullQuery: false }, signal);
   await observeMembers();
   now += 10_000;
-  expect(await source.saySame("shop/orders", signal)).toBe(true);
+  expect(await source.isUnchanged(cluster, signal)).toBe(true);
   response = known({ ...health, clusterSize: 2 });
-  expect(await source.saySame("shop/orders", signal)).toBe(false);
+  expect(await source.isUnchanged(cluster, signal)).toBe(false);
   response = unknown("NoAnswer", "no answer");
-  expect(await source.saySame("shop/orders", signal)).toBe(false);
+  expect(await source.isUnchanged(cluster, signal)).toBe(false);
   const before = requestCount;
   now += 3_000;
   expect(await observeMembers()).toMatchObject([{ known: false, reason: expect.stringContaining("no answer") }]);
@@ -119,10 +122,11 @@ test("uses a shorter timeout for a member that did not respond last time, so tha
     view: async () => known({ members: [{ uuid: "a", address: `[${addressAt(0)}]:5701`, local: true }] }),
   } as unknown as EngineRest;
   const source = createMemberSource(rest, () => now);
+  const cluster = {};
   for (const respondsNow of [false, false, true, true]) {
     responds = respondsNow;
     now += 10_000;
-    await source.observe("shop/orders", pods, { ...queryOptions, thorough: false }, signal);
+    await source.observe(cluster, pods, { ...queryOptions, forceFullQuery: false }, signal);
   }
   expect(timeoutsUsed.map((timeouts) => timeouts?.connectMillis)).toEqual([undefined, 1_200, 1_200, undefined]);
   // A frozen member accepts the connection but never responds. It must not count as joined and safe for longer than its
@@ -140,8 +144,9 @@ test("keeps no pooled connection to members whose connections a save counts", as
     return { health: request, view: request, ready: request, hangUp: () => void log.push("hung up") };
   };
   const source = createMemberSource(fakeRest("brief"), () => 10_000 * log.length, fakeRest("kept"));
+  const cluster = {};
   for (const brief of [false, true])
-    await source.observe("a/b", pods, { ...queryOptions, thorough: false, brief }, signal);
+    await source.observe(cluster, pods, { ...queryOptions, forceFullQuery: false, closeConnections: brief }, signal);
   expect(log).toEqual(["kept", "hung up", "brief"]);
 });
 
@@ -161,8 +166,9 @@ test("waits only once for an unresponsive member, even if only one of the others
     },
   } as unknown as EngineRest;
   const source = createMemberSource(rest, () => now);
+  const cluster = {};
   const observeMembers = () =>
-    source.observe("a/b", observe({ size: 3 }).pods, { ...queryOptions, thorough: false }, signal);
+    source.observe(cluster, observe({ size: 3 }).pods, { ...queryOptions, forceFullQuery: false }, signal);
   await observeMembers();
   now = 10_000;
   expect([(await observeMembers()).map((member) => member.known), waits]).toEqual([[true, true, false], 1]);

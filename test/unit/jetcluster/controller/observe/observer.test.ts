@@ -2,17 +2,20 @@ import { expect, test } from "vitest";
 import type { JetCluster } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, label } from "../../../../../src/api/jetcluster/names.ts";
 import type { Caches } from "../../../../../src/jetcluster/controller/caches.ts";
+import { expectedMemberCount, isUpToDate } from "../../../../../src/jetcluster/controller/observe/job-queries.ts";
 import {
   createObserver,
-  expectedMemberCount,
-  isUpToDate,
   type ObserverDependencies,
 } from "../../../../../src/jetcluster/controller/observe/observer.ts";
 import { writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { firstBlocker, steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/gates.ts";
+import type { IndexFunction } from "../../../../../src/kube/cache/store.ts";
 import { resources } from "../../../../../src/kube/objects.ts";
 import { clusterUid, formedLedger, now, observe } from "../../core/observation-fixture.ts";
+import { newState } from "../state-fixture.ts";
+
+const cacheNames = ["jetClusters", ...Object.keys(resources)];
 
 /** Returns a cluster of generation 1 whose last reconcile set these conditions. */
 function clusterWithConditions(
@@ -50,26 +53,26 @@ test("lists jobs from the remaining members only if no other pod can be running"
 
 test("fails when a kind cannot be read, instead of treating its objects as absent", async () => {
   const cacheFor = (name: string) => ({ reachedVersion: () => (name === "statefulSets" ? undefined : "1") });
-  const caches = Object.fromEntries(Object.keys(resources).map((name) => [name, cacheFor(name)])) as unknown as Caches;
+  const caches = Object.fromEntries(cacheNames.map((name) => [name, cacheFor(name)])) as unknown as Caches;
   const observer = createObserver({ caches } as ObserverDependencies);
-  const observing = observer.observe(observe({ size: 3 }).cluster, new AbortController().signal);
+  const observing = observer.observe(newState(), observe({ size: 3 }).cluster, new AbortController().signal);
   await expect(observing).rejects.toThrow("statefulsets");
 });
 
 test("measures the time since deletion monotonically, even if the wall clock jumps", () => {
   const clocks = { now, elapsed: 5_000 };
-  const none = { get: () => undefined, ownedBy: () => [] };
-  const caches = Object.fromEntries(Object.keys(resources).map((name) => [name, none]));
-  const nothing = { of: () => [] };
-  const dependencies = { caches, nameConflicts: nothing, refusals: nothing, hashes: () => ({}) };
+  const none = { get: () => undefined, ownedBy: () => [], byIndex: () => [] };
+  const caches = Object.fromEntries(cacheNames.map((name) => [name, none]));
+  const dependencies = { caches, hashes: () => ({}) };
   const observer = createObserver({
     ...dependencies,
     now: () => clocks.now,
     elapsed: () => clocks.elapsed,
   } as unknown as ObserverDependencies);
   const deleted = observe({ metadata: { deletionTimestamp: new Date(now).toISOString() } });
+  const state = newState();
   const sinceMillis = () => {
-    const observation = observer.again(deleted);
+    const observation = observer.rereadCaches(state, deleted);
     return observation.now - (observation.deletionSeenAt ?? 0);
   };
   expect(sinceMillis()).toBe(0);
@@ -80,14 +83,13 @@ test("measures the time since deletion monotonically, even if the wall clock jum
 });
 
 test("keeps the previous engine version when the StatefulSet is deleted and the spec sets none", () => {
-  const none = { get: () => undefined, ownedBy: () => [] };
-  const caches = Object.fromEntries(Object.keys(resources).map((name) => [name, none]));
-  const nothing = { of: () => [] };
+  const none = { get: () => undefined, ownedBy: () => [], byIndex: () => [] };
+  const caches = Object.fromEntries(cacheNames.map((name) => [name, none]));
   const clocks = { now: () => now, elapsed: () => 0 };
-  const dependencies = { caches, nameConflicts: nothing, refusals: nothing, hashes: () => ({}), ...clocks };
+  const dependencies = { caches, hashes: () => ({}), ...clocks };
   const observer = createObserver(dependencies as unknown as ObserverDependencies);
-  expect(observer.again(observe({ status: { version: "5.5.0" } })).engine.version).toBe("5.5.0");
-  expect(observer.again(observe({})).engine.version).toBe("5.7.0");
+  expect(observer.rereadCaches(newState(), observe({ status: { version: "5.5.0" } })).engine.version).toBe("5.5.0");
+  expect(observer.rereadCaches(newState(), observe({})).engine.version).toBe("5.7.0");
 });
 
 /** Returns the observation for caches that contain these pods and a newly created StatefulSet with three replicas. */
@@ -100,20 +102,23 @@ function observeWithPods(
     metadata: { name: "orders", uid: "new", ownerReferences: [{ controller: true, uid: clusterUid }] },
     spec: { replicas: 3 },
   };
-  const none = { get: () => undefined };
+  const none = { get: () => undefined, byIndex: () => [] };
   const caches = {
     ...{ jetClusters: none, podDisruptionBudgets: none, configMaps: none, persistentVolumeClaims: none, jobs: none },
     statefulSets: { get: () => statefulSet },
     services: { ...none, ownedBy: () => [] },
     pods: {
-      get: (_: string, name: string) => pods.find(({ metadata }) => metadata.name === name),
+      byIndex: (index: IndexFunction, value: string) =>
+        pods.filter(({ metadata }) => index({ metadata: { namespace: "shop", name: metadata.name } }) === value),
       ownedBy: (uid: string) => pods.filter((pod) => ownerUid(pod) === uid),
     },
   };
-  const nothing = { of: () => [] };
   const clocks = { now: () => now, elapsed: () => 0 };
-  const dependencies = { caches, nameConflicts: nothing, refusals: nothing, hashes: () => ({}), ...clocks };
-  return createObserver(dependencies as unknown as ObserverDependencies).again(observe({ size: 3, pods: [0, 1] }));
+  const dependencies = { caches, hashes: () => ({}), ...clocks };
+  return createObserver(dependencies as unknown as ObserverDependencies).rereadCaches(
+    newState(),
+    observe({ size: 3, pods: [0, 1] }),
+  );
 }
 
 const runningPod = (ordinal: number, owner: string | undefined, more: object = {}) => ({
@@ -157,9 +162,9 @@ test("reads the events of a member that terminated during the poll, because it m
   const engine = { name: "engine", ready: false, restartCount: 1, state: {}, lastState: { terminated: killed } };
   let containerStatuses: object[] = [];
   const pod = runningPod(0, "new");
-  const none = { get: () => undefined, ownedBy: () => [], reachedVersion: () => "1" };
+  const none = { get: () => undefined, ownedBy: () => [], byIndex: () => [], reachedVersion: () => "1" };
   const caches = {
-    ...Object.fromEntries(Object.keys(resources).map((name) => [name, none])),
+    ...Object.fromEntries(cacheNames.map((name) => [name, none])),
     statefulSets: { ...none, get: () => statefulSet },
     pods: {
       ...none,
@@ -170,14 +175,13 @@ test("reads the events of a member that terminated during the poll, because it m
   const queries: unknown[] = [];
   const observer = createObserver({
     ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
-    ...{ nameConflicts: { of: () => [] }, refusals: { of: () => [] } },
     members: {
       observe: async () => {
         containerStatuses = [engine];
         return [];
       },
     },
-    troubles: {
+    warningEvents: {
       observe: async (_: string, { ended }: { ended: unknown }) => {
         queries.push(ended);
         return { troubles: [], bindLater: [] };
@@ -185,7 +189,7 @@ test("reads the events of a member that terminated during the poll, because it m
     },
     ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
   } as unknown as ObserverDependencies);
-  const { pods } = await observer.observe(observe({ size: 1 }).cluster, new AbortController().signal);
+  const { pods } = await observer.observe(newState(), observe({ size: 1 }).cluster, new AbortController().signal);
   expect(pods[0]?.ended).toMatchObject({ exitCode: 137 });
   expect(queries).toEqual([[{ name: "orders-0", uid: "pod-0" }]]);
 });
@@ -199,9 +203,9 @@ test("queries the members again when the job list has a different cluster ID, be
     },
     spec: { replicas: 1 },
   };
-  const none = { get: () => undefined, ownedBy: () => [], reachedVersion: () => "1" };
+  const none = { get: () => undefined, ownedBy: () => [], byIndex: () => [], reachedVersion: () => "1" };
   const caches = {
-    ...Object.fromEntries(Object.keys(resources).map((name) => [name, none])),
+    ...Object.fromEntries(cacheNames.map((name) => [name, none])),
     statefulSets: { ...none, get: () => statefulSet },
     pods: { ...none, ownedBy: (uid: string) => (uid === "new" ? [runningPod(0, "new")] : []) },
   };
@@ -209,28 +213,27 @@ test("queries the members again when the job list has a different cluster ID, be
   let queries = 0;
   const observer = createObserver({
     ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
-    ...{ nameConflicts: { of: () => [] }, refusals: { of: () => [] } },
     members: {
       observe: async () => members.map((member) => ({ ...member, uuid: `look ${queries}` })),
-      forget() {
+      invalidate() {
         queries += 1;
       },
     },
     jobs: { observe: async () => ({ known: true, clusterId: "after", jobs: [] }) },
-    troubles: { observe: async () => ({ troubles: [], bindLater: [] }) },
+    warningEvents: { observe: async () => ({ troubles: [], bindLater: [] }) },
     ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
   } as unknown as ObserverDependencies);
-  const observation = await observer.observe(observe({ size: 1 }).cluster, new AbortController().signal);
+  const observation = await observer.observe(newState(), observe({ size: 1 }).cluster, new AbortController().signal);
   expect(observation.members).toMatchObject([{ uuid: "look 1" }]);
 });
 
 test("polls the archive pod for its progress in every observation", async () => {
   const { cluster } = observe({});
-  const none = { get: () => undefined, ownedBy: () => [], reachedVersion: () => "1" };
+  const none = { get: () => undefined, ownedBy: () => [], byIndex: () => [], reachedVersion: () => "1" };
   const job = { metadata: { uid: "job", ownerReferences: [{ controller: true, uid: clusterUid }] } };
   const pod = { metadata: { name: "orders-archive-x", uid: "p" }, status: { phase: "Running", podIP: "10.0.0.9" } };
   const caches = {
-    ...Object.fromEntries(Object.keys(resources).map((name) => [name, none])),
+    ...Object.fromEntries(cacheNames.map((name) => [name, none])),
     jobs: { ...none, get: (_: string, name: string) => (name === "orders-archive" ? job : undefined) },
     pods: { ...none, ownedBy: (uid: string) => (uid === "job" ? [pod] : []) },
   };
@@ -240,15 +243,16 @@ test("polls the archive pod for its progress in every observation", async () => 
   };
   const observer = createObserver({
     ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
-    ...{ nameConflicts: { of: () => [] }, refusals: { of: () => [] } },
     ...{
       members: { observe: async () => [] },
-      troubles: { observe: async () => ({ troubles: [], bindLater: [] }) },
+      warningEvents: { observe: async () => ({ troubles: [], bindLater: [] }) },
       stateSize: { observe: () => ({}) },
     },
     progress: {
       observe: async (_: string, work?: { address?: string }) => work?.address === "10.0.0.9" && reportedProgress,
     },
   } as unknown as ObserverDependencies);
-  expect((await observer.observe(cluster, new AbortController().signal)).archiveProgress).toBe(reportedProgress);
+  expect((await observer.observe(newState(), cluster, new AbortController().signal)).archiveProgress).toBe(
+    reportedProgress,
+  );
 });

@@ -4,7 +4,7 @@ import type { ArchiveFacts } from "../../../../../src/jetcluster/core/model/arch
 import { claim, savingCase } from "../../core/archive-fixture.ts";
 import { type Case, now, observe } from "../../core/observation-fixture.ts";
 
-const nothingPending = { pods: [], unstarted: [], ended: [], claims: [], saidFor: 0 };
+const nothingPending = { pods: [], unstarted: [], ended: [], claims: [], blockedForMillis: 0 };
 const killed = { reason: "Error", exitCode: 143, lastWords: undefined, recovered: false };
 const withTerminatedMember = (more: object): Case => ({
   size: 3,
@@ -36,7 +36,7 @@ function withOldArchivePvc(reason: string, more: object = {}): Case {
 test("takes the age of a blocker from the status, so that a restarted operator reads events immediately", () => {
   const since = new Date(now - 60_000).toISOString();
   const blockedBy = [{ check: "PodsNotReady", observed: "", needed: "", remedy: "", since }];
-  expect(pendingObjects(observe({ size: 3, pods: [0, 1], status: { blockedBy } })).saidFor).toBe(60_000);
+  expect(pendingObjects(observe({ size: 3, pods: [0, 1], status: { blockedBy } })).blockedForMillis).toBe(60_000);
 });
 
 test.each<[string, Case, object]>([
@@ -64,7 +64,7 @@ test.each<[string, Case, object]>([
   [
     "an archive claim whose volume is refused",
     withOldArchivePvc("ArchiveVolumeUnavailable"),
-    { claims: [claim.name], unusedClaim: claim.name, refusedClaim: claim.name },
+    { claims: [claim.name], unusedClaim: claim.name, unprovisionedClaim: claim.name },
   ],
   [
     "no archive claim that says itself what it lacks",

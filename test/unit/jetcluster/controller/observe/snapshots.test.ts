@@ -3,15 +3,17 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { type Answer, unknown } from "../../../../../src/engine/answer.ts";
 import type { SnapshotWatchLimits } from "../../../../../src/engine/jobs/client.ts";
 import type { SnapshotCheck } from "../../../../../src/engine/jobs/snapshot-check.ts";
+import type { ClusterStates } from "../../../../../src/jetcluster/controller/cluster-state.ts";
 import {
   createSnapshotSource,
   type SnapshotCheckRequest,
 } from "../../../../../src/jetcluster/controller/observe/snapshots.ts";
 import type { SnapshotCompleteness } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { naming } from "../../../../naming.ts";
+import { emptyStates } from "../state-fixture.ts";
 
-const asked = { address: { host: "10.0.0.1", port: 5701 }, clusterName: "orders" };
-const singleMember = { asked, members: 1 };
+const target = { address: { host: "10.0.0.1", port: 5701 }, clusterName: "orders" };
+const singleMember = { target, members: 1 };
 
 let time = 0;
 let changed: string[] = [];
@@ -22,10 +24,12 @@ let runningChecks: {
   signal: AbortSignal;
   end(response: Answer<SnapshotCheck>): void;
 }[] = [];
+let states: ClusterStates;
 
 beforeEach(() => {
   time = 0;
   changed = [];
+  states = emptyStates();
   runningChecks = [];
 });
 
@@ -82,64 +86,72 @@ describe("snapshot checks", () => {
     ["no state", checkRequest("a", 5_000, { keepsState: false })],
     ["no snapshot yet", { ...checkRequest("a", 1), record: { known: true, value: undefined } }],
   ])("starts no check for a job with %s", (_, job) => {
-    expect(kinds(createSource().look("shop/orders", singleMember, [job]))).toEqual(["Small"]);
+    expect(kinds(createSource().observe(states.get("shop/orders"), singleMember, [job]))).toEqual(["Small"]);
     expect(runningChecks).toEqual([]);
   });
 
   test("reports since when a record has been unreadable, so that waits are bounded, and starts over once it is readable", () => {
     const snapshots = createSource();
     const unreadable = { ...checkRequest("a", 1), record: unknown("Malformed", "x") } as const;
-    const found = () => snapshots.look("shop/orders", singleMember, [unreadable]).get("a");
+    const found = () => snapshots.observe(states.get("shop/orders"), singleMember, [unreadable]).get("a");
     const expected = { kind: "Unchecked", since: 0, why: naming("Malformed: x") };
     expect(found()).toMatchObject(expected);
     time = 900_000;
     expect(found()).toMatchObject(expected);
-    expect(snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]).get("a")).toMatchObject({
+    expect(
+      snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]).get("a"),
+    ).toMatchObject({
       since: 900_000,
     });
     expect(runningChecks).toHaveLength(1);
-    expect(kinds(snapshots.look("shop/orders", singleMember, [checkRequest("a", 400)]))).toEqual(["Small"]);
+    expect(kinds(snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 400)]))).toEqual([
+      "Small",
+    ]);
   });
 
   test("reports a large snapshot as unchecked without blocking, and triggers a reconcile after three consecutive checks", async () => {
     const snapshots = createSource();
-    expect(kinds(snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]))).toEqual(["Unchecked"]);
+    expect(kinds(snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]))).toEqual([
+      "Unchecked",
+    ]);
     await end(found(100, 100));
     await end(found(100, 100));
     expect(changed).toEqual([]);
     await end(found(100, 100));
     expect(changed).toEqual(["shop/orders"]);
-    expect(snapshots.latest("shop/orders", "a")?.kind).toBe("Complete");
+    expect(snapshots.latest(states.get("shop/orders"), "a")?.kind).toBe("Complete");
     expect(runningChecks).toEqual([]);
   });
 
   test("stops at the first incomplete snapshot, and checks again soon", async () => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
     await end(found(100, 90));
-    expect(kinds(snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]))).toEqual(["Incomplete"]);
+    expect(kinds(snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]))).toEqual([
+      "Incomplete",
+    ]);
     expect(runningChecks).toEqual([]);
     time = 30_000;
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
     expect(runningChecks.map(({ id }) => id)).toEqual(["a"]);
   });
 
   test("checks a complete snapshot again only after five minutes", async () => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
     await end(found(300, 300, 3));
     time = 299_000;
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
     expect(runningChecks).toEqual([]);
     time = 300_000;
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
     expect(runningChecks).toHaveLength(1);
   });
 
   test("aborts the running check and starts over when the member count changes", () => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
-    snapshots.look("shop/orders", { asked, members: 3 }, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), { target, members: 3 }, [checkRequest("a", 1_900)]);
     expect(runningChecks.map(({ signal }) => signal.aborted)).toEqual([true, false]);
   });
 
@@ -147,14 +159,14 @@ describe("snapshot checks", () => {
     const snapshots = createSource();
     const jobs = ["a", "b", "c", "d", "e"].map((id) => checkRequest(id, 1_900));
     const runningCounts = ["shop/orders", "bank/books", "bank/loans", "bank/cards"].map((key) => {
-      snapshots.look(key, singleMember, jobs);
+      snapshots.observe(states.get(key), singleMember, jobs);
       return runningChecks.length;
     });
     expect(runningCounts).toEqual([4, 6, 8, 8]);
   });
 
   test("skips a job whose snapshot interval is too long, and reports why", () => {
-    const facts = createSource().look("shop/orders", singleMember, [
+    const facts = createSource().observe(states.get("shop/orders"), singleMember, [
       checkRequest("a", 1_900, { intervalMillis: 3_600_000 }),
     ]);
     expect(facts.get("a")).toMatchObject({ kind: "Unchecked", why: naming("3600 s") });
@@ -162,7 +174,9 @@ describe("snapshot checks", () => {
   });
 
   test("allows enough time for three snapshots and two rounds of metrics", () => {
-    createSource().look("shop/orders", singleMember, [checkRequest("a", 1_900, { intervalMillis: 60_000 })]);
+    createSource().observe(states.get("shop/orders"), singleMember, [
+      checkRequest("a", 1_900, { intervalMillis: 60_000 }),
+    ]);
     expect(runningChecks[0]?.watch).toEqual({ snapshots: 3, watchMillis: 345_000 });
   });
 
@@ -171,9 +185,9 @@ describe("snapshot checks", () => {
     ["that counts are missing when more was stored than emitted", found(90, 100), expect.any(String)],
   ])("reports %s", async (_, response, why) => {
     const snapshots = createSource();
-    const before = snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]).get("a");
+    const before = snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]).get("a");
     await end(response);
-    const after = snapshots.latest("shop/orders", "a");
+    const after = snapshots.latest(states.get("shop/orders"), "a");
     expect(after).toMatchObject({ kind: "Unchecked", why });
     expect(after, "as before it was compared").not.toMatchObject({ why: before?.kind === "Unchecked" && before.why });
     expect(runningChecks).toEqual([]);
@@ -181,39 +195,45 @@ describe("snapshot checks", () => {
 
   test("detects that the last snapshot of a suspended job is too small", async () => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
     await end(found(300, 300, 3));
-    const facts = snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_700, { running: false, keys: 85 })]);
+    const facts = snapshots.observe(states.get("shop/orders"), singleMember, [
+      checkRequest("a", 1_700, { running: false, keys: 85 }),
+    ]);
     expect(facts.get("a")).toMatchObject({ kind: "Incomplete", emitted: 100, stored: 85 });
   });
 
   test("discards the previous result for a job that is about to run on a different number of members", async () => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", { asked, members: 3 }, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), { target, members: 3 }, [checkRequest("a", 1_900)]);
     await end(found(300, 300, 3));
     const starting = checkRequest("a", 1_900, { running: false });
-    expect(kinds(snapshots.look("shop/orders", { asked, members: 3 }, [starting]))).toEqual(["Complete"]);
-    expect(kinds(snapshots.look("shop/orders", { asked, members: 2 }, [starting]))).toEqual(["Unchecked"]);
+    expect(kinds(snapshots.observe(states.get("shop/orders"), { target, members: 3 }, [starting]))).toEqual([
+      "Complete",
+    ]);
+    expect(kinds(snapshots.observe(states.get("shop/orders"), { target, members: 2 }, [starting]))).toEqual([
+      "Unchecked",
+    ]);
   });
 
   test("aborts the check and drops the result when a job ends", async () => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
-    snapshots.look("shop/orders", singleMember, []);
-    expect(snapshots.latest("shop/orders", "a")).toBeUndefined();
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
+    snapshots.observe(states.get("shop/orders"), singleMember, []);
+    expect(snapshots.latest(states.get("shop/orders"), "a")).toBeUndefined();
     expect(runningChecks[0]?.signal.aborted).toBe(true);
   });
 
-  test.each<[string, (snapshots: ReturnType<typeof createSource>) => void]>([
-    ["a cluster that is gone", (snapshots) => snapshots.forget("shop/orders")],
-    ["an operator that ends", (snapshots) => snapshots.stop()],
+  test.each<[string, () => void]>([
+    ["a cluster that is gone", () => states.delete("shop/orders")],
+    ["an operator that ends", () => states.clear()],
   ])("releases everything for %s", async (_, cleanUp) => {
     const snapshots = createSource();
-    snapshots.look("shop/orders", singleMember, [checkRequest("a", 1_900)]);
-    cleanUp(snapshots);
+    snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);
+    cleanUp();
     expect(runningChecks[0]?.signal.aborted).toBe(true);
     await end(unknown("NoAnswer", "given up"));
     expect(changed).toEqual([]);
-    expect(snapshots.latest("shop/orders", "a")).toBeUndefined();
+    expect(snapshots.latest(states.get("shop/orders"), "a")).toBeUndefined();
   });
 });

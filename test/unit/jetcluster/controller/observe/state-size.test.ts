@@ -6,6 +6,7 @@ import { createStateSizeSource } from "../../../../../src/jetcluster/controller/
 import type { KnownMember } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { archiveMode } from "../../core/archive-fixture.ts";
 import { observe } from "../../core/observation-fixture.ts";
+import { emptyStates } from "../state-fixture.ts";
 
 const key = "shop/orders";
 const healthy = observe({ size: 3, spec: archiveMode });
@@ -48,16 +49,17 @@ function harness(initialResponse: StatsResponse) {
     () => now,
     (of) => void changed.push(of),
   );
+  const states = emptyStates();
   const at = async (seconds: number, about = healthy.cluster, by = members) => {
     now = 5 + seconds * 1_000;
-    source.observe(key, { cluster: about, clusterName: "blue", members: by });
+    source.observe(states.get(key), { cluster: about, clusterName: "blue", members: by });
     await new Promise((resolve) => setImmediate(resolve));
-    return source.observe(key, { cluster: about, clusterName: "blue", members: by });
+    return source.observe(states.get(key), { cluster: about, clusterName: "blue", members: by });
   };
   const say = (next: StatsResponse | undefined) => {
     nextResponse = next;
   };
-  return { ...{ asked, aborted, changed, at, say, source } };
+  return { asked, aborted, changed, at, say, source, states };
 }
 
 const reportedBytes = async (found: ReturnType<ReturnType<typeof harness>["at"]>) => {
@@ -162,8 +164,8 @@ test("queries immediately after the spec is edited", async () => {
 });
 
 test("does not block a reconcile, runs one query at a time, and notifies only when the result changes", async () => {
-  const { at, asked, changed, say, source } = harness(statsWith(10));
-  expect(source.observe(key, { cluster: healthy.cluster, clusterName: "blue", members })).toBeUndefined();
+  const { at, asked, changed, say, source, states } = harness(statsWith(10));
+  expect(source.observe(states.get(key), { cluster: healthy.cluster, clusterName: "blue", members })).toBeUndefined();
   await at(0);
   expect(changed).toEqual([key]);
   await at(600);
@@ -173,11 +175,11 @@ test("does not block a reconcile, runs one query at a time, and notifies only wh
   expect(asked).toHaveLength(3);
 });
 
-test.each(["forget", "stop"] as const)("aborts a running query on %s", async (end) => {
-  const { at, aborted, say, source } = harness(statsWith(10));
+test.each(["deletion", "shutdown"] as const)("aborts a running query on %s", async (end) => {
+  const { at, aborted, say, states } = harness(statsWith(10));
   say(undefined);
   await at(0);
-  if (end === "forget") source.forget(key);
-  else source.stop();
+  if (end === "deletion") states.delete(key);
+  else states.clear();
   expect(aborted).toHaveLength(1);
 });

@@ -10,9 +10,8 @@ import { apiError } from "../../../../../src/kube/errors.ts";
 import { fakeClient } from "../../../kube/fake-client.ts";
 import { observe } from "../../core/observation-fixture.ts";
 
-const key = "shop/orders";
 const nothingPending: PendingObjects = {
-  ...{ namespace: "shop", statefulSet: "orders", saidFor: 0 },
+  ...{ namespace: "shop", statefulSet: "orders", blockedForMillis: 0 },
   ...{ pods: [], unstarted: [], ended: [], claims: [] },
 };
 const { signal } = new AbortController();
@@ -33,16 +32,17 @@ function harness(events: readonly CoreV1Event[] | Error) {
   };
   let now = 5;
   const source = createWarningEventSource(fakeClient({ list: list as KubeClient["list"] }), () => now);
+  const state = {};
   return {
     asked,
     at: async (seconds: number, pending: Partial<PendingObjects>) => {
       now = 5 + seconds * 1_000;
-      const { troubles } = await source.observe(key, { ...nothingPending, ...pending }, signal);
+      const { troubles } = await source.observe(state, { ...nothingPending, ...pending }, signal);
       return troubles;
     },
     bindLater: async (seconds: number, pending: Partial<PendingObjects>) => {
       now = 5 + seconds * 1_000;
-      return (await source.observe(key, { ...nothingPending, ...pending }, signal)).bindLater;
+      return (await source.observe(state, { ...nothingPending, ...pending }, signal)).bindLater;
     },
   };
 }
@@ -56,7 +56,7 @@ test("reads no events until an object has been pending for a while", async () =>
 
 test("reads events immediately after an operator restart if the status has long reported the blocker", async () => {
   const { at } = harness([failedCreate("01")]);
-  expect(await at(0, { pods: ["orders-2"], saidFor: 60_000 })).toHaveLength(1);
+  expect(await at(0, { pods: ["orders-2"], blockedForMillis: 60_000 })).toHaveLength(1);
 });
 
 test("explains a missing pod with the StatefulSet's events, and reads them at most every 20 seconds", async () => {

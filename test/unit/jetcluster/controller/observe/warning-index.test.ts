@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import type { PendingObjects } from "../../../../../src/jetcluster/controller/observe/pending-objects.ts";
 import { createWarningEventSource } from "../../../../../src/jetcluster/controller/observe/warning-events.ts";
-import { createWarningIndex } from "../../../../../src/jetcluster/controller/observe/warning-index.ts";
 import type { KubeClient } from "../../../../../src/kube/client/client.ts";
+import { createWarningIndex } from "../../../../../src/runtime/warning-index.ts";
 import { fakeClient } from "../../../kube/fake-client.ts";
+import { emptyStates } from "../state-fixture.ts";
 
 const failedCreateEvent = {
   ...{ type: "Warning", reason: "FailedCreate", involvedObject: { kind: "StatefulSet", name: "b" } },
@@ -23,13 +24,19 @@ function createHarness(metadata: object = {}) {
     () => now,
     createWarningIndex(client, () => now),
   );
+  const states = emptyStates();
   const troubles = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
     now = seconds * 1_000;
     const pending = { namespace: "shop", statefulSet: name, pods: [`${name}-0`], unstarted: [], ended: [], claims: [] };
-    return (await source.observe(name, { ...pending, saidFor: 60_000, ...more }, new AbortController().signal))
-      .troubles;
+    return (
+      await source.observe(
+        states.get(name),
+        { ...pending, blockedForMillis: 60_000, ...more },
+        new AbortController().signal,
+      )
+    ).troubles;
   };
-  return { asked, troubles, source };
+  return { asked, troubles, source, states };
 }
 
 test("shares one list among the clusters of a namespace for 5 s, and reads events only for objects with a Warning", async () => {
@@ -49,15 +56,15 @@ test("reads the events of each object when the list of Warnings is truncated", a
 
 test("reads the events of a PVC that the status reports as rejected, because the event that clears it is not a Warning", async () => {
   const { asked, troubles } = createHarness();
-  await troubles(0, "a", { pods: [], claims: ["a-archive"], refusedClaim: "a-archive" });
+  await troubles(0, "a", { pods: [], claims: ["a-archive"], unprovisionedClaim: "a-archive" });
   expect(asked).toEqual(["kind=PersistentVolumeClaim,name=a-archive"]);
 });
 
 test("reports when the events of a cluster without members are read next", async () => {
-  const { source, troubles } = createHarness();
+  const { source, states, troubles } = createHarness();
   const dueAfter = async (seconds: number) => {
-    await troubles(seconds, "a", { saidFor: 0 });
-    return source.untilDue("a") / 1_000;
+    await troubles(seconds, "a", { blockedForMillis: 0 });
+    return source.millisUntilRead(states.get("a")) / 1_000;
   };
   expect([await dueAfter(0), await dueAfter(4), await dueAfter(10), await dueAfter(25)]).toEqual([10, 6, 20, 5]);
 });

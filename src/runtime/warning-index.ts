@@ -1,6 +1,6 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
-import type { KubeClient } from "../../../kube/client/client.ts";
-import { resources } from "../../../kube/objects.ts";
+import type { KubeClient } from "../kube/client/client.ts";
+import { resources } from "../kube/objects.ts";
 
 /** Returns whether an object may have a Warning event. It returns false only if the object is known to have none. */
 export type WarningIndex = (
@@ -29,7 +29,9 @@ export function createWarningIndex(client: KubeClient, now: () => number): Warni
   const listWarnedObjects = async (namespace: string, signal: AbortSignal) => {
     const query = { namespace, fieldSelector: "type=Warning", limit: maxEvents };
     const { items, metadata } = await client.list<CoreV1Event>(resources.events, query, { signal });
-    return metadata.continue ? undefined : new Set(items.map(({ involvedObject: of }) => `${of.kind}/${of.name}`));
+    return metadata.continue
+      ? undefined
+      : new Set(items.map(({ involvedObject: { kind, name } }) => `${kind}/${name}`));
   };
   return async ({ namespace, kind, name }, signal) => {
     for (const [each, { at }] of entries) {

@@ -1,0 +1,56 @@
+/** The phase of a reconcile that updates the children and decides whether the effect may run. */
+import { finalizer } from "../../../api/jetcluster/names.ts";
+import { waitsForChildren } from "../../core/plan/step/rejected-writes.ts";
+import type { Step } from "../../core/plan/step/step.ts";
+import { rejectionFacts } from "../observe/cached-observation.ts";
+import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
+import { buildDesiredContext } from "./desired-context.ts";
+
+/**
+ * The result of reconciling the children.
+ * `Changed`: the effect waits for a fresh observation, because a child was written, a name conflict appeared or
+ * cleared, or the rejected writes changed.
+ * `Rejected`: the effect waits for a child that the API server rejects.
+ * `InSync`: the effect can run.
+ */
+type ChildrenState = "Changed" | "Rejected" | "InSync";
+
+export async function ensureChildren(
+  deps: ReconcilerDependencies,
+  reconcile: ReconcileContext,
+  step: Step,
+): Promise<ChildrenState> {
+  // A cluster that is being deleted keeps the children that it needs to stop. Without the finalizer there is no stop,
+  // and the garbage collector is already deleting them.
+  const { deletionTimestamp, finalizers } = reconcile.observation.cluster.metadata;
+  if (deletionTimestamp !== undefined && !finalizers?.includes(finalizer)) return "InSync";
+  const writes = beginWrites(reconcile, "children");
+  const ensuring = deps.children.ensure(
+    buildDesiredContext(deps.settings, reconcile.observation, step),
+    reconcile.observation,
+    writes,
+    reconcile.signal,
+  );
+  const done = await ensuring.catch((error: unknown) => {
+    writes.interrupt();
+    throw error;
+  });
+  for (const object of done.written) reconcile.state.expectations.expect(object);
+  for (const object of done.deleted) reconcile.state.expectations.expectGone(object);
+  if (done.reverted.length > 0) {
+    deps.events.record({
+      involved: reconcile.observation.cluster,
+      type: "Warning",
+      reason: "StatefulSetMended",
+      message: `Reverted manual changes to the StatefulSet: ${done.reverted.join(", ")}. Change the JetCluster instead.`,
+    });
+  }
+  const known = reconcile.state.nameConflicts;
+  reconcile.state.nameConflicts = done.taken;
+  const nameConflictsChanged = done.taken.length !== known.length || done.taken.some((name) => !known.includes(name));
+  const rejectionsChanged = writes.end();
+  if (done.written.length > 0 || done.deleted.length > 0 || nameConflictsChanged || rejectionsChanged) return "Changed";
+  return step.kind === "effect" && waitsForChildren(step.effect, rejectionFacts(writes.rejected()))
+    ? "Rejected"
+    : "InSync";
+}

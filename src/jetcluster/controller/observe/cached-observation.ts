@@ -1,0 +1,105 @@
+/** Builds the part of the observation that needs no request, from the informer caches and the cluster's state. */
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../../api/jetcluster/names.ts";
+import type { RejectedWrite } from "../../../runtime/rejected-writes.ts";
+import type { Millis, Observation, RejectedRequest, StatefulSetFacts } from "../../core/model/observation.ts";
+import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
+import { budgetFacts, claimFacts, podFacts, statefulSetFacts } from "../../core/model/pods/kubernetes-objects.ts";
+import { memberServiceFacts } from "../../core/model/pods/placement.ts";
+import { type Engine, engineCapabilities, newestVersion } from "../../core/model/spec/engine-capabilities.ts";
+import type { Caches } from "../caches.ts";
+import type { PerClusterState } from "../cluster-state.ts";
+import { archiveFacts } from "./archive-facts.ts";
+import { findClusterPods, findDataPvcs, findOwnedStatefulSet } from "./cluster-objects.ts";
+import { type ComputeHashes, cachedHashes } from "./hash-cache.ts";
+
+export type CachedObservation = Omit<
+  Observation,
+  "members" | "jobs" | "sides" | "namespaceTerminating" | "troubles" | "bindLater" | "archiveProgress" | "stateSize"
+>;
+
+export interface CacheReaderDependencies {
+  readonly caches: Caches;
+  /** True if the operator has no image configured for saving and restoring archives. */
+  readonly withoutArchiveImage?: boolean;
+  readonly hashes: ComputeHashes;
+  readonly now: () => number;
+  /** Returns monotonic time in milliseconds, which changes to the system clock do not affect. */
+  readonly elapsed: () => number;
+}
+
+export function readCaches(
+  deps: CacheReaderDependencies,
+  state: PerClusterState,
+  cluster: JetCluster,
+): CachedObservation {
+  const { caches } = deps;
+  const { namespace, name, uid } = cluster.metadata;
+  const names = childNames(name);
+  const found = findOwnedStatefulSet(caches, cluster);
+  const statefulSet = found && parseStatefulSet(found);
+  const engine = resolveDesiredEngine(cluster, statefulSet);
+  const now = deps.now();
+  const { own, earlier } = findClusterPods(caches, cluster);
+  return {
+    now,
+    cluster,
+    deletionSeenAt: deletionSeenAt(state, cluster, now, deps.elapsed),
+    engine,
+    statefulSet,
+    pods: podFacts(cluster, own),
+    earlierPods: found ? podFacts(cluster, earlier) : [],
+    budget: budgetFacts(caches.podDisruptionBudgets.get(namespace, names.podDisruptionBudget)),
+    serviceFamilies: serviceFamilies(caches.services.get(namespace, names.clientService)),
+    claims: claimFacts(cluster, findDataPvcs(caches, cluster)),
+    placement: { services: memberServiceFacts(name, caches.services.ownedBy(uid)) },
+    archive: archiveFacts(caches, cluster, deps.withoutArchiveImage),
+    namesTaken: state.nameConflicts,
+    refused: rejectionFacts(state.rejectedWrites.current()),
+    ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),
+  };
+}
+
+export function rejectionFacts(rejections: readonly RejectedWrite[]): RejectedRequest[] {
+  return rejections.map(({ message, ...target }) => ({ ...target, says: message }));
+}
+
+/**
+ * Returns the engine that the spec requests. An omitted version is resolved once and then read from the ledger, or from
+ * status if the ledger is gone.
+ */
+function resolveDesiredEngine({ spec, status }: JetCluster, statefulSet: StatefulSetFacts | undefined): Engine {
+  const ledgerEngineVersion = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger.version : undefined;
+  return engineCapabilities(
+    spec.version ?? ledgerEngineVersion ?? status?.version ?? newestVersion,
+    desiredEdition(spec),
+  );
+}
+
+const desiredEdition = (spec: JetCluster["spec"]) => (spec.licenseKeySecretRef ? "Enterprise" : "OpenSource");
+
+const parsedStatefulSets = new WeakMap<object, StatefulSetFacts>();
+
+/**
+ * Parses and validates the ledger only once per StatefulSet object. This is safe because the cache never mutates an
+ * object.
+ */
+function parseStatefulSet(object: Parameters<typeof statefulSetFacts>[0]): StatefulSetFacts {
+  const facts = parsedStatefulSets.get(object) ?? statefulSetFacts(object);
+  parsedStatefulSets.set(object, facts);
+  return facts;
+}
+
+/**
+ * Returns when this process first saw the deletion. Earlier time does not count, because the cluster was not being
+ * stopped then. A clock that jumps forward or a machine that was suspended must not expire the deletion timeout before
+ * anything is saved.
+ * @param elapsed returns monotonic time in milliseconds.
+ */
+function deletionSeenAt(state: PerClusterState, { metadata }: JetCluster, now: Millis, elapsed: () => number) {
+  const { uid, deletionTimestamp } = metadata;
+  if (deletionTimestamp === undefined) return undefined;
+  if (state.deletionSeen?.uid === uid) return now - (elapsed() - state.deletionSeen.at);
+  state.deletionSeen = { uid, at: elapsed() };
+  return now;
+}

@@ -1,0 +1,20 @@
+import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
+
+/** Each job's snapshot at the last time that the job was seen neither suspended nor suspending. */
+export type LastActive = Map<string, NonNullable<JobFacts["lastActive"]>>;
+
+/**
+ * Adds each job's last active snapshot. This survives failed list requests, because what a job did before a member loss
+ * shows who suspended it.
+ */
+export function withLastActive(facts: JobsFacts, lastActive: LastActive): JobsFacts {
+  if (!facts.known) return facts;
+  const jobs = facts.jobs.map((job) => ({ ...job, lastActive: lastActive.get(job.id) }));
+  const listed = new Set(jobs.map((job) => job.id));
+  for (const id of lastActive.keys()) if (!listed.has(id)) lastActive.delete(id);
+  for (const { id, status, suspension, snapshot, recordedAt } of jobs) {
+    const isActive = status === "RUNNING" || status === "NOT_RUNNING" || status === "STARTING";
+    if (isActive && suspension === undefined && recordedAt !== undefined) lastActive.set(id, { snapshot });
+  }
+  return { ...facts, jobs };
+}

@@ -1,0 +1,46 @@
+/** What the parts of a reconcile share. */
+import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import type { KubeClient } from "../../kube/client/client.ts";
+import type { EventRecorder } from "../../kube/events/recorder.ts";
+import type { Logger } from "../../observability/logger.ts";
+import type { WriteScope, WriteTracker } from "../../runtime/rejected-writes.ts";
+import type { OperatorSettings } from "../core/desired/context.ts";
+import type { Observation } from "../core/model/observation.ts";
+import type { Step } from "../core/plan/step/step.ts";
+import type { Children } from "./apply/children.ts";
+import type { EngineCommands } from "./apply/engine-commands.ts";
+import type { ClusterStates, PerClusterState } from "./cluster-state.ts";
+import type { Observer } from "./observe/observer.ts";
+import type { ReconcileLog } from "./reconcile-log.ts";
+
+export interface ReconcilerDependencies {
+  readonly client: KubeClient;
+  readonly observer: Observer;
+  readonly engine: EngineCommands;
+  readonly children: Children;
+  readonly states: ClusterStates;
+  readonly events: EventRecorder;
+  readonly settings: OperatorSettings;
+  /** Replaces the planner. The simulation uses this to show that its invariants catch faulty planners. */
+  readonly plan?: ((observation: Observation) => Step) | undefined;
+  /** Without a logger, nothing is logged. */
+  readonly logger?: Logger | undefined;
+  /** Reports each observation for metrics. `seen` is undefined if the cluster has been deleted. */
+  readonly onObserved: (key: string, seen: { observation: Observation; status: JetClusterStatus } | undefined) => void;
+}
+
+export interface ReconcileContext {
+  readonly state: PerClusterState;
+  /** The status that the API server currently has. */
+  readonly publishedStatus: JetClusterStatus | undefined;
+  readonly observation: Observation;
+  readonly signal: AbortSignal;
+  readonly log: ReconcileLog;
+}
+
+export function beginWrites({ state, observation }: ReconcileContext, scope: WriteScope): WriteTracker {
+  return state.rejectedWrites.begin(scope, {
+    now: observation.now,
+    generation: observation.cluster.metadata.generation,
+  });
+}
