@@ -1,6 +1,7 @@
 import { refersToKind } from "../api/common/kind.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { jetClusterKind } from "../api/jetcluster/names.ts";
+import { jetClusterResource } from "../api/jetcluster/resource.ts";
 import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request.ts";
 import { resources } from "../kube/objects.ts";
 import { actionDescriptions } from "../views/acceptances.ts";
@@ -140,7 +141,7 @@ async function completePositional(
     return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !words.includes(pod)) };
   }
   const { items } = await session.client.list<JetCluster>(
-    resources.jetClusters,
+    jetClusterResource,
     { namespace: session.namespace },
     completionTimeout,
   );

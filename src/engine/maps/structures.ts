@@ -63,7 +63,7 @@ export interface StructuresTarget {
   channelFor(partition: number): Channel;
   memberConfig(): Promise<string>;
   /** Settings for streaming a response that may not fit in memory. */
-  readonly streaming: Omit<ListRequest, "address" | "question" | "together">;
+  readonly streaming: Omit<ListRequest, "address" | "message" | "elementsPerEntry">;
   readonly requestBytes: number;
 }
 
@@ -117,8 +117,8 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
         if (structure.kind === "multimap" && holdsLists(await memberConfig(), structure.name)) {
           return yield* readByKey(target, structure.name);
         }
-        const question = await contentRequest(location);
-        for await (const list of streamList({ ...streaming, address, request: question, elementsPerEntry })) {
+        const message = await contentRequest(location);
+        for await (const list of streamList({ ...streaming, address, message, elementsPerEntry })) {
           const entries = new FramedEntries(list, hasKeys(structure.kind));
           if (entries.length > 0) yield entries;
         }
@@ -180,7 +180,7 @@ async function* readByKey(target: StructuresTarget, name: string): AsyncGenerato
     const partition = partitionForKey(key, partitionCount);
     return (await channelFor(partition).request(multimapValues(name, key, partition))).map((value) => ({ key, value }));
   };
-  const request = { ...streaming, address: channelFor(0).address, request: multimapKeys(name), elementsPerEntry: 1 } as const;
+  const request = { ...streaming, address: channelFor(0).address, message: multimapKeys(name), elementsPerEntry: 1 } as const;
   for await (const list of streamList(request)) {
     const keys = Array.from(new FramedEntries(list, false), ({ value }) => value);
     for (let from = 0; from < keys.length; from += keysAtOnce) {

@@ -8,7 +8,7 @@ import { ProtocolSocket, type Receiver } from "./socket.ts";
 
 export interface ListRequest extends ChannelRequest {
   /** A request whose response is a single list. */
-  readonly request: Message<unknown>;
+  readonly message: Message<unknown>;
   readonly batchBytes: number;
   /** The number of consecutive elements that form one entry: 2 for a key and its value. */
   readonly elementsPerEntry: 1 | 2;
@@ -26,7 +26,7 @@ const authenticationBytes = 1024 * 1024;
  * @throws NoAnswerError, MalformedError or EngineError, each naming the member
  */
 export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {
-  const { address, clusterName, limits, signal, request: question } = request;
+  const { address, clusterName, limits, signal, message } = request;
   const connection = new ProtocolSocket(
     address,
     new MessageReader(authenticationBytes),
@@ -35,7 +35,7 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
   const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   signal.addEventListener("abort", onAbort, { once: true });
   const lists = new ListQueue(
-    new ListSplitter(question, { ...limits, batchBytes: request.batchBytes }, request.elementsPerEntry),
+    new ListSplitter(message, { ...limits, batchBytes: request.batchBytes }, request.elementsPerEntry),
   );
   connection.socket.setTimeout(limits.idleMillis, () => {
     if (lists.hasCapacity) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
@@ -45,7 +45,7 @@ export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, 
     if (signal.aborted) onAbort();
     await connection.connected();
     await connection.request(authenticate(clusterName));
-    connection.requestLast(question, lists);
+    connection.requestLast(message, lists);
     for (;;) {
       const list = await lists.next();
       if (!list) return;

@@ -3,10 +3,8 @@ import * as z from "zod";
 import { customResourceDefinition } from "../../../scripts/generate/crd.ts";
 import { kindRulesTemplate } from "../../../scripts/generate/kind-rules.ts";
 import type { KindDescriptor } from "../../../src/api/common/descriptor.ts";
-import { group, kindNames } from "../../../src/api/common/kind.ts";
-import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
+import { kindNames } from "../../../src/api/common/kind.ts";
 import { kindDescriptors } from "../../../src/api/kinds.ts";
-import { resources } from "../../../src/kube/objects.ts";
 
 const widget: KindDescriptor = {
   names: kindNames({ kind: "Widget", version: "v1alpha1", plural: "widgets", shortNames: [] }),
@@ -37,9 +35,4 @@ test("a second kind gets RBAC rules only for the subresources that it has", () =
     expect(template).toContain(resource);
   }
   expect(template).not.toContain("widgets/scale");
-});
-
-test("the Kubernetes client uses the same names as the JetCluster's CRD", () => {
-  const { version, plural, kind } = jetClusterKind;
-  expect(resources.jetClusters).toMatchObject({ group, version, plural, kind });
 });

@@ -7,13 +7,13 @@ import { FramedEntries } from "../../../../src/engine/protocol/raw-entries.ts";
 import { fakeMember } from "../fake-member.ts";
 import { encodeFrames } from "./encode-frames.ts";
 
-const question = { type: 0x030800, partition: 3, fields: [Buffer.from("inbox")], read: () => undefined };
+const message = { type: 0x030800, partition: 3, fields: [Buffer.from("inbox")], read: () => undefined };
 const item = Buffer.alloc(100_000, "x");
 const items = 300;
 
 function encodeResponse(correlation: bigint, length = items): Buffer {
   const head = Buffer.alloc(13);
-  head.writeInt32LE(question.type + 1, 0);
+  head.writeInt32LE(message.type + 1, 0);
   head.writeBigInt64LE(correlation, 4);
   const nothing = Buffer.alloc(0);
   const content = Array.from({ length }, () => ({ flags: 0, content: item }));
@@ -30,13 +30,13 @@ function requestList(
   signal = new AbortController().signal,
 ) {
   const request = { address: member.address, clusterName: "orders", limits: defaultCopyLimits, signal };
-  return streamList({ ...request, request: question, batchBytes: 1_000_000, elementsPerEntry: 1 });
+  return streamList({ ...request, message, batchBytes: 1_000_000, elementsPerEntry: 1 });
 }
 
 test("applies backpressure to the member while the first batch is processed", async () => {
   let sending: Socket | undefined;
   await using member = await fakeMember({
-    [question.type]: {
+    [message.type]: {
       raw: (socket, { correlation }) => {
         sending = socket;
         socket.write(encodeResponse(correlation));
@@ -63,7 +63,7 @@ test("applies backpressure to the member while the first batch is processed", as
 
 test("a truncated response throws an error that names the member", async () => {
   await using member = await fakeMember({
-    [question.type]: {
+    [message.type]: {
       raw: (socket, { correlation }) => socket.end(encodeResponse(correlation, 3).subarray(0, 250_000)),
     },
   });
