@@ -11,11 +11,7 @@ const maxTerminationMessageLength = 4_000;
  * data is lost.
  * @param file the file that the kubelet copies into the pod's status
  */
-export async function writeTerminationMessage(
-  file: string,
-  text: string,
-  { printError }: Output,
-): Promise<void> {
+export async function writeTerminationMessage(file: string, text: string, { printError }: Output): Promise<void> {
   try {
     await writeFile(file, text.slice(0, maxTerminationMessageLength));
   } catch (error) {

@@ -16,7 +16,11 @@ export const start = defineCommand({
   details: "Sets spec.suspend to false. Use --replicas to start with a different size.",
   words: [{ name: "NAME", required: true }],
   options: {
-    replicas: { type: "string", value: "N", description: `number of members, which must be odd; default: the previous size` },
+    replicas: {
+      type: "string",
+      value: "N",
+      description: `number of members, which must be odd; default: the previous size`,
+    },
   },
   examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5"],
   accepts: { json: true },

@@ -66,15 +66,7 @@ const maxKeysPerBatch = 1_024;
 const maxViewsInFlight = 256;
 
 export function mapExpiry(target: MapExpiryTarget): MapExpiry {
-  const {
-    name,
-    partitionCount,
-    channelFor,
-    now,
-    batchBytes,
-    expiresByDefault = false,
-    isRunning = false,
-  } = target;
+  const { name, partitionCount, channelFor, now, batchBytes, expiresByDefault = false, isRunning = false } = target;
   const rejectWithLocation = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
   const ask = <T>(partition: number, message: Message<T>) =>
     channelFor(partition).request(message).catch(rejectWithLocation);

@@ -180,7 +180,12 @@ async function* readByKey(target: StructuresTarget, name: string): AsyncGenerato
     const partition = partitionForKey(key, partitionCount);
     return (await channelFor(partition).request(multimapValues(name, key, partition))).map((value) => ({ key, value }));
   };
-  const request = { ...streaming, address: channelFor(0).address, message: multimapKeys(name), elementsPerEntry: 1 } as const;
+  const request = {
+    ...streaming,
+    address: channelFor(0).address,
+    message: multimapKeys(name),
+    elementsPerEntry: 1,
+  } as const;
   for await (const list of streamList(request)) {
     const keys = Array.from(new FramedEntries(list, false), ({ value }) => value);
     for (let from = 0; from < keys.length; from += keysAtOnce) {

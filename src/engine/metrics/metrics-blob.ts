@@ -36,7 +36,11 @@ const maxDictionaryWords = 30_000;
  * @param wanted the names of the metrics to return; all others are skipped
  * @throws MalformedError
  */
-export function readMetricsBlob(blob: Buffer, wanted: readonly string[], budget = newDecodeBudget()): NamedMeasurement[] {
+export function readMetricsBlob(
+  blob: Buffer,
+  wanted: readonly string[],
+  budget = newDecodeBudget(),
+): NamedMeasurement[] {
   const reader = new DataReader(blob);
   const version = reader.take(2).readUInt16BE(0);
   if (version !== 1) throw new MalformedError(`unsupported metrics version ${version}`);

@@ -58,7 +58,12 @@ export function createSessionPool(maxConnections = connectionPoolSizes().jobs): 
       const found = sessions.get(addressKey(address));
       const isReusable = found?.clusterName === clusterName && !found.connection.socket.destroyed;
       const { connection, session, idle } = isReusable ? found : open(request);
-      const timer = setTimeout(close, limits.totalMillis, connection, `no complete response within ${limits.totalMillis} ms`);
+      const timer = setTimeout(
+        close,
+        limits.totalMillis,
+        connection,
+        `no complete response within ${limits.totalMillis} ms`,
+      );
       const onAbort = () => close(connection, "cancelled by the caller");
       signal.addEventListener("abort", onAbort);
       idle.refresh();

@@ -169,7 +169,10 @@ class PooledConnection {
     const { responseTimeoutMillis = 500, headerBytes } = this.#limits;
     // After the event loop was busy, timers run before I/O. setImmediate lets a reply that has already arrived be read
     // before the connection is closed.
-    this.#timer = setTimeout(() => setImmediate(() => this.#pending[0] === next && this.close()), responseTimeoutMillis);
+    this.#timer = setTimeout(
+      () => setImmediate(() => this.#pending[0] === next && this.close()),
+      responseTimeoutMillis,
+    );
     const options: PooledRequestOptions = {
       agent,
       connectionId: this.#id,

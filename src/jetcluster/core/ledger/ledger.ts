@@ -163,7 +163,7 @@ const operationSchema = z.object({
   /** When the current step began, in ISO 8601. */
   startedAt: z.string(),
   /** When the operation began, if that was before the current step. */
-  startedAt: z.string().optional(),
+  begunAt: z.string().optional(),
   /** Why the whole cluster is stopped. */
   because: z.enum(["Suspend", "Restart", "Remove"]).optional(),
   /**

@@ -30,7 +30,7 @@ function isOperation(record: OperationRecord): record is LedgerOperation {
 function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: MembershipChange): OperationRecord {
   const { since, at, replicas, to, suspended, lossAccepted, rollout } = changing;
   const commonFields = {
-    ...{ replicas, startedAt: at, startedAt: since },
+    ...{ replicas, startedAt: at, begunAt: since },
     ...(suspended && { jobs: suspended }),
     ...(lossAccepted !== undefined && to >= lossAccepted && { lossAccepted: true }),
   };
@@ -49,11 +49,11 @@ function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: Mem
 }
 
 function fromLegacyOperation(record: OperationRecord): MembershipChange {
-  const { kind, step, startedAt, startedAt, replicas, to, jobs, lossAccepted, retemplated } = record;
+  const { kind, step, startedAt, begunAt, replicas, to, jobs, lossAccepted, retemplated } = record;
   const isOver = step === "RefreshingQuorum" || step === "ResumingJobs";
   const left = isOver ? replicas : to;
   return {
-    ...{ since: startedAt ?? startedAt, at: startedAt, replicas, to: left },
+    ...{ since: begunAt ?? startedAt, at: startedAt, replicas, to: left },
     ...(jobs?.length && { suspended: jobs }),
     ...(lossAccepted && { lossAccepted: left }),
     ...((retemplated || (kind === "Roll" && !isOver)) && { rollout: true }),

@@ -213,7 +213,7 @@ export function enterHalting(
       replicas: 0,
       step: "Halting",
       startedAt: at,
-      ...(ledger.operation?.kind === "Stop" && { startedAt: operationStartTime(ledger.operation) }),
+      ...(ledger.operation?.kind === "Stop" && { begunAt: operationStartTime(ledger.operation) }),
       because: stop.because,
       lossless: stop.lossless,
       ...(stop.archive && busy?.length && { busy }),

@@ -14,8 +14,8 @@ export function joiningOperation(kind: "Form" | "Start", to: number, startedAt: 
 }
 
 /** Returns when the whole operation began, regardless of its current step, in ISO 8601. */
-export function operationStartTime({ startedAt, startedAt }: OperationRecord): string {
-  return startedAt ?? startedAt;
+export function operationStartTime({ begunAt, startedAt }: OperationRecord): string {
+  return begunAt ?? startedAt;
 }
 
 /**
@@ -23,7 +23,7 @@ export function operationStartTime({ startedAt, startedAt }: OperationRecord): s
  * @param at ISO 8601.
  */
 export function withStepStartedAt(operation: LedgerOperation, at: string): LedgerOperation {
-  return { ...operation, startedAt: operationStartTime(operation), startedAt: at };
+  return { ...operation, begunAt: operationStartTime(operation), startedAt: at };
 }
 
 /**
