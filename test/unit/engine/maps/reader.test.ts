@@ -10,7 +10,7 @@ import { encodeFrames } from "../protocol/encode-frames.ts";
 /** Fakes a partition with entries of these sizes. It returns the requested number of entries and the next cursor. */
 function partitionWith(sizes: readonly number[]) {
   const asked: number[] = [];
-  const ask = async <T>(message: Message<T>) => {
+  const request = async <T>(message: Message<T>) => {
     const count = message.fixed![0]!.readInt32LE(0);
     const pointers = (message.fields![1] as Buffer).readInt32LE(0);
     const from = pointers === 0x7fff_ffff ? 0 : pointers;
@@ -22,7 +22,7 @@ function partitionWith(sizes: readonly number[]) {
     const contents = [Buffer.concat([intField(next), intField(64)]), null, ...data, null];
     return readResponse(message, buildResponse(message.type + 1, contents));
   };
-  const channel = { ask } as unknown as Channel;
+  const channel = { request } as unknown as Channel;
   return { asked, target: { name: "m", channelFor: () => channel } };
 }
 

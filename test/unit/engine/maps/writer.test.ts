@@ -24,13 +24,13 @@ interface Put {
  */
 function recordPuts(answering: "at once" | "when told") {
   const sent: Put[] = [];
-  const ask = <T>(message: Message<T>) =>
+  const request = <T>(message: Message<T>) =>
     new Promise<T>((resolve, reject) => {
       const answer = (error?: Error) => (error ? reject(error) : resolve(undefined as T));
       sent.push({ ...decodePut(message), answer });
       if (answering === "at once") setImmediate(answer);
     });
-  const channel = { ask } as unknown as Channel;
+  const channel = { request } as unknown as Channel;
   return { sent, target: { name: "m", partitionCount, channelFor: () => channel } };
 }
 
