@@ -1,9 +1,9 @@
-import { rm, stat, utimes, writeFile } from "node:fs/promises";
+import { open, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-/** The holder is presumed dead after this many missed heartbeats. */
-const maxMissedHeartbeats = 15;
+/** The holder is presumed dead when it has missed this many heartbeats in a row. */
+const staleAfterHeartbeats = 16;
 
 /**
  * Waits until no other backup is using the directory, and locks it. Kubernetes does not prevent a manual backup from
@@ -17,11 +17,12 @@ export async function acquireLock(
 ): Promise<AsyncDisposable> {
   const file = join(directory, "in-use");
   let [seen, missed] = [0, 0];
-  while (await isLockHeld(file)) {
-    const touched = (await stat(file).catch(() => undefined))?.mtimeMs ?? 0;
+  while ((await createExclusively(file)) === "Exists") {
+    const touched = await lastHeartbeat(file);
     missed = touched === seen ? missed + 1 : 0;
     seen = touched;
-    if (missed > maxMissedHeartbeats) break;
+    const attempt = missed / staleAfterHeartbeats;
+    if (attempt > 0 && Number.isInteger(attempt) && (await tryTakeOver(file, { seen, attempt }))) break;
     await pause(heartbeatMillis, undefined, { signal });
   }
   const touch = () => utimes(file, new Date(), new Date()).catch(() => {});
@@ -36,12 +37,41 @@ export async function acquireLock(
 }
 
 /**
- * Tries to create the lock file, and returns true if it already exists. Other errors are ignored, because the backup
- * itself frees space on a full volume or reports a full or read-only one.
+ * Replaces a stale lock, and returns false if another backup was faster. Only the waiter that creates the claim file may
+ * check the lock once more and rename the claim over it. The lock file exists throughout, so backups of earlier
+ * releases, which know nothing of claims, keep waiting.
+ *
+ * A waiter that is killed here leaves its claim behind. Deleting that claim would be the same race again, so each
+ * attempt uses a new name, and attempts are as far apart as it takes to presume a holder dead.
+ * @param seen the last heartbeat of the stale lock
  */
-function isLockHeld(file: string): Promise<boolean> {
+async function tryTakeOver(file: string, { seen, attempt }: { seen: number; attempt: number }): Promise<boolean> {
+  const claim = (number: number) => `${file}.claim-${number}`;
+  if ((await createExclusively(claim(attempt))) === "Exists") return false;
+  if ((await lastHeartbeat(file)) !== seen) {
+    await rm(claim(attempt)).catch(() => {});
+    return false;
+  }
+  // If the volume had no room for the claim, the backup adopts the stale lock file instead.
+  await rename(claim(attempt), file).catch(() => {});
+  for (let number = 1; number < attempt; number++) await rm(claim(number)).catch(() => {});
+  return true;
+}
+
+/** Returns 0 if there is no lock. The file is opened because NFS may answer a plain `stat` from its cache. */
+async function lastHeartbeat(file: string): Promise<number> {
+  try {
+    await using handle = await open(file);
+    return (await handle.stat()).mtimeMs;
+  } catch {
+    return 0;
+  }
+}
+
+/** Callers continue after `Failed`, because the backup itself frees space on a full volume or reports a full or read-only one. */
+function createExclusively(file: string): Promise<"Created" | "Exists" | "Failed"> {
   return writeFile(file, "", { flag: "wx" }).then(
-    () => false,
-    (error: NodeJS.ErrnoException) => error.code === "EEXIST",
+    () => "Created",
+    (error: NodeJS.ErrnoException) => (error.code === "EEXIST" ? "Exists" : "Failed"),
   );
 }
