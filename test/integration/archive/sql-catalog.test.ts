@@ -3,7 +3,7 @@ import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog.ts";
 import { withInitialSnapshot } from "../../../src/jetcluster/core/model/jobs/sql-statement.ts";
 import { eventually } from "../engine/eventually.ts";
 import { createJobControl } from "./jobs.ts";
-import { sqlJar } from "./shop-classes.ts";
+import { shopJar, sqlJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
 
 const versions: Readonly<Record<string, string>> = { "5.2": "5.2.5", "5.5": "5.5.0", "5.6": "5.6.0", "5.7": "5.7.0" };
@@ -39,8 +39,9 @@ test("the catalog of 5.3 is skipped and reported on 5.7, where SQL and the data 
 test("the catalog of Jet 4.5, which is a replicated map, is skipped and reported on 5.7", async () => {
   await using member = new RestartedMember();
   // Maven Central does not have the SQL module of Jet 4.5.4, so the test writes the replicated map itself.
-  await member.start({ version: "4.5.4" });
-  await member.run("hold replicatedMap __sql.catalog 0 1", "fill orders 10 10");
+  // Like a real mapping, its value is of a class that the new member does not have.
+  await member.start({ version: "4.5.4", classPath: [await shopJar()] });
+  await member.run("replicatedOrders __sql.catalog 1", "fill orders 10 10");
   expect(await member.findings()).toMatchObject({ sqlObjects: 1 });
   await member.save();
   await start(member, "5.7.0");

@@ -63,7 +63,10 @@ beforeAll(async () => {
   client = createKubeClient({ config: loadKubeConfig(server.kubeconfig), userAgent: "test" });
   await server.kubectl(["create", "namespace", "shop"]);
   await server.kubectl(["label", "namespace", "shop", "pod-security.kubernetes.io/enforce=restricted"]);
-  for (const name of ["orders", "members"]) await server.kubectl(["create", "serviceaccount", "-n", "shop", name]);
+  // With the default ServiceAccount in place, only the policy can reject a pod.
+  for (const name of ["default", "orders", "members"]) {
+    await server.kubectl(["create", "serviceaccount", "-n", "shop", name]);
+  }
   for (const object of [policy, binding]) await server.kubectl(["create", "-f", "-"], JSON.stringify(object));
   const isEnforced = async () => {
     const answer = await admit(podTemplate(contextWithHelpers({}))).catch(String);

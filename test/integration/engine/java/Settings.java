@@ -14,6 +14,7 @@ import com.hazelcast.sql.SqlRow;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 
@@ -91,9 +92,9 @@ final class Settings {
     }
 
     /** Puts values of a class that only some members have on their class path. */
-    static String putOrders(IMap<Integer, Object> map, int count) throws Exception {
+    static String putOrders(Map<Integer, Object> map, int count) throws Exception {
         for (int key = 0; key < count; key++) {
-            map.set(key, Class.forName("shop.Order").getConstructor(int.class).newInstance(key));
+            map.put(key, Class.forName("shop.Order").getConstructor(int.class).newInstance(key));
         }
         return "filled";
     }

@@ -28,7 +28,8 @@ import static com.hazelcast.jet.Util.entry;
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
  * and the commands of {@link Settings}: {@code configure kind name setting…}, {@code configured kind name setting…},
- * {@code index map type attribute…}, {@code indexes map}, {@code orders map count} and {@code sql statement}.
+ * {@code index map type attribute…}, {@code indexes map}, {@code orders map count},
+ * {@code replicatedOrders replicatedMap count} and {@code sql statement}.
  * What it says of jobs is the engine's own Java API.
  */
 public final class TestMember {
@@ -105,6 +106,8 @@ public final class TestMember {
                 return Settings.indexes(jet.getMap(command[1]));
             case "orders":
                 return Settings.putOrders(jet.getMap(command[1]), Integer.parseInt(command[2]));
+            case "replicatedOrders":
+                return Settings.putOrders(jet.getReplicatedMap(command[1]), Integer.parseInt(command[2]));
             case "sql":
                 return Settings.sql(jet.getHazelcastInstance(), String.join(" ", from(1, command)));
             case "sample":

@@ -162,6 +162,10 @@ describe("why", () => {
     (type) => !/^(Ready|Reconciling|Suspended)$/.test(type),
   );
 
+  test("is tested with the conditions that the manual lists", () => {
+    expect(types).toEqual(expect.arrayContaining(["Stalled", "QuorumMet", "BackedUp"]));
+  });
+
   test.each([...types, "OfNewerOperator"])("and status report a problem in the condition %s", async (type) => {
     const bad = type === "Stalled" || type === "StateLost" ? "True" : "False";
     api.objects["jetclusters"] = [

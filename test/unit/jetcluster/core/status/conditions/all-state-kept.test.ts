@@ -52,6 +52,14 @@ describe("AllStateKept", () => {
     expect(status.conditions?.find(({ type }) => type === "LosslessReady")?.message).toContain("AllStateKept");
   });
 
+  test("does not claim that a map's store has its content, and names the field that archives the map", () => {
+    const { conditions } = statusAt({ ...whole, stateSize: holding({ kind: "map", name: "prices", amount: 100 }) });
+    const message = conditions?.find(({ type }) => type === "AllStateKept")?.message;
+    for (const named of ["only what the store holds", "MapLoader", "spec.losslessRestart.archive.maps.include"]) {
+      expect(message).toContain(named);
+    }
+  });
+
   test("stays Unknown for a job with an unreadable configuration while the job list is unavailable", () => {
     const unread = { ...whole, stateSize: holding(), jobs: [{ name: "clicks", keepsState: undefined }] };
     const status = statusAt(unread);
