@@ -6,7 +6,7 @@ import { AlreadyExistsError, isWriteRejection } from "../kube/errors.ts";
 import { exponentialDelay } from "../lib/backoff.ts";
 
 /** Identifies a write across reconciles. */
-export interface WriteTarget {
+interface WriteTarget {
   /** `Kind/name`. */
   readonly object: string;
   /** The name of the action. It is absent for a child that every reconcile applies. */

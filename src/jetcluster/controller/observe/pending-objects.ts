@@ -29,7 +29,7 @@ export interface PendingObjects {
   readonly blockedForMillis: Millis;
 }
 
-export interface UnstartedPod {
+interface UnstartedPod {
   readonly name: string;
   readonly uid: string;
 }
