@@ -120,7 +120,7 @@ persistentVolumeClaims:
   allowDelete: false
 
 # The heap is limited to 60% of the memory limit. 256Mi is enough for about 1,000 JetClusters of three members, and
-# 512Mi for 5,000. Each namespace in scope.namespaces has its own watches, which add 1.2Mi, mostly outside the heap. For
+# 768Mi for 5,000. Each namespace in scope.namespaces has its own watches, which add 1.2Mi, mostly outside the heap. For
 # 100 namespaces, set 512Mi.
 resources:
   requests:
