@@ -1,6 +1,6 @@
 import { annotation } from "../../src/api/jetcluster/names.ts";
-import type { OperationRecord } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { withoutLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import type { OperationRecord } from "../../src/jetcluster/core/ledger/operation.ts";
 import { enterStep } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { type ArchiveJobFacts, archiveRunId } from "../../src/jetcluster/core/model/archive/archive.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";

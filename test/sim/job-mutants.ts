@@ -1,4 +1,5 @@
-import type { WaitingJob, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import type { WaitingJob } from "../../src/jetcluster/core/ledger/job-schemas.ts";
+import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { membershipViews, undividedView } from "../../src/jetcluster/core/model/membership/views.ts";
 import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
 import { effectStep, type Mutant, mutateLedger, mutateObservation } from "./mutants.ts";

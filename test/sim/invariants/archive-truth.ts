@@ -1,5 +1,5 @@
 import { annotation } from "../../../src/api/jetcluster/names.ts";
-import type { Archive } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Archive } from "../../../src/jetcluster/core/ledger/archive-schema.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit } from "../model/api-server.ts";
 import { asSuspendedRecords } from "../model/archive-program.ts";

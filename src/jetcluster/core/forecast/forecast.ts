@@ -98,7 +98,7 @@ function detectEnd({ before, hasWaited }: SimulationState, step: Step): Forecast
     case "done":
       if (step.postponed) return step.postponed.window.opensAt === undefined ? "NeverBegins" : undefined;
       return before?.kind === "done" ? "Done" : undefined;
-    default:
+    case "effect":
       return undefined;
   }
 }

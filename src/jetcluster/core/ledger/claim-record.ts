@@ -4,14 +4,9 @@
  */
 
 import * as z from "zod";
-import {
-  archiveSchema,
-  type Ledger,
-  suspendedJobSchema,
-  suspendedJobs,
-  unsavedSchema,
-  waitingJobSchema,
-} from "./ledger.ts";
+import { archiveSchema } from "./archive-schema.ts";
+import { suspendedJobSchema, waitingJobSchema } from "./job-schemas.ts";
+import { type Ledger, suspendedJobs, unsavedSchema } from "./ledger.ts";
 
 const claimRecordSchema = z.object({
   uid: z.string(),

@@ -1,4 +1,5 @@
-import type { Ledger, LedgerOperation, MembershipChange, OperationRecord, WrittenLedger } from "./ledger.ts";
+import type { Ledger, MembershipChange, WrittenLedger } from "./ledger.ts";
+import { isOperation, type OperationRecord } from "./operation.ts";
 
 /**
  * Returns the running operation, or the equivalent record of a membership change. The first release (f63df2d) treats a
@@ -21,10 +22,6 @@ export function withLegacyOperation(ledger: Ledger): WrittenLedger {
 export function withoutLegacyOperation({ operation, ...ledger }: WrittenLedger): Ledger {
   if (!operation || ledger.changing) return ledger;
   return isOperation(operation) ? { ...ledger, operation } : { ...ledger, changing: fromLegacyOperation(operation) };
-}
-
-function isOperation(record: OperationRecord): record is LedgerOperation {
-  return !["Grow", "Shrink", "Roll"].includes(record.kind);
 }
 
 function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: MembershipChange): OperationRecord {

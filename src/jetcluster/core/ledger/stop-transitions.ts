@@ -1,21 +1,17 @@
-import type { Archive, BusyJob, Ledger, LedgerJobRecords, LedgerOperation, SuspendedJob } from "./ledger.ts";
+import type { Archive } from "./archive-schema.ts";
+import type { BusyJob, LedgerJobRecords, SuspendedJob } from "./job-schemas.ts";
+import type { Ledger } from "./ledger.ts";
+import type { StopReason } from "./operation.ts";
 import {
-  joiningOperation,
   operationStartTime,
   requireOperation,
   usedAcceptance,
   withNextEpoch,
   withStepStartedAt,
 } from "./transition-helpers.ts";
-import {
-  type ClusterIdentity,
-  enterStep,
-  finishOperation,
-  recordClusterIdentity,
-  withIdentity,
-} from "./transitions.ts";
+import { enterStep } from "./transitions.ts";
 
-/** The ledger transitions that stop all members, with or without saving their state, and start them again. */
+/** The ledger transitions that stop all members, with or without saving their state. */
 
 /**
  * Aborts the stop. The next step returns the cluster to ACTIVE if PASSIVE was requested, or undoes the remaining
@@ -74,7 +70,7 @@ function lossFromRepeatedRefusal(
 export function beginStop(
   ledger: Ledger,
   size: number,
-  because: NonNullable<LedgerOperation["because"]>,
+  because: StopReason,
   at: string,
   acceptedLoss?: string,
 ): Ledger {
@@ -102,7 +98,7 @@ export function beginArchiveStop(
   ledger: Ledger,
   stop: {
     size: number;
-    because: NonNullable<LedgerOperation["because"]>;
+    because: StopReason;
     nonce: string;
     accepted?: string | undefined;
     /** The jobs that the stop does not wait for. */
@@ -186,7 +182,7 @@ export function enterHalting(
   stop: {
     size: number;
     lossless: boolean;
-    because: NonNullable<LedgerOperation["because"]>;
+    because: StopReason;
     /** The acceptance of the loss, which this write marks as used. */
     accepted?: string | undefined;
     /** The job records, including the jobs that the engine will not restart automatically. */
@@ -249,181 +245,5 @@ export function finishStop(ledger: Ledger, at: string, message?: string): Ledger
     ...(ended.lossless && partLost && { earlierLoss: { says: partLost.says, certain: partLost.certain } }),
     stopped: { lossless: ended.lossless ?? false, at },
     lastOperation: { kind: "Stop", result: "Succeeded", finishedAt: at, ...(message !== undefined && { message }) },
-  };
-}
-
-/**
- * Records a template change of a cluster that is stopped or has never formed. Any template is allowed, because no
- * member holds state.
- */
-export function recordTemplateVersion(ledger: Ledger, version: string): Ledger {
-  return { ...withNextEpoch(ledger), version };
-}
-
-/**
- * Begins a start, in the same write as the replicas. After a lossless stop, the cluster starts with exactly its former
- * members, so `quorumBase` can stay the same. If its state was given up, it starts empty at the desired size.
- */
-export function beginStart(ledger: Ledger, size: number, at: string): Ledger {
-  const { stopped, stateLost: _, ...rest } = withNextEpoch(ledger);
-  return {
-    ...rest,
-    quorumBase: Math.max(ledger.quorumBase, size),
-    operation: { ...joiningOperation("Start", size, at), lossless: stopped?.lossless ?? false },
-  };
-}
-
-/** The options for restoring an archive. */
-interface RestoreSettings {
-  readonly archive: Archive;
-  /** The acceptance that the restore marks as used. */
-  readonly accepted?: string | undefined;
-  /** The upper limit for job quorums that the user has accepted. */
-  readonly mostQuorum?: number | undefined;
-  /** True if the user has accepted that only the state of the jobs is restored. */
-  readonly asSnapshots?: boolean;
-}
-
-/**
- * Begins a start from the archive, at any size. The jobs that were running are resumed afterwards. An archive is only
- * restored into a new, empty cluster.
- */
-export function beginRestore(ledger: Ledger, size: number, restoreSettings: RestoreSettings, at: string): Ledger {
-  const { toSubmit: _, statements, submitAgain, ...starting } = beginStart(ledger, size, at);
-  const operation = { ...requireOperation(starting, "Start"), ...restoreOperationFields(restoreSettings) };
-  const names = jobNamesToResubmit(restoreSettings);
-  const toSubmit = names.length > 0 && { toSubmit: names, ...statementsToResubmit(names, restoreSettings, statements) };
-  const next = { ...usedAcceptance(restoreSettings.accepted), ...toSubmit, operation };
-  if (!restoreSettings.asSnapshots) return { ...waitingJobsFromArchive(restoreSettings), ...starting, ...next };
-  const { jobs: __, ...rest } = starting;
-  return { ...rest, ...(submitAgain !== undefined && { submitAgain }), ...next };
-}
-
-function statementsToResubmit(
-  names: readonly string[],
-  { archive }: RestoreSettings,
-  earlier = {},
-): Pick<Ledger, "statements"> {
-  const archived = archive.jobs.flatMap(({ id, name = id, statement }) =>
-    statement === undefined ? [] : [[name, statement]],
-  );
-  const all = Object.entries<string>({ ...earlier, ...Object.fromEntries(archived) });
-  const wanted = all.filter(([name]) => names.includes(name));
-  return wanted.length > 0 ? { statements: Object.fromEntries(wanted) } : {};
-}
-
-/** The user has accepted a start without the data structures that the members reject. */
-export function skipUnrestorable(ledger: Ledger, accepted: string): Ledger {
-  return {
-    ...withNextEpoch(ledger),
-    accepted,
-    operation: { ...requireOperation(ledger, "Start"), skipsUnrestorable: true },
-  };
-}
-
-/** Records what the restore skipped, in the same write as its end. */
-export function withSkipped(ledger: Ledger, dropped: readonly string[] | undefined): Ledger {
-  const { dropped: _, ...operation } = requireOperation(ledger, "Start");
-  return { ...ledger, operation: { ...operation, ...(dropped && { dropped: [...dropped] }) } };
-}
-
-/** The suffix of the `toSubmit` entry that stands for jobs with unknown names. */
-export const unnamedJobsSuffix = " more, see list-snapshots";
-
-function jobNamesToResubmit({ archive: { jobs, live, toSubmit = [] }, asSnapshots }: RestoreSettings): string[] {
-  if (!asSnapshots) return toSubmit;
-  const names = jobs.length > 0 ? jobs.map(({ id, name = id }) => name) : (live?.names ?? []);
-  // A backup names only the jobs that fit into its termination message. The others are reported as a count until the
-  // user acknowledges them.
-  const unnamed = jobs.length > 0 ? 0 : (live?.jobs ?? 0) - names.length;
-  const others = unnamed > 0 ? [`and ${unnamed}${unnamedJobsSuffix}`] : [];
-  return [...new Set([...toSubmit, ...names, ...others])];
-}
-
-/**
- * Records that the whole archive has been loaded into the members.
- * @param archive The archive with its jobs. For a backup of a running cluster, the jobs are known only now.
- */
-export function finishLoading(ledger: Ledger, archive: Archive, at: string): Ledger {
-  const next = enterStep(ledger, "Loaded", at);
-  if (!archive.live) return next;
-  const operation = { ...requireOperation(next, "Start"), jobs: archivedJobsToResume(archive.jobs) };
-  return { ...waitingJobsFromArchive({ archive }), ...next, archive, operation };
-}
-
-/**
- * Like `finishLoading`, for an archive from another minor version of the engine.
- * @param named The archive's jobs that have no state. For jobs that were already waiting for resubmission in the
- * archive, the ledger has this from before.
- */
-export function finishLoadingSnapshots(ledger: Ledger, named: readonly string[], at: string): Ledger {
-  const { withoutState: before = [], ...next } = enterStep(ledger, "Loaded", at);
-  const withoutState = [...before.filter((name) => ledger.archive?.toSubmit?.includes(name)), ...named];
-  return withoutState.length > 0 ? { ...next, withoutState } : next;
-}
-
-/**
- * Enters the step in which jobs resume. The same write records the cluster's identity, because from now on another
- * identity means that the jobs' progress was lost.
- */
-export function beginReleasing(ledger: Ledger, identity: ClusterIdentity, at: string): Ledger {
-  const next = enterStep(ledger, "Releasing", at);
-  return { ...recordClusterIdentity(ledger, identity), operation: requireOperation(next, "Start") };
-}
-
-/**
- * Rebuilds the records of waiting jobs from the archive. This is needed after a loss, when the ledger no longer has job
- * records.
- */
-function waitingJobsFromArchive({ archive }: RestoreSettings): Pick<Ledger, "jobs"> {
-  const waiting = archive.jobs.flatMap(({ id, name, waits }) =>
-    waits ? [{ id, ...(name !== undefined && { name }), ...waits }] : [],
-  );
-  return waiting.length > 0 ? { jobs: { waiting, vanished: [] } } : {};
-}
-
-function restoreOperationFields({
-  archive: { nonce, jobs },
-  mostQuorum,
-  asSnapshots,
-}: RestoreSettings): Partial<LedgerOperation> {
-  if (asSnapshots) return { lossless: true, archive: nonce, jobs: [], asSnapshots: true };
-  return {
-    lossless: true,
-    archive: nonce,
-    jobs: archivedJobsToResume(jobs),
-    ...(mostQuorum !== undefined && { mostQuorum }),
-  };
-}
-
-function archivedJobsToResume(jobs: Archive["jobs"]): SuspendedJob[] {
-  return jobs.filter((job) => job.ran).map(({ id }) => ({ id, refresh: false }));
-}
-
-/**
- * Records which members the archive is loaded into, before the first entry is written. No other members hold any of its
- * data.
- */
-export function enterLoading(ledger: Ledger, identity: ClusterIdentity, at: string): Ledger {
-  const { partLost: _, ...next } = enterStep(ledger, "Loading", at);
-  return withIdentity(next, identity);
-}
-
-/**
- * Records that all members lost their state at the end of a restore. Jobs may already have resumed, and their progress
- * is unknown. The archive is unchanged.
- */
-export function abandonRestoreAsLost(
-  ledger: Ledger,
-  loss: ClusterIdentity & { jobs: readonly string[] },
-  at: string,
-): Ledger {
-  const { to } = requireOperation(ledger, "Start");
-  // As after any total loss, the job records and any earlier partial loss no longer matter.
-  const { jobs: _, partLost: __, toSubmit = [], ...rest } = finishOperation(ledger, to, at);
-  return {
-    ...withIdentity(rest, loss),
-    stateLost: { at, jobs: [...loss.jobs, ...toSubmit].slice(0, 100) },
-    lastOperation: { kind: "Start", result: "Abandoned", finishedAt: at, message: "all members were lost at its end" },
   };
 }

@@ -1,16 +1,8 @@
-import {
-  type Archive,
-  expectedReplicas,
-  type Ledger,
-  type LedgerJobRecords,
-  type LedgerOperation,
-  ledgerVersion,
-  type MembershipChange,
-  type SuspendedJob,
-  suspendedJobs,
-  type WaitingJob,
-} from "./ledger.ts";
+import type { Archive } from "./archive-schema.ts";
+import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "./job-schemas.ts";
+import { expectedReplicas, type Ledger, ledgerVersion, type MembershipChange, suspendedJobs } from "./ledger.ts";
 import { currentOperation } from "./legacy-operation.ts";
+import { isOperation, type LedgerOperation } from "./operation.ts";
 import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } from "./transition-helpers.ts";
 
 /**
@@ -174,10 +166,14 @@ export function recordMembershipChange(
   };
 }
 
-/** Moves the running operation to the given step. */
+/**
+ * Moves the running operation to the given step.
+ * @throws Error if no operation with such a step is running, which is a bug in the planner.
+ */
 export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: string): Ledger {
-  if (!ledger.operation) throw new Error(`no operation that could enter ${step}`);
-  return { ...withNextEpoch(ledger), operation: { ...withStepStartedAt(ledger.operation, at), step } };
+  const operation = ledger.operation && { ...withStepStartedAt(ledger.operation, at), step };
+  if (!operation || !isOperation(operation)) throw new Error(`no operation that could enter ${step}`);
+  return { ...withNextEpoch(ledger), operation };
 }
 
 /**

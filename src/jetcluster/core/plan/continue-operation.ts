@@ -37,7 +37,7 @@ function nextStep(context: LedgerContext): Step | undefined {
       return continueStop(context, operation);
     case "Start":
       return continueStart(context, operation);
-    default:
+    case undefined:
       return changing && continueMembershipChange(context, changing);
   }
 }

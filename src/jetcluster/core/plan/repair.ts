@@ -3,7 +3,7 @@ import {
   keepsStateWhenStopped,
   usesArchive,
 } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import type { LedgerOperation } from "../ledger/ledger.ts";
+import type { StartOperation, StopOperation } from "../ledger/operation.ts";
 import type { ClusterContext, LedgerContext } from "../model/cluster-context.ts";
 import type { PodFacts } from "../model/observation.ts";
 import { anyCannotJoin, anyPodStuck, noPodRuns, replaceablePods } from "../model/pods/slot-queries.ts";
@@ -44,7 +44,7 @@ export function repair(context: LedgerContext, step: Step): Step | undefined {
       return mayInterruptStart(context, ledger.operation) ? repairOrRemovePod(context) : undefined;
     case "Stop":
       return mayInterruptStop(context, ledger.operation) ? repairBeforeStop(context) : undefined;
-    default:
+    case undefined:
       return repairOrRemovePod(context);
   }
 }
@@ -136,7 +136,7 @@ function onlyIfEffect(step: Step): Step | undefined {
  * for a pod that cannot run. A repair is not allowed while an archive is being restored, or while a PASSIVE transition
  * is pending, because a rolling update would attribute that state to the user.
  */
-function mayInterruptStart(context: ClusterContext, { lossless, archive, step }: LedgerOperation): boolean {
+function mayInterruptStart(context: ClusterContext, { lossless, archive, step }: StartOperation): boolean {
   const isRestoring = archive !== undefined && step !== "Releasing";
   return lossless === true && !isRestoring && firstBlocker(context, [noPassivePending]) === undefined;
 }
@@ -147,8 +147,8 @@ function mayInterruptStart(context: ClusterContext, { lossless, archive, step }:
  * without that member, or while a PASSIVE transition is pending. It is also not allowed if volumes may bring members
  * back as PASSIVE, because only the stop itself undoes that.
  */
-function mayInterruptStop(context: LedgerContext, { step }: LedgerOperation): boolean {
-  if (step === "Quiescing" || step === "Saving" || step === "Halting") return false;
+function mayInterruptStop(context: LedgerContext, { step }: StopOperation): boolean {
+  if (!isInterruptibleStep[step]) return false;
   if (usesArchive(context) && !readyToSave(context)) return false;
   // The master may start no job until the cluster state has changed, and a rolling update waits for every job.
   if (step === "Reactivating" && !checkMajorityActive(context)) return false;
@@ -156,3 +156,13 @@ function mayInterruptStop(context: LedgerContext, { step }: LedgerOperation): bo
     ? !keepsStateOnMemberVolumes(context)
     : firstBlocker(context, [jobsKnown, noPassivePending]) === undefined;
 }
+
+const isInterruptibleStep: Record<StopOperation["step"], boolean> = {
+  Preparing: true,
+  SuspendingJobs: true,
+  Quiescing: false,
+  Saving: false,
+  Halting: false,
+  Reactivating: true,
+  ResumingJobs: true,
+};

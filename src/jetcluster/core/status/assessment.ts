@@ -1,6 +1,7 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
-import type { Ledger, OperationRecord } from "../ledger/ledger.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import { currentOperation } from "../ledger/legacy-operation.ts";
+import type { OperationRecord } from "../ledger/operation.ts";
 import { type ClusterContext, clusterContext } from "../model/cluster-context.ts";
 import type { View, Views } from "../model/membership/views.ts";
 import type { Observation } from "../model/observation.ts";

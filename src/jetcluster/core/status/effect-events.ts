@@ -1,4 +1,5 @@
-import type { Ledger, OperationKind } from "../ledger/ledger.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import type { OperationKind } from "../ledger/operation.ts";
 import type { Effect, Step, Warning } from "../plan/step/step.ts";
 
 /**

@@ -1,6 +1,7 @@
 import { formatCount } from "../../../lib/format.ts";
-import type { Ledger, OperationRecord } from "../ledger/ledger.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import { currentOperation } from "../ledger/legacy-operation.ts";
+import type { OperationRecord } from "../ledger/operation.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { desiredReplicas } from "../model/spec/replicas.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/spec-diff.ts";

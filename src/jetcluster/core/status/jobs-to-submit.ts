@@ -1,7 +1,7 @@
 import { statusLimit } from "../../../api/common/limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames, port } from "../../../api/jetcluster/names.ts";
-import { unnamedJobsSuffix } from "../ledger/stop-transitions.ts";
+import { unnamedJobsSuffix } from "../ledger/start-transitions.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { withInitialSnapshot } from "../model/jobs/sql-statement.ts";
 import { runningEngine } from "../model/observed-ledger.ts";

@@ -1,11 +1,6 @@
-import type { Archive } from "../../../../src/jetcluster/core/ledger/ledger.ts";
-import {
-  beginArchiveStop,
-  beginRestore,
-  enterHalting,
-  enterLoading,
-  finishStop,
-} from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import type { Archive } from "../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import { beginRestore, enterLoading } from "../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { beginArchiveStop, enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep } from "../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
 import type { ArchiveProgress } from "../../../../src/jetcluster/core/model/archive/progress.ts";

@@ -1,8 +1,10 @@
-import type { Ledger, OperationRecord, SuspendedJob } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { SuspendedJob } from "../../../../src/jetcluster/core/ledger/job-schemas.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
   withLegacyOperation,
   withoutLegacyOperation,
 } from "../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import type { LedgerOperation, OperationRecord } from "../../../../src/jetcluster/core/ledger/operation.ts";
 import { withNextEpoch } from "../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { enterStep as enterStepOf } from "../../../../src/jetcluster/core/ledger/transitions.ts";
 
@@ -98,5 +100,5 @@ export function beginLegacyRollout(
 export function enterStep(ledger: Ledger, step: OperationRecord["step"], startedAt: string): Ledger {
   return ledger.changing
     ? withOperationRecord(withNextEpoch(ledger), { step, startedAt })
-    : enterStepOf(ledger, step, startedAt);
+    : enterStepOf(ledger, step as LedgerOperation["step"], startedAt);
 }

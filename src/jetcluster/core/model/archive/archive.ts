@@ -1,6 +1,7 @@
 import * as z from "zod";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import type { ClaimRecord } from "../../ledger/claim-record.ts";
-import type { Archive, BusyJob, WaitingJob } from "../../ledger/ledger.ts";
+import type { BusyJob, WaitingJob } from "../../ledger/job-schemas.ts";
 import { recordedStatements } from "../jobs/sql-statement.ts";
 import type { JobFacts, Millis, Observation } from "../observation.ts";
 

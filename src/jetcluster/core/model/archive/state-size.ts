@@ -1,7 +1,7 @@
 import { requiredFreeBytes } from "../../../../api/jetcluster/archive-free-space.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/name-patterns.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import type { UnderReplicatedStructure } from "../membership/under-replicated.ts";
 import { isEngineMap, type MapStats, mapsWithStore } from "./map-stats.ts";
 import { hasUnsavedStateChanged, type UnsavedItem } from "./unsaved-state.ts";

@@ -1,4 +1,4 @@
-import type { WaitingJob } from "../../ledger/ledger.ts";
+import type { WaitingJob } from "../../ledger/job-schemas.ts";
 import type { JobFacts, Millis } from "../observation.ts";
 
 /**

@@ -1,4 +1,5 @@
 import type { Ledger } from "../../ledger/ledger.ts";
+import type { StopOperation } from "../../ledger/operation.ts";
 
 /**
  * Returns whether clients may connect. Access opens once the cluster has formed at full size. Before that, a client
@@ -8,11 +9,30 @@ import type { Ledger } from "../../ledger/ledger.ts";
  */
 export function clientAccess(ledger: Ledger | undefined): "open" | "closed" {
   if (ledger?.formedSize === undefined || ledger.stopped) return "closed";
-  const { kind, step, clientsOut, clientsIn } = ledger.operation ?? {};
-  if (kind === "Stop") {
-    const isPreparing = step === "Preparing" || (step === "SuspendingJobs" && !clientsOut);
-    const isAborting = step === "ResumingJobs" || (step === "Reactivating" && clientsIn);
-    return isPreparing || isAborting ? "open" : "closed";
+  const { operation } = ledger;
+  switch (operation?.kind) {
+    case undefined:
+      return "open";
+    case "Form":
+    case "Start":
+      return "closed";
+    case "Stop":
+      return clientAccessDuringStop(operation);
   }
-  return kind === "Form" || kind === "Start" ? "closed" : "open";
+}
+
+function clientAccessDuringStop({ step, clientsOut, clientsIn }: StopOperation): "open" | "closed" {
+  switch (step) {
+    case "Preparing":
+    case "ResumingJobs":
+      return "open";
+    case "SuspendingJobs":
+      return clientsOut ? "closed" : "open";
+    case "Quiescing":
+    case "Saving":
+    case "Halting":
+      return "closed";
+    case "Reactivating":
+      return clientsIn ? "open" : "closed";
+  }
 }

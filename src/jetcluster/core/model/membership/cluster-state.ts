@@ -1,6 +1,6 @@
 /** Determines whether the operator itself caused a cluster state other than ACTIVE. */
 
-import type { LedgerOperation } from "../../ledger/ledger.ts";
+import type { LedgerOperation, StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { MemberFacts, Millis } from "../observation.ts";
 
@@ -16,8 +16,16 @@ export function isInStopState(member: MemberFacts): boolean {
   return member.known && (member.clusterState === "PASSIVE" || member.clusterState === "NO_MIGRATION");
 }
 
-/** The steps of a stop in which the operator has requested PASSIVE or is reverting it. */
-const passiveSteps = ["Quiescing", "Saving", "Halting", "Reactivating", "ResumingJobs"];
+/** Whether the operator has requested PASSIVE, or is reverting it, in each step of a stop. */
+const isPassiveStep: Record<StopOperation["step"], boolean> = {
+  Preparing: false,
+  SuspendingJobs: false,
+  Quiescing: true,
+  Saving: true,
+  Halting: true,
+  Reactivating: true,
+  ResumingJobs: true,
+};
 
 /**
  * Returns whether the operator moved the cluster out of ACTIVE and will move it back. Setting the cluster to ACTIVE in
@@ -39,7 +47,13 @@ function isInStopStateOrTransition(member: MemberFacts): boolean {
  * Members that restart from their volumes are PASSIVE until all have joined. Members that an archive is restored into
  * are never PASSIVE.
  */
-function changesClusterState({ kind, step, lossless, archive }: LedgerOperation): boolean {
-  if (kind === "Stop") return passiveSteps.includes(step);
-  return kind === "Start" && lossless === true && archive === undefined;
+function changesClusterState(operation: LedgerOperation): boolean {
+  switch (operation.kind) {
+    case "Form":
+      return false;
+    case "Stop":
+      return isPassiveStep[operation.step];
+    case "Start":
+      return operation.lossless === true && operation.archive === undefined;
+  }
 }

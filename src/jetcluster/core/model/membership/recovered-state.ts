@@ -1,6 +1,7 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import type { ClaimRecord } from "../../ledger/claim-record.ts";
-import type { Archive, SuspendedJob, WaitingJob } from "../../ledger/ledger.ts";
+import type { SuspendedJob, WaitingJob } from "../../ledger/job-schemas.ts";
 import type { Observation } from "../observation.ts";
 import { desiredReplicas } from "../spec/replicas.ts";
 

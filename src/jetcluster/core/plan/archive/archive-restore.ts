@@ -1,5 +1,6 @@
 import { formatCount } from "../../../../lib/format.ts";
-import type { Archive, LedgerOperation } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
+import type { StartOperation } from "../../ledger/operation.ts";
 import {
   abandonRestoreAsLost,
   beginReleasing,
@@ -8,7 +9,7 @@ import {
   finishLoading,
   finishLoadingSnapshots,
   withSkipped,
-} from "../../ledger/stop-transitions.ts";
+} from "../../ledger/start-transitions.ts";
 import { finishOperation } from "../../ledger/transitions.ts";
 import { type ArchiveJobFacts, archivedJobs } from "../../model/archive/archive.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
@@ -129,7 +130,7 @@ export function versionAccepted(archive: Archive): Gate<LedgerContext> {
 
 const restoreTask = (
   { generation, nonce, digest }: Archive,
-  { to, mostQuorum, asSnapshots, skipsUnrestorable }: LedgerOperation,
+  { to, mostQuorum, asSnapshots, skipsUnrestorable }: StartOperation,
 ): ArchiveAttempt => ({
   does: "restore",
   size: to,
@@ -143,10 +144,13 @@ const restoreTask = (
  * Plans the next step of a restore. The caller has checked that all members form one view.
  * @param archive the archive that the ledger names
  */
-export function continueRestore(context: LedgerContext, operation: LedgerOperation, archive: Archive): Step {
+export function continueRestore(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
   const blocker = firstBlocker(context, [healthy, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   switch (operation.step) {
+    case "Joining":
+    case "Activating":
+      return beginLoading(context, archive);
     case "Loading":
       return runRestoreJob(context, operation, archive);
     case "Loaded":
@@ -155,8 +159,6 @@ export function continueRestore(context: LedgerContext, operation: LedgerOperati
       if (haveMembersChanged(context) && noJobResumedYet(context, operation)) return restoreIntoMembers(context);
       if (isAnotherCluster(context)) return recordLossAfterRestore(context, archive);
       return resumeJobs(context, () => finishRestore(context, operation, archive));
-    default:
-      return beginLoading(context, archive);
   }
 }
 
@@ -185,7 +187,7 @@ function haveMembersChanged(context: LedgerContext): boolean {
  * checking the first one is enough. A job without auto-scaling proves nothing, because the engine suspends it when
  * members are lost.
  */
-function noJobResumedYet(context: LedgerContext, { jobs = [] }: LedgerOperation): boolean {
+function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation): boolean {
   const [first] = jobs;
   // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
   if (!first) return unfinishedJobs(context).length === 0;
@@ -236,7 +238,7 @@ export const noJobs: Gate = (context) => {
  * Runs the restore Job. This is idempotent: after any crash the Job writes the same entries again, even if the cluster
  * has restarted in the meantime.
  */
-function runRestoreJob(context: LedgerContext, operation: LedgerOperation, archive: Archive): Step {
+function runRestoreJob(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
   if (haveMembersChanged(context))
     return deleteArchiveJob(context, "restoring again: members were replaced") ?? restoreIntoMembers(context);
   const task = restoreTask(archive, operation);
@@ -350,7 +352,7 @@ function checkRestoredJobs(
  * Begins to resume the restored jobs. Jobs may be resumed only in a cluster that has more than half of its former
  * members.
  */
-function beginResumingJobs(context: LedgerContext, operation: LedgerOperation, archive: Archive): Step {
+function beginResumingJobs(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
   const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
   if (jobDeletion) return jobDeletion;
   const mismatch = checkRestoredJobs(context, operation.asSnapshots ? withoutJobs(archive) : archive);
@@ -367,7 +369,7 @@ function beginResumingJobs(context: LedgerContext, operation: LedgerOperation, a
   );
 }
 
-function finishRestore(context: LedgerContext, { to, dropped: skipped }: LedgerOperation, archive: Archive): Step {
+function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOperation, archive: Archive): Step {
   const notRestored = skipped && `not restored, but still in archive ${archive.generation}: ${skipped.join(", ")}`;
   const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
   const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");

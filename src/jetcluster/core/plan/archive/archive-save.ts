@@ -5,7 +5,9 @@
 
 import { formatAllMembers, formatCount } from "../../../../lib/format.ts";
 import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
-import type { Archive, Ledger, LedgerOperation } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import {
   beginArchiveStop,
   beginSaving,
@@ -81,8 +83,6 @@ import {
   updateStuckJobs,
 } from "./stuck-jobs.ts";
 import { entriesWritten, unwrittenEntriesAcceptance } from "./unwritten-entries.ts";
-
-type StopReason = NonNullable<LedgerOperation["because"]>;
 
 /** The gates that must pass before a stop begins. The save Job checks the free space on the volume itself. */
 function readyToArchive(because: StopReason | undefined): readonly Gate[] {
@@ -197,18 +197,18 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
   return planEffect(context, { kind: "WriteLedger", ledger: next }, message, left ? "JobLeftBehind" : undefined);
 }
 
-const saveTask = ({ archive = "", from }: LedgerOperation): ArchiveAttempt => ({
+const saveTask = ({ archive = "", from }: StopOperation): ArchiveAttempt => ({
   does: "save",
   nonce: archive,
   size: from,
 });
 
 /** Returns the save Job of this attempt, or undefined if it does not exist yet. */
-export function findSaveJob(context: ClusterContext, operation: LedgerOperation): ArchiveJobFacts | undefined {
+export function findSaveJob(context: ClusterContext, operation: StopOperation): ArchiveJobFacts | undefined {
   return findArchiveJob(context, saveTask(operation));
 }
 
-export function startSaveJob(context: LedgerContext, operation: LedgerOperation): Step {
+export function startSaveJob(context: LedgerContext, operation: StopOperation): Step {
   const { archive } = context.ledger;
   // The Job receives the list of members, and it cannot begin unless that list is complete.
   const blocker = readyToSave(context);
@@ -244,7 +244,7 @@ function deletionWaivers(context: ClusterContext, isBusy: boolean): Pick<Archive
  * before that. If the Job fails, the status reports its error and the cluster keeps running as if no stop had been
  * requested.
  */
-export function prepareArchive(context: LedgerContext, operation: LedgerOperation): Step {
+export function prepareArchive(context: LedgerContext, operation: StopOperation): Step {
   const size = operation.from;
   if (context.deleting && isArchiveClaimUnbindable(context)) {
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
@@ -314,7 +314,7 @@ export function notSuspended(jobs: readonly JobFacts[]): Blocker {
  * Checks that the jobs are quiesced. A job that is missing or not suspended at this point invalidates the save, unless
  * it was skipped as stuck.
  */
-export function checkJobsQuiesced(context: ClusterContext, operation: LedgerOperation): Blocker | undefined {
+export function checkJobsQuiesced(context: ClusterContext, operation: StopOperation): Blocker | undefined {
   const blocker = firstBlocker(context, [jobsKnown]);
   if (blocker) return blocker;
   const running = unfinishedJobs(context).filter(
@@ -328,7 +328,7 @@ export function checkJobsQuiesced(context: ClusterContext, operation: LedgerOper
  * Fails the attempt if a skipped job was suspended after all. The next attempt saves its latest snapshot, so the job
  * need not repeat its work since the copied one. A deletion has no next attempt.
  */
-function checkLateSuspension(context: ClusterContext, { busy = [] }: LedgerOperation): Blocker | undefined {
+function checkLateSuspension(context: ClusterContext, { busy = [] }: StopOperation): Blocker | undefined {
   const suspendedLate = busy.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
   if (suspendedLate.length === 0 || context.deleting) return undefined;
   return {
@@ -343,7 +343,7 @@ function checkLossDuringStop(context: ClusterContext): Blocker | undefined {
   return context.deleting ? undefined : noJobLost(context);
 }
 
-export function startSaving(context: LedgerContext, operation: LedgerOperation): Step {
+export function startSaving(context: LedgerContext, operation: StopOperation): Step {
   const next = beginSaving(context.ledger, jobsToSave(context, operation), observationTime(context));
   return planEffect(
     context,
@@ -356,7 +356,7 @@ export function startSaving(context: LedgerContext, operation: LedgerOperation):
  * Waits until the archive has been written and verified, then scales to zero and records the archive in the same write.
  * Returns "failed" if this attempt will never produce an archive.
  */
-export function awaitArchive(context: LedgerContext, operation: LedgerOperation): Step | "failed" {
+export function awaitArchive(context: LedgerContext, operation: StopOperation): Step | "failed" {
   const { ledger } = context;
   const work = findArchiveJob(context, saveTask(operation));
   if (!work || work.phase === "Failed") return "failed";
@@ -392,7 +392,7 @@ export function awaitArchive(context: LedgerContext, operation: LedgerOperation)
  * Detects that the save Job, which was ready when the suspension of jobs began, has failed or disappeared. The jobs
  * would then be suspended for nothing.
  */
-export function checkSaveJobAlive(context: ClusterContext, operation: LedgerOperation): Blocker | undefined {
+export function checkSaveJobAlive(context: ClusterContext, operation: StopOperation): Blocker | undefined {
   const work = findArchiveJob(context, saveTask(operation));
   return !work || work.phase === "Failed" ? saveFailed(context) : undefined;
 }
@@ -408,11 +408,11 @@ export function saveFailed({ archive }: ClusterContext): Blocker {
 }
 
 /** Returns the verified result of this attempt, or undefined if the Job saved another cluster. */
-function verifiedResult({ result }: ArchiveJobFacts, { clusterId }: Ledger, { archive }: LedgerOperation) {
+function verifiedResult({ result }: ArchiveJobFacts, { clusterId }: Ledger, { archive }: StopOperation) {
   return result?.nonce === archive && result?.clusterId === clusterId ? result : undefined;
 }
 
-function jobsToSave(context: LedgerContext, operation: LedgerOperation): Archive["jobs"] {
+function jobsToSave(context: LedgerContext, operation: StopOperation): Archive["jobs"] {
   const ran = operation.jobs?.map(({ id }) => id) ?? [];
   // A job that is suspended after it was copied is archived in its earlier state.
   const skippedIds = operation.archived?.flatMap(({ id, busy }) => (busy ? [id] : [])) ?? [];
@@ -430,7 +430,7 @@ function withQuorums(context: LedgerContext): ArchivedJobFacts[] {
   }));
 }
 
-function saveInProgress({ archiveProgress }: ClusterContext, { busy }: LedgerOperation): Blocker {
+function saveInProgress({ archiveProgress }: ClusterContext, { busy }: StopOperation): Blocker {
   const progress = formatProgress(archiveProgress);
   const observed = `saving jobs and maps${progress === undefined ? "" : `: ${progress}`}`;
   const left = describeSkippedJobs(busy);
@@ -446,13 +446,13 @@ function saveInProgress({ archiveProgress }: ClusterContext, { busy }: LedgerOpe
  * Undoes an aborted stop once the cluster is ACTIVE again. It resumes the jobs that the stop suspended, deletes the
  * save Job, and ends the operation.
  */
-export function undoArchive(context: LedgerContext, operation: LedgerOperation): Step {
+export function undoArchive(context: LedgerContext, operation: StopOperation): Step {
   const blocker = checkMajorityActive(context);
   if (blocker) return waitOrBlocked(blocker);
   return resumeNextJob(context, (job) => isJobStuck(context, job)) ?? finishAbortedStop(context, operation);
 }
 
-export function finishAbortedStop(context: LedgerContext, operation: LedgerOperation): Step {
+export function finishAbortedStop(context: LedgerContext, operation: StopOperation): Step {
   const jobDeletion = deleteArchiveJob(context, "deleting the save Job of the aborted stop");
   if (jobDeletion) return jobDeletion;
   const next = finishOperation(recordPendingSuspensions(context, operation), operation.from, observationTime(context));
@@ -466,7 +466,7 @@ export function finishAbortedStop(context: LedgerContext, operation: LedgerOpera
  * This comes before all other steps, because only the save Job has the result and the Job may have to be deleted. Later
  * losses are also reported relative to this archive.
  */
-export function recordVerifiedArchive(context: LedgerContext, operation: LedgerOperation): Step | undefined {
+export function recordVerifiedArchive(context: LedgerContext, operation: StopOperation): Step | undefined {
   const { ledger } = context;
   const { archived, lacking, step } = operation;
   if (step !== "Reactivating" && step !== "ResumingJobs") return undefined;

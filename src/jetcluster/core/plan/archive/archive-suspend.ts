@@ -1,4 +1,4 @@
-import type { LedgerOperation } from "../../ledger/ledger.ts";
+import type { StopOperation } from "../../ledger/operation.ts";
 import { recordClientsBlocked, suspendForArchive } from "../../ledger/stop-transitions.ts";
 import { enterStep } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -25,7 +25,7 @@ import { isSkippedAsStuck, quiescedState, updateStuckJobs, withRemedy } from "./
  * meanwhile, because a snapshot may take hours or never finish. Once all jobs are suspended, clients are blocked, and
  * jobs that were submitted in the meantime are suspended too.
  */
-export function suspendJobsForSave(context: LedgerContext, operation: LedgerOperation): Step {
+export function suspendJobsForSave(context: LedgerContext, operation: StopOperation): Step {
   const changed = abortOnSnapshotLoss(context, "ResumingJobs") ?? updateStuckJobs(context, operation);
   if (changed) return changed;
   const isStarted = findSaveJob(context, operation) !== undefined;
@@ -38,7 +38,7 @@ export function suspendJobsForSave(context: LedgerContext, operation: LedgerOper
 }
 
 /** @returns undefined when every job is suspended or has been skipped as stuck */
-function suspendRemainingJobs(context: LedgerContext, operation: LedgerOperation): Step | undefined {
+function suspendRemainingJobs(context: LedgerContext, operation: StopOperation): Step | undefined {
   const { jobs = [], from } = operation;
   const isOurs = ({ id }: JobFacts) => jobs.some((job) => job.id === id);
   const others = unfinishedJobs(context).filter((job) => job.status !== "SUSPENDED" && !isOurs(job));
@@ -55,7 +55,7 @@ function suspendRemainingJobs(context: LedgerContext, operation: LedgerOperation
   });
 }
 
-function blockClients(context: LedgerContext, operation: LedgerOperation): Step {
+function blockClients(context: LedgerContext, operation: StopOperation): Step {
   const work = findSaveJob(context, operation);
   if (work?.phase === "Succeeded" || hasCopyBegun(context)) return abortStop(context, copyBeganTooEarly);
   if (work?.phase !== "Ready") return waitOrBlocked(archiveJobNotReady(context));

@@ -1,6 +1,6 @@
 import { childNames } from "../../../../api/jetcluster/names.ts";
 import { bucketName } from "../../desired/archive/object-storage.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/transitions.ts";
 import { toArchiveRecord } from "../../model/archive/archive.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";

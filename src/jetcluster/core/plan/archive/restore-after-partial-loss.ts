@@ -1,5 +1,5 @@
 import { formatAllMembers } from "../../../../lib/format.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";

@@ -1,7 +1,8 @@
 import { annotation } from "../../../../api/jetcluster/names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { contentHash } from "../../desired/hash.ts";
-import type { Archive, Ledger } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
 import {

@@ -1,4 +1,6 @@
-import type { BusyJob, Ledger, LedgerOperation, WaitingJob } from "../../ledger/ledger.ts";
+import type { BusyJob, WaitingJob } from "../../ledger/job-schemas.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import type { StopOperation } from "../../ledger/operation.ts";
 import { recordBusyJobs } from "../../ledger/stop-transitions.ts";
 import { deletePodCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -54,11 +56,11 @@ export function stuckJobs(context: ClusterContext): JobFacts[] {
  * Whether the operation has recorded that it does not wait for this job, and the job is still neither running nor
  * suspended.
  */
-export function isSkippedAsStuck({ id, status }: JobFacts, { busy = [] }: LedgerOperation): boolean {
+export function isSkippedAsStuck({ id, status }: JobFacts, { busy = [] }: StopOperation): boolean {
   return status !== "SUSPENDED" && status !== "RUNNING" && busy.some((job) => job.id === id);
 }
 
-export function staysSuspended({ id }: JobFacts, { busy = [] }: LedgerOperation): boolean {
+export function staysSuspended({ id }: JobFacts, { busy = [] }: StopOperation): boolean {
   return busy.some((job) => job.id === id && job.stays);
 }
 
@@ -75,7 +77,7 @@ export function toStuckJobRecord({ id, name, snapshot }: JobFacts): BusyJob {
  * Returns the cluster state in which the archive is saved. PASSIVE rejects client writes, but it waits for every job
  * without a timeout, so it cannot be used with stuck jobs.
  */
-export function quiescedState({ busy = [] }: Pick<LedgerOperation, "busy">): "PASSIVE" | "NO_MIGRATION" {
+export function quiescedState({ busy = [] }: Pick<StopOperation, "busy">): "PASSIVE" | "NO_MIGRATION" {
   return busy.length > 0 ? "NO_MIGRATION" : "PASSIVE";
 }
 
@@ -98,7 +100,7 @@ export function isMeantToRun(context: LedgerContext, { id, status }: JobFacts): 
  * Updates the ledger if a job has become stuck since the save Job started, or if a stuck job was suspended after all. A
  * new save Job with the updated list then replaces the current one.
  */
-export function updateStuckJobs(context: LedgerContext, operation: LedgerOperation): Step | undefined {
+export function updateStuckJobs(context: LedgerContext, operation: StopOperation): Step | undefined {
   if (!context.jobs?.known) return undefined;
   const before = operation.busy ?? [];
   const now = unfinishedJobs(context).filter((job) => isSkippedAsStuck(job, operation) || isJobStuck(context, job));
@@ -175,7 +177,7 @@ export function withRemedy(context: ClusterContext, step: Step): Step {
  * Records the jobs whose suspension is still in progress when the stop is aborted. They are resumed once they are
  * suspended, whatever operation is in progress by then.
  */
-export function recordPendingSuspensions(context: LedgerContext, { jobs = [], from }: LedgerOperation): Ledger {
+export function recordPendingSuspensions(context: LedgerContext, { jobs = [], from }: StopOperation): Ledger {
   const { ledger } = context;
   const before = ledger.jobs ?? { waiting: [], vanished: [] };
   const asked = jobs.flatMap(({ id }): WaitingJob[] => {

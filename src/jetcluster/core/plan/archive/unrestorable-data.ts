@@ -1,5 +1,5 @@
-import type { LedgerOperation } from "../../ledger/ledger.ts";
-import { skipUnrestorable } from "../../ledger/stop-transitions.ts";
+import type { StartOperation } from "../../ledger/operation.ts";
+import { skipUnrestorable } from "../../ledger/start-transitions.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
@@ -13,7 +13,7 @@ import { archiveJobNotReady, deleteArchiveJob } from "./archive-job.ts";
  */
 export function handleRejectedData(
   context: LedgerContext,
-  { operation, work }: { readonly operation: LedgerOperation; readonly work: ArchiveJobFacts },
+  { operation, work }: { readonly operation: StartOperation; readonly work: ArchiveJobFacts },
 ): Step {
   if (operation.skipsUnrestorable) {
     return (

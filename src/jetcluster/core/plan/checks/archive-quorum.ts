@@ -1,5 +1,5 @@
 import { formatCount } from "../../../../lib/format.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";

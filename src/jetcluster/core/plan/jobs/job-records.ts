@@ -1,5 +1,6 @@
 import { sameJson } from "../../../../lib/same-json.ts";
-import { type LedgerJobRecords, suspendedJobs, type WaitingJob } from "../../ledger/ledger.ts";
+import type { LedgerJobRecords, WaitingJob } from "../../ledger/job-schemas.ts";
+import { suspendedJobs } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId } from "../../model/jobs/jobs.ts";

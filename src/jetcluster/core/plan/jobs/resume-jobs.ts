@@ -1,4 +1,4 @@
-import type { WaitingJob } from "../../ledger/ledger.ts";
+import type { WaitingJob } from "../../ledger/job-schemas.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId } from "../../model/jobs/jobs.ts";
 import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/suspension.ts";

@@ -1,4 +1,5 @@
-import { type Ledger, remainingMemberCount, type WaitingJob } from "../../ledger/ledger.ts";
+import type { WaitingJob } from "../../ledger/job-schemas.ts";
+import { type Ledger, remainingMemberCount } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";

@@ -1,5 +1,6 @@
 import { formatCount } from "../../../../lib/format.ts";
-import { type SuspendedJob, suspendedJobs } from "../../ledger/ledger.ts";
+import type { SuspendedJob } from "../../ledger/job-schemas.ts";
+import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import {

@@ -1,7 +1,8 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format.ts";
-import { expectedReplicas, type Ledger, type LedgerOperation } from "../../ledger/ledger.ts";
-import { recordTemplateVersion } from "../../ledger/stop-transitions.ts";
+import { expectedReplicas, type Ledger } from "../../ledger/ledger.ts";
+import type { FormOperation } from "../../ledger/operation.ts";
+import { recordTemplateVersion } from "../../ledger/start-transitions.ts";
 import {
   finishOperation,
   openLedger,
@@ -123,7 +124,7 @@ function recreateStopped(context: ClusterContext, recovered: RecoveredState, sta
  * both directions. Once that view exists, it is recorded first, whatever the spec says by now. From then on, members
  * leave one at a time.
  */
-export function continueBootstrap(context: LedgerContext, operation: LedgerOperation): Step {
+export function continueBootstrap(context: LedgerContext, operation: FormOperation): Step {
   const blocker = healthy(context);
   const neverFormed = context.ledger.formedSize === undefined;
   const other = neverFormed ? updateBootstrapTemplate(context, blocker) : undefined;
@@ -146,7 +147,7 @@ export function continueBootstrap(context: LedgerContext, operation: LedgerOpera
  * For a cluster without history, the identity is recorded in the same write, because there is nothing to compare it
  * with.
  */
-function finishBootstrap(context: LedgerContext, { to }: LedgerOperation): Step {
+function finishBootstrap(context: LedgerContext, { to }: FormOperation): Step {
   const { ledger, jobs } = context;
   const hasHistory = [ledger.formedSize, ledger.clusterId, ledger.members, ledger.unsaved, ledger.stateLost].some(
     (fact) => fact !== undefined,

@@ -4,7 +4,7 @@ import {
   keepsStateWhenStopped,
   usesArchive,
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import { acceptSubmitAgain } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";

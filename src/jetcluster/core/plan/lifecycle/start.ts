@@ -1,6 +1,7 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { LedgerOperation } from "../../ledger/ledger.ts";
-import { beginStart, enterHalting, recordTemplateVersion } from "../../ledger/stop-transitions.ts";
+import type { StartOperation } from "../../ledger/operation.ts";
+import { beginStart, recordTemplateVersion } from "../../ledger/start-transitions.ts";
+import { enterHalting } from "../../ledger/stop-transitions.ts";
 import { enterStep, finishOperation } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { isInStopState } from "../../model/membership/cluster-state.ts";
@@ -58,7 +59,7 @@ export function start(context: LedgerContext): Step {
 }
 
 /** Waits until all members form one view, then makes the cluster ACTIVE. Jobs resume automatically only after that. */
-export function continueStart(context: LedgerContext, operation: LedgerOperation): Step {
+export function continueStart(context: LedgerContext, operation: StartOperation): Step {
   const { ledger } = context;
   const { to: size } = operation;
   const incomplete = firstBlocker(context, [podsReady, ...membershipCompleteGates]);
@@ -110,7 +111,7 @@ export function continueStart(context: LedgerContext, operation: LedgerOperation
  */
 function startRollbackReason(
   context: ClusterContext,
-  operation: LedgerOperation,
+  operation: StartOperation,
   incomplete: boolean,
 ): string | undefined {
   if (operation.archive !== undefined) return restoreRollbackReason(context, operation, incomplete);
@@ -141,7 +142,7 @@ function hasFailingPod(context: ClusterContext): boolean {
  */
 function restoreRollbackReason(
   context: ClusterContext,
-  operation: LedgerOperation,
+  operation: StartOperation,
   incomplete: boolean,
 ): string | undefined {
   const { step, to, asSnapshots } = operation;
@@ -200,7 +201,7 @@ function resolvePassiveSplit(context: LedgerContext, size: number): Step {
 }
 
 /** Whether a split is permanent because all sides are PASSIVE. Only ACTIVE clusters merge. */
-function isPermanentlySplit(context: ClusterContext, { lossless, startedAt }: LedgerOperation): boolean {
+function isPermanentlySplit(context: ClusterContext, { lossless, startedAt }: StartOperation): boolean {
   const long = context.now - Date.parse(startedAt) > viewAgreementMillis;
   const passive = context.members.every((member) => member.known && member.clusterState === "PASSIVE");
   return lossless === true && long && passive && context.views.views.length > 1;

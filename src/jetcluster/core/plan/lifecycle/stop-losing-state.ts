@@ -1,5 +1,5 @@
 import { formatAllMembers } from "../../../../lib/format.ts";
-import type { LedgerOperation } from "../../ledger/ledger.ts";
+import type { StopReason } from "../../ledger/operation.ts";
 import { enterHalting } from "../../ledger/stop-transitions.ts";
 import { patchCommand } from "../../messages/kubectl-commands.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
@@ -10,8 +10,6 @@ import { evictionsBlocked, firstBlocker } from "../checks/gates.ts";
 import { snapshotsComplete } from "../checks/snapshots.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
-
-type StopReason = NonNullable<LedgerOperation["because"]>;
 
 /**
  * Stops a cluster without saving its state. The stop is refused unless the user has accepted the loss of the jobs'

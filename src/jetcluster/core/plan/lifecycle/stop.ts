@@ -5,7 +5,7 @@ import {
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatAllMembers, formatCount } from "../../../../lib/format.ts";
 import { terminationGraceSeconds } from "../../desired/timeouts.ts";
-import type { LedgerOperation } from "../../ledger/ledger.ts";
+import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import {
   beginStop,
   beginStopAbort,
@@ -53,8 +53,6 @@ import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { stopLosingState } from "./stop-losing-state.ts";
 
-type StopReason = NonNullable<LedgerOperation["because"]>;
-
 /** Returns the reason for a requested stop. */
 export function stopReason({ deleting }: ClusterContext): "Remove" | "Suspend" {
   return deleting ? "Remove" : "Suspend";
@@ -101,7 +99,7 @@ export function hasNothingToLose(context: LedgerContext): boolean {
   return !keepsStateOnMemberVolumes(context) || noPodRuns(context);
 }
 
-export function continueStop(context: LedgerContext, operation: LedgerOperation): Step {
+export function continueStop(context: LedgerContext, operation: StopOperation): Step {
   switch (operation.step) {
     case "Preparing":
       return undoLatePassive(context) ?? prepareStop(context, operation);
@@ -114,12 +112,12 @@ export function continueStop(context: LedgerContext, operation: LedgerOperation)
       return reactivate(context);
     case "ResumingJobs":
       return ensureActive(context) ?? undoArchive(context, operation);
-    default:
+    case "Halting":
       return awaitTermination(context, operation);
   }
 }
 
-function prepareStop(context: LedgerContext, operation: LedgerOperation): Step {
+function prepareStop(context: LedgerContext, operation: StopOperation): Step {
   // No job has been suspended yet, so the stop can be aborted without waiting. The same applies if the user changed the
   // mode to cancel it.
   return isStopWithdrawn(context) || !usesArchive(context)
@@ -132,7 +130,7 @@ function prepareStop(context: LedgerContext, operation: LedgerOperation): Step {
  * proves nothing: the call waits for the jobs' snapshots without a timeout, and an abandoned call still takes effect
  * later (observed on real engines).
  */
-function quiesce(context: LedgerContext, operation: LedgerOperation): Step {
+function quiesce(context: LedgerContext, operation: StopOperation): Step {
   const { ledger } = context;
   const size = operation.from;
   const unwanted = isStopWithdrawn(context);
@@ -186,7 +184,7 @@ function isStopWithdrawn(context: ClusterContext): boolean {
  * Saves the archive once every member reports the quiesced state. The save Job detects that state itself and begins to
  * copy.
  */
-function saveQuiescedCluster(context: LedgerContext, operation: LedgerOperation): Step {
+function saveQuiescedCluster(context: LedgerContext, operation: StopOperation): Step {
   const moving = checkJobsQuiesced(context, operation);
   if (moving?.check === "JobsUnknown") return waitFor(moving);
   if (moving) return abortQuiescedStop(context, moving);
@@ -201,7 +199,7 @@ function saveQuiescedCluster(context: LedgerContext, operation: LedgerOperation)
  * Limits how long the cluster stays quiesced to the deadline that the user has set, because clients cannot write during
  * that time.
  */
-function checkSaveDeadline({ now, cluster }: ClusterContext, { startedAt }: LedgerOperation): Blocker | undefined {
+function checkSaveDeadline({ now, cluster }: ClusterContext, { startedAt }: StopOperation): Blocker | undefined {
   const { deadlineSeconds } = cluster.spec.losslessRestart.archive;
   if (now - Date.parse(startedAt) <= deadlineSeconds * 1_000) return undefined;
   return {
@@ -234,7 +232,7 @@ const noMemberJoined: Gate<LedgerContext> = (context) => {
  * A PASSIVE cluster may not readmit a member that has left, so the only remedy is to return to ACTIVE.
  * A stop that saves an archive does not need pods that were already absent, as long as all recorded members are present.
  */
-function noMemberLost({ archive }: LedgerOperation): Gate<LedgerContext> {
+function noMemberLost({ archive }: StopOperation): Gate<LedgerContext> {
   return (context) => {
     const { members = [] } = context.ledger;
     const seen = context.views.views.flatMap((view) => view.members.map(({ uuid }) => uuid));
@@ -280,7 +278,7 @@ function abortQuiescedStop(context: LedgerContext, why: Blocker | undefined): St
  * Returns the step that undoes the stop. If PASSIVE was never requested, it can neither take effect late nor keep the
  * master from starting jobs.
  */
-function rollbackStep(operation: Pick<LedgerOperation, "busy">): "Reactivating" | "ResumingJobs" {
+function rollbackStep(operation: Pick<StopOperation, "busy">): "Reactivating" | "ResumingJobs" {
   return quiescedState(operation) === "PASSIVE" ? "Reactivating" : "ResumingJobs";
 }
 
@@ -338,7 +336,7 @@ export const noPassivePending: Gate = (context) => {
   };
 };
 
-function awaitTermination(context: LedgerContext, operation: LedgerOperation): Step {
+function awaitTermination(context: LedgerContext, operation: StopOperation): Step {
   const unmet = firstBlocker(context, [allPodsGone]);
   if (unmet)
     return waitOrBlocked({
@@ -356,7 +354,7 @@ function awaitTermination(context: LedgerContext, operation: LedgerOperation): S
 /** The engine waits for the blocked stage of a stuck job, so the member runs until Kubernetes kills it. */
 function slowTerminationRemedy(
   { cluster }: ClusterContext,
-  { busy = [] }: LedgerOperation,
+  { busy = [] }: StopOperation,
 ): Pick<Blocker, "remedy"> | undefined {
   if (busy.length === 0) return undefined;
   const minutes = Math.ceil(terminationGraceSeconds(cluster.spec) / 60);
@@ -394,7 +392,7 @@ export const allPodsGone: Gate = (context) => {
   };
 };
 
-function areAllMembersQuiesced(context: ClusterContext, operation: LedgerOperation): boolean {
+function areAllMembersQuiesced(context: ClusterContext, operation: StopOperation): boolean {
   const saves = operation.archive !== undefined;
   const absent = context.podSlots
     .filter((seat) => saves && isExcludedFromSave(seat, context))

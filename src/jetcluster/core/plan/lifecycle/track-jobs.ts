@@ -1,4 +1,4 @@
-import type { LedgerOperation } from "../../ledger/ledger.ts";
+import type { LedgerOperation } from "../../ledger/operation.ts";
 import {
   acceptSubmitAgain,
   acknowledgeLostJobs,

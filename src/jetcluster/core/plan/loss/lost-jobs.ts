@@ -1,4 +1,4 @@
-import type { LedgerJobRecords } from "../../ledger/ledger.ts";
+import type { LedgerJobRecords } from "../../ledger/job-schemas.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { type Millis, observationTime } from "../../model/observation.ts";

@@ -1,6 +1,6 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
 import type { Gate } from "../checks/gates.ts";

@@ -72,7 +72,10 @@ export function effectTarget(effect: Effect, name: string): string {
     case "CreateArchiveJob":
     case "DeleteArchiveJob":
       return `Job/${childNames(name).archiveJob}`;
-    default:
+    case "CreateStatefulSet":
+    case "Scale":
+    case "WriteLedger":
+    case "WriteTemplate":
       return `StatefulSet/${name}`;
   }
 }

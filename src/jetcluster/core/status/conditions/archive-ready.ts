@@ -1,7 +1,7 @@
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { formatDuration, formatSize } from "../../../../lib/format.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import type { ArchiveFacts } from "../../model/archive/archive.ts";
 import { requiredArchiveCapacity, type StateSize } from "../../model/archive/state-size.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";

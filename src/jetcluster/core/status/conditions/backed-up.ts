@@ -1,6 +1,6 @@
 import { statusLimit } from "../../../../api/common/limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
-import type { Archive } from "../../ledger/ledger.ts";
+import type { Archive } from "../../ledger/archive-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
 import { backupBlocker } from "../../plan/archive/scheduled-backups.ts";

@@ -1,4 +1,5 @@
-import { isLedgerIdle, type OperationKind } from "../../ledger/ledger.ts";
+import { isLedgerIdle } from "../../ledger/ledger.ts";
+import type { OperationKind } from "../../ledger/operation.ts";
 import { currentClusterSize, desiredReplicas } from "../../model/spec/replicas.ts";
 import { healthy } from "../../plan/checks/gates.ts";
 import type { Step } from "../../plan/step/step.ts";

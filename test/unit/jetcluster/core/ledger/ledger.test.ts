@@ -2,12 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseClaimRecord, toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
 import { type Ledger, readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import {
-  abandonRestoreAsLost,
-  beginStart,
-  enterHalting,
-  finishStop,
-} from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { abandonRestoreAsLost, beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { enterHalting, finishStop } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import {
   finishOperation,
   openLedger,

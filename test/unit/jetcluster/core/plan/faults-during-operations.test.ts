@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
 import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginArchiveStop,
-  beginStart,
   beginStop,
   beginStopAbort,
   enterHalting,

@@ -3,9 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginArchiveStop,
-  beginStart,
   beginStop,
   beginStopAbort,
   enterHalting,

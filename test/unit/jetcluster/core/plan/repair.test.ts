@@ -1,10 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
 import {
-  beginArchiveStop,
   beginReleasing,
   beginRestore,
   beginStart,
+} from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import {
+  beginArchiveStop,
   enterHalting,
   finishStop,
   suspendForArchive,

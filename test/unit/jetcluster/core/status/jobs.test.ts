@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import type { LedgerJobRecords, WaitingJob } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { LedgerJobRecords, WaitingJob } from "../../../../../src/jetcluster/core/ledger/job-schemas.ts";
 import type { JobFacts, Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";

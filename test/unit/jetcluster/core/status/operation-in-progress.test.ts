@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
-  beginStart,
   beginStop,
   beginStopAbort,
   enterHalting,

@@ -1,12 +1,15 @@
 import { expect, test } from "vitest";
 import { annotation } from "../../../../../../src/api/jetcluster/names.ts";
-import type { Archive, Ledger, LedgerOperation } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { StopOperation } from "../../../../../../src/jetcluster/core/ledger/operation.ts";
 import {
   beginArchiveStop,
   beginSaving,
   beginStopAbort,
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { requireOperation } from "../../../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
@@ -38,9 +41,9 @@ const verified = (more: Partial<typeof result> = {}): ArchiveFacts => ({
 const stopCase = (ledger: Ledger, archive: ArchiveFacts = verified()): Case => ({
   ...{ size: 3, ledger, archive, spec: { ...archiveMode, suspend: true }, metadata: savingCase.metadata! },
 });
-const withOperation = (more: Partial<LedgerOperation>): Ledger => ({
+const withOperation = (more: Partial<StopOperation>): Ledger => ({
   ...aborted,
-  operation: { ...aborted.operation!, ...more },
+  operation: { ...requireOperation(aborted, "Stop"), ...more },
 });
 
 const deleted = { ...savingCase.metadata!, deletionTimestamp: new Date(now - 1_000).toISOString() };

@@ -1,13 +1,10 @@
 import { expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/forecast.ts";
-import type { Archive, Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import {
-  beginArchiveStop,
-  beginRestore,
-  enterLoading,
-  finishStop,
-} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveJobFacts, ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";

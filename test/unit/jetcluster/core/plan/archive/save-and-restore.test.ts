@@ -1,15 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { type Archive, type Ledger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import { type Ledger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginArchiveStop,
-  beginRestore,
   beginStopAbort,
   enterHalting,
-  enterLoading,
   finishStop,
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { requireOperation } from "../../../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
@@ -727,7 +728,7 @@ test("a ledger with the most jobs that a stop allows fits the annotation limit o
   expect(most).toBeGreaterThan(1_000);
   const jobs = many(most).map((job) => ({ ...job, ran: true, quorum: 2 }));
   const suspended = jobs.map(({ id }) => ({ id, refresh: false }));
-  const step = { ...saving.operation!, jobs: suspended, archived: jobs };
+  const step = { ...requireOperation(saving, "Stop"), jobs: suspended, archived: jobs };
   expect(writeLedger({ ...saving, operation: step }).length).toBeLessThan(255_000);
 });
 

@@ -1,11 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import {
-  beginRestore,
-  enterHalting,
-  finishStop,
-} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { archivedJobs, archiveRunId } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { beginStart } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { readyToSave } from "../../../../../../src/jetcluster/core/plan/loss/save-checks.ts";

@@ -1,13 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
-import type { Ledger, LedgerJobRecords, WaitingJob } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import {
-  beginStart,
-  beginStop,
-  enterHalting,
-  finishStop,
-} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import type { LedgerJobRecords, WaitingJob } from "../../../../../../src/jetcluster/core/ledger/job-schemas.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { beginStop, enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation, recordClusterIdentity } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";

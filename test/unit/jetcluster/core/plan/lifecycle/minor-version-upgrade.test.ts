@@ -5,10 +5,9 @@ import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger
 import {
   beginReleasing,
   beginRestore,
-  enterHalting,
   enterLoading,
-  finishStop,
-} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+} from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import {
   finishOperation,
   recordLossAcknowledged,

@@ -3,12 +3,14 @@ import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import { type ClaimRecord, toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchiveStop,
   beginReleasing,
   beginRestore,
   beginStart,
-  enterHalting,
   enterLoading,
+} from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import {
+  beginArchiveStop,
+  enterHalting,
   finishStop,
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";

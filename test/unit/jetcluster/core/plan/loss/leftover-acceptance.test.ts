@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { beginStart, enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation, recordClusterIdentity } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";

@@ -2,12 +2,11 @@ import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
-  beginArchiveStop,
   beginReleasing,
   beginRestore,
-  beginStopAbort,
   enterLoading,
-} from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+} from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { beginArchiveStop, beginStopAbort } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import type { KnownMember } from "../../../../../../src/jetcluster/core/model/observation.ts";

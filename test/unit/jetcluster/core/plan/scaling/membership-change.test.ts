@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import type { Ledger, OperationRecord } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { OperationRecord } from "../../../../../../src/jetcluster/core/ledger/operation.ts";
 import { beginArchiveStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import type { PodFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
