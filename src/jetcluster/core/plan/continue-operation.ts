@@ -3,11 +3,12 @@ import { isLedgerIdle } from "../ledger/ledger.ts";
 import type { LedgerContext } from "../model/cluster-context.ts";
 import { userAccepted } from "../model/spec/acceptance.ts";
 import { isStopRequested } from "../model/spec/spec-diff.ts";
+import { stopPolicy } from "../model/spec/stop-policy.ts";
 import { recordVerifiedArchive } from "./archive/archive-save.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { continueBootstrap } from "./lifecycle/bootstrap.ts";
 import { continueStart } from "./lifecycle/start.ts";
-import { continueStop, hasNothingToLose, stop, stopReason, undoLatePassive } from "./lifecycle/stop.ts";
+import { continueStop, hasNothingToLose, stop, undoLatePassive } from "./lifecycle/stop.ts";
 import { recordMembersDuringChange } from "./loss/member-records.ts";
 import { continueMembershipChange } from "./scaling/membership-change.ts";
 import type { Step } from "./step/step.ts";
@@ -21,7 +22,7 @@ export function continueOperation(context: LedgerContext): Step | undefined {
 /** Returns a step that need not wait for the current operation to finish. */
 function preemptOperation(context: LedgerContext): Step | undefined {
   const { operation } = context.ledger;
-  if (stopsImmediately(context)) return stop(context, stopReason(context));
+  if (stopsImmediately(context)) return stop(context, stopPolicy(context).reason);
   const verified = operation?.kind === "Stop" ? recordVerifiedArchive(context, operation) : undefined;
   if (verified) return verified;
   const restore = mayRestoreDuringOperation(context) ? restoreAfterPartialLoss(context) : undefined;
@@ -50,7 +51,10 @@ function stopsImmediately(context: LedgerContext): boolean {
   const { kind } = context.ledger.operation ?? {};
   if (!isStopRequested(context) || kind === "Stop" || kind === "Start") return false;
   if (hasNothingToLose(context)) return true;
-  return !keepsStateWhenStopped(context) && (userAccepted(context, "lose-data") || stopReason(context) === "Remove");
+  return (
+    !keepsStateWhenStopped(context) &&
+    (userAccepted(context, "lose-data") || !stopPolicy(context).asksBeforeLosingState)
+  );
 }
 
 /**
@@ -59,5 +63,5 @@ function stopsImmediately(context: LedgerContext): boolean {
  */
 function mayRestoreDuringOperation(context: LedgerContext): boolean {
   const { operation } = context.ledger;
-  return stopReason(context) !== "Remove" && (operation?.kind !== "Start" || operation.step === "Releasing");
+  return stopPolicy(context).allowsRestore && (operation?.kind !== "Start" || operation.step === "Releasing");
 }

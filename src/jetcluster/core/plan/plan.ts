@@ -1,8 +1,10 @@
 import { expectedReplicas } from "../ledger/ledger.ts";
 import { type ClusterContext, clusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
+import { hasLoss } from "../model/loss/losses.ts";
 import type { Observation } from "../model/observation.ts";
 import { desiredReplicas } from "../model/spec/replicas.ts";
 import { isStopRequested, needsFullRestart } from "../model/spec/spec-diff.ts";
+import { stopPolicy } from "../model/spec/stop-policy.ts";
 import { deleteUnwantedArchiveJob } from "./archive/archive-job.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
@@ -19,7 +21,7 @@ import { changePods, postponeChange } from "./lifecycle/pod-changes.ts";
 import { recoverLedger } from "./lifecycle/recover-ledger.ts";
 import { revertManualScale } from "./lifecycle/revert-manual-scale.ts";
 import { start } from "./lifecycle/start.ts";
-import { stop, stopReason } from "./lifecycle/stop.ts";
+import { stop } from "./lifecycle/stop.ts";
 import { trackJobs } from "./lifecycle/track-jobs.ts";
 import { recordMembers } from "./loss/member-records.ts";
 import { detectPartialLoss } from "./loss/missing-members.ts";
@@ -108,14 +110,14 @@ function startIfStopped(context: LedgerContext): Step | undefined {
 }
 
 function restoreIfAccepted(context: LedgerContext): Step | undefined {
-  if (stopReason(context) === "Remove") return undefined;
+  if (!stopPolicy(context).allowsRestore) return undefined;
   return restoreAfterTotalLoss(context) ?? restoreAfterPartialLoss(context);
 }
 
 function stopIfRequested(context: LedgerContext): Step | undefined {
   if (!isStopRequested(context)) return undefined;
-  const step = stop(context, stopReason(context));
-  return isRefusedEdit(step) && !context.ledger.stateLost ? (resumeNextWaitingJob(context) ?? step) : step;
+  const step = stop(context, stopPolicy(context).reason);
+  return isRefusedEdit(step) && !hasLoss(context, "Total") ? (resumeNextWaitingJob(context) ?? step) : step;
 }
 
 function blockOnTotalLoss(context: LedgerContext): Step | undefined {

@@ -1,6 +1,7 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
+import { hasLoss } from "../model/loss/losses.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/acceptance.ts";
 import { resumeBlocker } from "../plan/jobs/resume-jobs.ts";
 import type { Assessment } from "./assessment.ts";
@@ -24,7 +25,7 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
 }
 
 function acceptancesForJobs({ context, cluster, jobsAsBefore }: Assessment): AcceptedAction[] {
-  if (!hasLedger(context) || context.ledger.stateLost) return [];
+  if (!hasLedger(context) || hasLoss(context, "Total")) return [];
   const { ledger } = context;
   if (jobsAsBefore) {
     const before = (cluster.status?.acceptances ?? []).filter(({ explainedBy }) => explainedBy === "JobsHealthy");
@@ -32,9 +33,10 @@ function acceptancesForJobs({ context, cluster, jobsAsBefore }: Assessment): Acc
       before.some((each) => each.action === action),
     );
   }
-  const { vanished = [], waiting = [] } = ledger.jobs ?? {};
+  const { waiting = [] } = ledger.jobs ?? {};
   const suspended = waiting.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
-  const isMissingJobs = vanished.length > 0 || (ledger.toSubmit !== undefined && !ledger.operation && !ledger.stopped);
+  const isMissingJobs =
+    hasLoss(context, "VanishedJobs") || (ledger.toSubmit !== undefined && !ledger.operation && !ledger.stopped);
   const isLosing = unfinishedJobs(context).some(
     (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),
   );

@@ -2,6 +2,7 @@ import { statusLimit } from "../../../api/common/limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { withoutSecrets } from "../../../lib/secrets.ts";
 import { jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
+import { findLoss } from "../model/loss/losses.ts";
 import type { JobFacts, Millis } from "../model/observation.ts";
 import { isStopRequested } from "../model/spec/spec-diff.ts";
 import { type MissingJob, missingJobs, vanishedStatus } from "../plan/loss/lost-jobs.ts";
@@ -63,7 +64,7 @@ function missingJobEntries({ context, ledger, cluster }: Assessment): JobStatusE
       status,
       reason: truncateText(cause, statusLimit.text),
     });
-  const recorded = ledger.jobs?.vanished ?? [];
+  const recorded = findLoss(context, "VanishedJobs")?.jobs ?? [];
   return [...recorded.map(shown(vanishedStatus)), ...missingJobs(context).map(shown("UNKNOWN"))];
 }
 

@@ -27,15 +27,11 @@ import {
 import { formatProgress } from "../../model/archive/progress.ts";
 import { droppedByStop } from "../../model/archive/unsaved-state.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import {
-  hasDamagedSnapshot,
-  jobById,
-  jobsWithUnknownQuorum,
-  nameAndId,
-  unfinishedJobs,
-} from "../../model/jobs/jobs.ts";
+import { jobById, jobsWithUnknownQuorum, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { findLoss, hasLoss } from "../../model/loss/losses.ts";
 import { majorityOf } from "../../model/membership/quorum.ts";
 import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
 import {
   checkMajorityActive,
@@ -166,24 +162,26 @@ function stopWithoutSaving(context: LedgerContext, size: number, why: string): S
 export function stopToArchive(context: LedgerContext, because: StopReason): Step {
   const size = context.replicas;
   const reliance = { size, snapshots: "OneByOne", archived: true } as const;
-  if (because === "Remove" && prefersExistingArchive(context)) {
+  const policy = stopPolicy(context);
+  if (!policy.insistsOnSaving && prefersExistingArchive(context)) {
     return stopWithoutSaving(context, size, "they have lost all state, and the earlier archive is kept");
   }
-  if (because === "Remove" && isArchiveClaimUnbindable(context)) {
+  if (!policy.insistsOnSaving && isArchiveClaimUnbindable(context)) {
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
-  // A deletion has a deadline, so an archive that lacks some entries is better than none.
-  const kept =
-    because === "Remove"
-      ? []
-      : [noTotalLossSinceArchive, noLossSinceArchive, quorumsKnown, noUnacceptedSnapshotLoss(reliance)];
-  const unwrittenAcceptance = because === "Remove" ? undefined : unwrittenEntriesAcceptance(context);
-  const retry =
-    because === "Remove" ? [retryDelayElapsed] : [entriesWritten, ...(unwrittenAcceptance ? [] : [retryDelayElapsed])];
-  const blocker = firstBlocker(context, [...readyToArchive(because), ...kept, ...retry, jobsSuspendable]);
+  const unwrittenAcceptance = policy.requiresWrittenEntries ? unwrittenEntriesAcceptance(context) : undefined;
+  const blocker = firstBlocker(context, [
+    ...readyToArchive(because),
+    ...(policy.blocksOnLoss ? [noTotalLossSinceArchive, noLossSinceArchive] : []),
+    ...(policy.waitsForJobFacts ? [quorumsKnown] : []),
+    ...(policy.requiresCompleteSnapshots ? [noUnacceptedSnapshotLoss(reliance)] : []),
+    ...(policy.requiresWrittenEntries ? [entriesWritten] : []),
+    ...(unwrittenAcceptance ? [] : [retryDelayElapsed]),
+    jobsSuspendable,
+  ]);
   if (blocker) return waitOrBlocked(blocker);
   const accepted =
-    because === "Remove" ? undefined : (unwrittenAcceptance ?? snapshotLossAcceptance(context, reliance));
+    unwrittenAcceptance ?? (policy.requiresCompleteSnapshots ? snapshotLossAcceptance(context, reliance) : undefined);
   // For the other stuck jobs, the engine is queried for their target state after the stop has been recorded.
   const busy = stuckJobs(context).filter((job) => isMeantToRun(context, job));
   const begun = { size, because, nonce: attemptNonce(context.ledger), accepted, busy: busy.map(toStuckJobRecord) };
@@ -217,26 +215,29 @@ export function startSaveJob(context: LedgerContext, operation: StopOperation): 
   // The Job must keep the recorded archive. The user can go back to it until the stop has finished, and a deletion
   // saves what is left after a loss next to it.
   const task = { ...saveTask(operation), ...(archive && { noted: archive.nonce }), ...(busy && { busy }) };
-  const dropsUnwritten = operation.dropsUnwritten === true || context.deleting;
+  const dropsUnwritten = operation.dropsUnwritten === true || !stopPolicy(context).requiresWrittenEntries;
   return startArchiveJob(
     context,
-    { ...task, ...deletionWaivers(context, Boolean(busy)), ...(dropsUnwritten && { dropsUnwritten }) },
+    { ...task, ...saveJobWaivers(context, operation), ...(dropsUnwritten && { dropsUnwritten }) },
     "starting the Job that saves the archive; jobs and members keep running until it is ready",
   );
 }
 
 /**
- * Returns the checks that a deletion waives, because otherwise nothing would be saved. Each waiver is requested only if
- * it is needed.
+ * Returns the save Job's checks that the stop policy waives, because otherwise nothing would be saved. Each waiver is
+ * requested only if it is needed.
  */
-function deletionWaivers(context: ClusterContext, isBusy: boolean): Pick<ArchiveTask, "clients" | "snapshots"> {
-  if (!context.deleting) return {};
-  const { partLost, lastOperation } = context.ledger ?? {};
-  const isLossReported = partLost !== undefined || unfinishedJobs(context).some(hasDamagedSnapshot);
+function saveJobWaivers(context: ClusterContext, { busy }: StopOperation): Pick<ArchiveTask, "clients" | "snapshots"> {
+  const { requiresClientsGone, requiresCompleteSnapshots } = stopPolicy(context);
+  const { lastOperation } = context.ledger ?? {};
+  const isLossReported = hasLoss(context, "Partial", "DamagedSnapshots");
   // Earlier releases stored the refusal reason only at the beginning of the message.
   const refusal = lastOperation?.refusal ?? readRefusal(lastOperation?.message).refusal;
   const damaged = isLossReported || refusal === "SnapshotIncomplete";
-  return { ...(isBusy && { clients: "Any" as const }), ...(damaged && { snapshots: "Any" as const }) };
+  return {
+    ...(!requiresClientsGone && busy?.length && { clients: "Any" as const }),
+    ...(!requiresCompleteSnapshots && damaged && { snapshots: "Any" as const }),
+  };
 }
 
 /**
@@ -246,7 +247,7 @@ function deletionWaivers(context: ClusterContext, isBusy: boolean): Pick<Archive
  */
 export function prepareArchive(context: LedgerContext, operation: StopOperation): Step {
   const size = operation.from;
-  if (context.deleting && isArchiveClaimUnbindable(context)) {
+  if (!stopPolicy(context).insistsOnSaving && isArchiveClaimUnbindable(context)) {
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
   const work = findSaveJob(context, operation);
@@ -293,7 +294,7 @@ export function abortStop(context: LedgerContext, failure: string): Step {
  * archive that may still contain them.
  */
 export function abortOnSnapshotLoss(context: LedgerContext, step: "Reactivating" | "ResumingJobs"): Step | undefined {
-  const failure = context.deleting ? undefined : lostBySuspension(context);
+  const failure = stopPolicy(context).requiresCompleteSnapshots ? lostBySuspension(context) : undefined;
   if (failure === undefined) return undefined;
   const accepted = recordSnapshotLossAcceptance(context);
   if (accepted) return accepted;
@@ -330,7 +331,7 @@ export function checkJobsQuiesced(context: ClusterContext, operation: StopOperat
  */
 function checkLateSuspension(context: ClusterContext, { busy = [] }: StopOperation): Blocker | undefined {
   const suspendedLate = busy.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
-  if (suspendedLate.length === 0 || context.deleting) return undefined;
+  if (suspendedLate.length === 0 || !stopPolicy(context).retriesForNewerState) return undefined;
   return {
     check: "SaveFailed",
     observed: `${suspendedLate.map(nameAndId).join(", ")} could be suspended only after an older snapshot had been copied`,
@@ -340,7 +341,7 @@ function checkLateSuspension(context: ClusterContext, { busy = [] }: StopOperati
 }
 
 function checkLossDuringStop(context: ClusterContext): Blocker | undefined {
-  return context.deleting ? undefined : noJobLost(context);
+  return stopPolicy(context).blocksOnLoss ? noJobLost(context) : undefined;
 }
 
 export function startSaving(context: LedgerContext, operation: StopOperation): Step {
@@ -365,7 +366,7 @@ export function awaitArchive(context: LedgerContext, operation: StopOperation): 
   if (!saved) return "failed";
   // During a deletion, an unknown job quorum is derived from the former size of the cluster.
   const unread = firstBlocker(context, [quorumsKnown]);
-  if (unread && !context.deleting) return waitFor(unread);
+  if (unread && stopPolicy(context).waitsForJobFacts) return waitFor(unread);
   const at = observationTime(context);
   const dropped = droppedByStop(context, saved.dropped);
   const archive = {
@@ -473,7 +474,7 @@ export function recordVerifiedArchive(context: LedgerContext, operation: StopOpe
   const work = findArchiveJob(context, saveTask(operation));
   const saved = work?.phase === "Succeeded" ? verifiedResult(work, ledger, operation) : undefined;
   if (!saved || saved.nonce === ledger.archive?.nonce || saved.jobs !== archived?.length) return undefined;
-  if (lacking || ledger.partLost?.certain || context.deleting) return undefined;
+  if (lacking || findLoss(context, "Partial")?.certain || !stopPolicy(context).allowsRestore) return undefined;
   const at = new Date(work?.endedAt ?? context.now).toISOString();
   const next = recordArchive(ledger, toArchiveRecord(saved, context, { at, jobs: archived }));
   const message = `archive ${saved.generation} was verified before the stop was aborted: it is kept for a restore`;

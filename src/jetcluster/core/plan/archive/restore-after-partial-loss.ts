@@ -3,6 +3,7 @@ import type { Archive } from "../../ledger/archive-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
@@ -50,7 +51,7 @@ export function restoreAfterPartialLoss(context: LedgerContext): Step | undefine
  * Otherwise the acceptance would apply to the next loss.
  */
 function consumeObsoleteAcceptance(context: LedgerContext): Step | undefined {
-  if (!isArchiveBeingChecked(context) || !context.jobs?.known || context.ledger.stateLost) return undefined;
+  if (!isArchiveBeingChecked(context) || !context.jobs?.known || hasLoss(context, "Total")) return undefined;
   const next = markAcceptanceUsed(context.ledger, requiredAcceptValue(context, "restore-archive"));
   return planEffect(
     context,

@@ -2,6 +2,7 @@ import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts
 import { formatAllMembers } from "../../../../lib/format.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
@@ -23,8 +24,8 @@ import { archiveVersionMatches, noJobs } from "./archive-restore.ts";
  * @returns undefined if the user has not accepted the restore
  */
 export function restoreAfterTotalLoss(context: LedgerContext): Step | undefined {
-  const { archive, stateLost } = context.ledger;
-  if (!stateLost || !archive || !usesArchive(context)) return undefined;
+  const { archive } = context.ledger;
+  if (!hasLoss(context, "Total") || !archive || !usesArchive(context)) return undefined;
   const size = context.replicas;
   const desiredSize = desiredReplicas(context.cluster.spec) || size;
   const lowered = loweredQuorum(context, archive, desiredSize);

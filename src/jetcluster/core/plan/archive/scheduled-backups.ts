@@ -5,6 +5,7 @@ import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { recordArchive } from "../../ledger/stop-transitions.ts";
 import { type ArchiveJobFacts, type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { findLoss, hasLoss } from "../../model/loss/losses.ts";
 import { runningClusterName } from "../../model/spec/spec-diff.ts";
 import { archiveImageKnown, noForeignArchive } from "../checks/archive-volume.ts";
 import { firstBlocker } from "../checks/gates.ts";
@@ -25,7 +26,7 @@ export function backupBlocker(context: ClusterContext): Blocker | undefined {
 export function backupSource(context: ClusterContext): BackupSource | undefined {
   const { ledger, cluster, statefulSet } = context;
   if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(context)) return undefined;
-  const isLost = ledger.stateLost !== undefined || partialLossSinceArchive(context) !== undefined;
+  const isLost = hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined;
   // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
   const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   return {
@@ -49,7 +50,7 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
   const at = new Date(beganAt(newest)).toISOString();
   const { jobs, quorum = 0, names } = newest;
   const copied = toArchiveRecord(newest, context, { at, jobs: [] });
-  const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
+  const waiting = (findLoss(context, "Total") ?? ledger.jobs)?.waiting;
   const live = { jobs, quorum, ...(names && { names }), ...(waiting?.length && { waiting }) };
   const next = recordArchive(ledger, { ...copied, live });
   const message = `backup ${newest.generation} of ${at} is written and verified (${newest.entries} entries, ${formatCount(jobs, "job")})`;
@@ -77,7 +78,8 @@ function overlapsOperation({ lastOperation }: Ledger, backup: ArchiveResult): bo
  */
 function holdsIntactState(context: LedgerContext, clusterId: string): boolean {
   const { ledger } = context;
-  if (ledger.stateLost) return clusterId === ledger.stateLost.clusterId;
+  const total = findLoss(context, "Total");
+  if (total) return clusterId === total.clusterId;
   if (clusterId !== ledger.clusterId || partialLossSinceArchive(context)) return false;
   return context.jobs?.known === true && missingJobs(context).length === 0;
 }

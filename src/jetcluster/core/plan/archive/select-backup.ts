@@ -15,6 +15,7 @@ import {
 } from "../../model/archive/restore-request.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import { archiveVolumeExists } from "../checks/archive-volume.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
@@ -36,7 +37,7 @@ import {
 export function selectBackup(context: LedgerContext): Step | undefined {
   const { metadata, spec } = context.cluster;
   const value = metadata.annotations?.[annotation.restore];
-  const applies = context.ledger.stopped && spec.suspend && usesArchive(context) && !context.deleting;
+  const applies = context.ledger.stopped && spec.suspend && usesArchive(context) && stopPolicy(context).allowsRestore;
   if (!applies || value === undefined || value === context.ledger.accepted) return deleteSelectionJob(context);
   const request = currentRestoreRequest(metadata);
   if (request) return fulfillRequest(context, request);

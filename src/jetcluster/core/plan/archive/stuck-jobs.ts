@@ -7,6 +7,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { wasSuspensionRequestedByStop } from "../../model/jobs/suspension.ts";
 import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { attemptNonce } from "./archive-job.ts";
@@ -35,16 +36,10 @@ const minJobTimeoutMillis: Millis = 10_000;
 export function isJobStuck(context: ClusterContext, { moving, snapshot }: JobFacts): boolean {
   if (!moving) return false;
   const { cluster } = context;
-  if (isDeletionTimeoutHalfSpent(context)) return moving.forMillis > minJobTimeoutMillis;
+  if (!stopPolicy(context).waitsFullJobTimeout) return moving.forMillis > minJobTimeoutMillis;
   const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
   const lastSnapshotMillis = snapshot ? snapshot.endedAt - snapshot.startedAt : 0;
   return moving.idleMillis > Math.max(jobTimeoutSeconds * 1_000, snapshotDurationFactor * lastSnapshotMillis);
-}
-
-/** The second half of the deletion timeout is reserved for the copy, because nothing is saved after the deadline. */
-function isDeletionTimeoutHalfSpent({ now, cluster, deletionSeenAt }: ClusterContext): boolean {
-  const { timeoutSeconds } = cluster.spec.deletion;
-  return deletionSeenAt !== undefined && now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
 }
 
 /** Returns the jobs that a stop would not wait for if it began now. */

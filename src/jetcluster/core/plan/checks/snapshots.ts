@@ -6,6 +6,7 @@ import { acceptSnapshotLoss } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
+import { findLoss } from "../../model/loss/losses.ts";
 import { roundUpToOdd } from "../../model/membership/quorum.ts";
 import { partitionShareCount } from "../../model/membership/zones.ts";
 import { type JobFacts, observationTime } from "../../model/observation.ts";
@@ -148,11 +149,11 @@ export function lostBySuspension(context: LedgerContext): string | undefined {
  * large anymore, or after a scale-up or any other operation.
  */
 const nothingLostByLastStop: Gate = (context) => {
-  const last = context.ledger?.lastOperation;
+  const last = findLoss(context, "LastSnapshot");
   const large = unfinishedJobs(context).some(
     ({ status, completeness }) => status !== "SUSPENDED" && completeness.kind !== "Small",
   );
-  if (!last?.lacking || !large) return undefined;
+  if (!last || !large) return undefined;
   return {
     check: "SnapshotIncomplete",
     observed: `a job lost entries of its state when it was suspended for a stop, which was then aborted${last.message === undefined ? "" : `: ${last.message}`}`,

@@ -15,6 +15,7 @@ import {
   withIdentity,
 } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { isStampedByThisCluster, type RecoveredState, recoverState } from "../../model/membership/recovered-state.ts";
 import { observationTime } from "../../model/observation.ts";
 import { acceptCommand, consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
@@ -149,9 +150,8 @@ export function continueBootstrap(context: LedgerContext, operation: FormOperati
  */
 function finishBootstrap(context: LedgerContext, { to }: FormOperation): Step {
   const { ledger, jobs } = context;
-  const hasHistory = [ledger.formedSize, ledger.clusterId, ledger.members, ledger.unsaved, ledger.stateLost].some(
-    (fact) => fact !== undefined,
-  );
+  const wasRecorded = [ledger.formedSize, ledger.clusterId, ledger.members].some((fact) => fact !== undefined);
+  const hasHistory = wasRecorded || hasLoss(context, "Unsaved", "Total");
   // The cluster ID arrives with the second read of the job list, about a second later. If the jobs cannot be read at
   // all, do not wait for them.
   const unconfirmedJobs =

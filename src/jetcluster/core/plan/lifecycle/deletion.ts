@@ -4,6 +4,7 @@ import { toClaimRecord } from "../../ledger/claim-record.ts";
 import { recordUnsaved } from "../../ledger/transitions.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { findLoss, hasLoss } from "../../model/loss/losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { type AnyPvc, ownedPvcs } from "../../model/pods/owned-pvcs.ts";
 import { planEffect } from "../step/effect.ts";
@@ -58,7 +59,8 @@ export function planDeletion(context: ClusterContext, stopFirst: () => Step): St
   const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
   if (claimBlocker) return waitFor(claimBlocker);
   const unseen = !statefulSet && finalizerRemovalReason(context, false, isOverdue) === undefined;
-  const lost = ledger?.unsaved && `; what it held is lost with it${describeLostJobs(ledger.unsaved.jobs)}`;
+  const loss = findLoss(context, "Unsaved");
+  const lost = loss && `; what it held is lost with it${describeLostJobs(loss.jobs)}`;
   const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}`;
   return planEffect(
     context,
@@ -77,7 +79,7 @@ const describeLostJobs = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs
 function recordUnsavedState(context: LedgerContext): Step | undefined {
   const { ledger, cluster, namespaceTerminating, refused, stateSize } = context;
   const isSaved = ledger.formedSize === undefined || ledger.stopped !== undefined || toClaimRecord(ledger, "").stopped;
-  const isReported = ledger.unsaved !== undefined || ledger.stateLost !== undefined || namespaceTerminating;
+  const isReported = hasLoss(context, "Unsaved", "Total") || namespaceTerminating;
   if (!usesArchive(context) || isSaved || isReported || refused.some(({ effect: what }) => what === "WriteLedger"))
     return undefined;
   const jobs = context.jobs?.known ? unfinishedJobs(context) : (cluster.status?.jobs ?? []);

@@ -6,6 +6,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import { evictionsBlocked, firstBlocker } from "../checks/gates.ts";
 import { snapshotsComplete } from "../checks/snapshots.ts";
 import { planEffect } from "../step/effect.ts";
@@ -18,7 +19,7 @@ import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts
 export function stopLosingState(context: LedgerContext, because: StopReason, size: number): Step {
   const { ledger } = context;
   const neverFormed = ledger.formedSize === undefined;
-  const needsAcceptance = !neverFormed && because !== "Remove";
+  const needsAcceptance = !neverFormed && stopPolicy(context).asksBeforeLosingState;
   if (needsAcceptance && !userAccepted(context, "lose-data")) return refuseStop(context, because);
   const blocker = firstBlocker(context, [evictionsBlocked]);
   if (blocker) return waitOrBlocked(blocker);

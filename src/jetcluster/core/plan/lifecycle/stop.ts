@@ -19,6 +19,7 @@ import { isInStopState, latePassiveMillis } from "../../model/membership/cluster
 import { observationTime } from "../../model/observation.ts";
 import { noPodRuns } from "../../model/pods/slot-queries.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import {
   abortOnSnapshotLoss,
   awaitArchive,
@@ -53,11 +54,6 @@ import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { stopLosingState } from "./stop-losing-state.ts";
 
-/** Returns the reason for a requested stop. */
-export function stopReason({ deleting }: ClusterContext): "Remove" | "Suspend" {
-  return deleting ? "Remove" : "Suspend";
-}
-
 /**
  * Stops the whole cluster at once, never member by member. A lossless stop first makes the cluster PASSIVE, so that
  * every job takes its last snapshot and the members persist it, and then deletes all pods together. Lossless restart
@@ -69,13 +65,14 @@ export function stop(context: LedgerContext, because: StopReason): Step {
     return stopLosingState(context, because, size);
   }
   if (usesArchive(context)) return stopToArchive(context, because);
-  // A deletion has a deadline. After it, members would stop without any last snapshot, which is worse than a snapshot
+  // After the deadline of a deletion, members would stop without any last snapshot, which is worse than a snapshot
   // that lacks some entries.
+  const { requiresCompleteSnapshots } = stopPolicy(context);
   const reliance = { size, snapshots: "Together" } as const;
-  const kept = because === "Remove" ? [] : [noUnacceptedSnapshotLoss(reliance)];
+  const kept = requiresCompleteSnapshots ? [noUnacceptedSnapshotLoss(reliance)] : [];
   const unmet = firstBlocker(context, [healthy, memberVolumesExist(size), ...kept, evictionsBlocked]);
   if (unmet) return waitOrBlocked(unmet);
-  const accepted = because === "Remove" ? undefined : snapshotLossAcceptance(context, reliance);
+  const accepted = requiresCompleteSnapshots ? snapshotLossAcceptance(context, reliance) : undefined;
   return planEffect(
     context,
     { kind: "WriteLedger", ledger: beginStop(context.ledger, size, because, observationTime(context), accepted) },

@@ -6,6 +6,7 @@ import {
   recordResubmitted,
 } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
 import { isOtherMinorVersion } from "../archive/archive-restore.ts";
@@ -21,9 +22,10 @@ import type { Step } from "../step/step.ts";
  * split itself blocks.
  */
 export function trackJobs(context: LedgerContext): Step | undefined {
-  const { operation, formedSize, stopped, stateLost } = context.ledger;
-  if (stopped && !operation && !stateLost) return acknowledgeWhileSuspended(context);
-  if (formedSize === undefined || stopped || stateLost) return undefined;
+  if (hasLoss(context, "Total")) return undefined;
+  const { operation, formedSize, stopped } = context.ledger;
+  if (stopped && !operation) return acknowledgeWhileSuspended(context);
+  if (formedSize === undefined || stopped) return undefined;
   const minorityStep = operation && noJobCanRun(operation) ? undefined : suspendMinorityJobs(context);
   // During an operation, the whole cluster is stopping or has not run jobs yet.
   if (minorityStep || operation) return minorityStep;
@@ -33,7 +35,8 @@ export function trackJobs(context: LedgerContext): Step | undefined {
 
 /** A pending start may need the acceptance itself, so only a suspended cluster consumes it here. */
 function acknowledgeWhileSuspended(context: LedgerContext): Step | undefined {
-  const acknowledged = context.ledger.earlierLoss && context.cluster.spec.suspend && lossAcknowledgement(context, true);
+  const acknowledged =
+    hasLoss(context, "BeforeStop") && context.cluster.spec.suspend && lossAcknowledgement(context, true);
   if (!acknowledged) return undefined;
   const { earlierLoss: _, ...next } = markAcceptanceUsed(context.ledger, acknowledged);
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss before the stop is acknowledged");
@@ -97,9 +100,9 @@ function noJobCanRun({ kind, step, archive }: LedgerOperation): boolean {
  */
 function acknowledgeJobLoss(context: LedgerContext): Step | undefined {
   const { ledger } = context;
-  const { waiting = [], vanished = [] } = ledger.jobs ?? {};
-  const isKnown = vanished.length === 0 && waiting.every((job) => job.snapshots.length > 0);
-  const nothingToAcknowledge = isKnown && !ledger.partLost && !ledger.earlierLoss;
+  const { waiting = [] } = ledger.jobs ?? {};
+  const isKnown = waiting.every((job) => job.snapshots.length > 0);
+  const nothingToAcknowledge = isKnown && !hasLoss(context, "Partial", "VanishedJobs", "BeforeStop");
   if (nothingToAcknowledge || lostAtOnce(context)) return undefined;
   const stops = isStopRequested(context) || needsFullRestart(context);
   const acknowledged = lossAcknowledgement(context, stops && !partialLossSinceArchive(context));

@@ -1,6 +1,7 @@
 import type { LedgerJobRecords } from "../../ledger/job-schemas.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { findLoss } from "../../model/loss/losses.ts";
 import { type Millis, observationTime } from "../../model/observation.ts";
 
 /**
@@ -42,7 +43,7 @@ export function missingJobs(context: ClusterContext): MissingJob[] {
   if (!jobs?.known || isOtherCluster || !retainsJobResults(context)) return [];
   // The record of a total loss names its own jobs. It does not include a job that was submitted later and is also
   // missing.
-  const lost = ledger.stateLost?.jobs ?? [];
+  const lost = findLoss(context, "Total")?.jobs ?? [];
   return expectedJobs(context)
     .filter(({ id, name }) => !lost.includes(nameAndId({ id, name })) && isGone(context, id))
     .map(({ id, name }) => {

@@ -7,6 +7,7 @@ import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossl
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withPartialLoss } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { replicasInGroups } from "../../model/membership/partition-groups.ts";
 import { effectiveBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
@@ -140,8 +141,8 @@ export function lostAtOnce(context: LedgerContext): string | undefined {
  * engine itself finds missing.
  */
 export function detectPartialLoss(context: LedgerContext): Step | undefined {
-  const { stateLost, stopped, partLost, operation, changing } = context.ledger;
-  if (stateLost || stopped || partLost || keepsStateOnMemberVolumes(context)) return undefined;
+  const { stopped, operation, changing } = context.ledger;
+  if (stopped || hasLoss(context, "Total", "Partial") || keepsStateOnMemberVolumes(context)) return undefined;
   const isBeingPopulated =
     operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
   if (isBeingPopulated || operation?.step === "Halting") return undefined;

@@ -1,6 +1,7 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { hasDamagedSnapshot, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { nameAndId } from "../../model/jobs/jobs.ts";
+import { findLoss, hasLoss } from "../../model/loss/losses.ts";
 import { acceptCommand, consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
 import { isArchiveBeingChecked } from "../archive/archive-job.ts";
 import type { Gate } from "../checks/gates.ts";
@@ -27,13 +28,15 @@ export interface PartialLoss {
  */
 export function partialLossSinceArchive(context: ClusterContext): PartialLoss | undefined {
   if (!context.ledger) return undefined;
-  const { archive, stateLost, stopped, operation, jobs, partLost } = context.ledger;
+  const { archive, stopped, operation } = context.ledger;
   const isStopped = stopped || operation?.step === "Halting";
   if (isStopped || !usesArchive(context)) return undefined;
+  const partLost = findLoss(context, "Partial");
   if (!archive) return partLost?.certain ? partLost : undefined;
-  if (stateLost) return undefined;
-  const gone = (jobs?.vanished ?? []).filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
-  const damaged = unfinishedJobs(context).filter(hasDamagedSnapshot).map(nameAndId);
+  if (hasLoss(context, "Total")) return undefined;
+  const vanished = findLoss(context, "VanishedJobs")?.jobs ?? [];
+  const gone = vanished.filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
+  const damaged = findLoss(context, "DamagedSnapshots")?.jobs.map(nameAndId) ?? [];
   // A backup that began after the loss lacks the same data.
   const lost = archive.live && partLost && Date.parse(partLost.at) < Date.parse(archive.at) ? undefined : partLost;
   const findings = [
@@ -51,8 +54,7 @@ export function partialLossSinceArchive(context: ClusterContext): PartialLoss | 
  * checked in the meantime.
  */
 export function consumeEarlierAcceptance(context: LedgerContext) {
-  const { partLost, jobs } = context.ledger;
-  const wasReported = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0 || isArchiveBeingChecked(context);
+  const wasReported = hasLoss(context, "Partial", "VanishedJobs") || isArchiveBeingChecked(context);
   return wasReported && userAccepted(context, "restore-archive") ? {} : consumeExistingAcceptance(context);
 }
 
@@ -81,14 +83,15 @@ export const noLossSinceArchive: Gate = (context) => {
  * been replaced.
  */
 export const unacknowledgedPartialLoss: Gate = (context) => {
-  const { ledger } = context;
-  const vanished = (ledger?.jobs?.vanished ?? []).map(nameAndId).join(", ");
-  const jobs =
-    vanished === ""
-      ? undefined
-      : { certain: true, says: `these jobs are gone, although they were not cancelled: ${vanished}` };
-  const partLost = ledger?.partLost ?? jobs ?? ledger?.earlierLoss;
-  if (!partLost) return undefined;
+  const loss = findLoss(context, "Partial", "VanishedJobs", "BeforeStop");
+  if (!loss) return undefined;
+  const partLost =
+    loss.kind === "VanishedJobs"
+      ? {
+          certain: true,
+          says: `these jobs are gone, although they were not cancelled: ${loss.jobs.map(nameAndId).join(", ")}`,
+        }
+      : loss;
   return {
     check: "StatePartlyLost",
     observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,

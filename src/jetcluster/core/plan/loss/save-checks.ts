@@ -7,6 +7,7 @@ import { majorityOf } from "../../model/membership/quorum.ts";
 import { undividedView } from "../../model/membership/views.ts";
 import type { PodSlot } from "../../model/pods/pod-slots.ts";
 import { anyCannotJoin, cannotJoin, expectedPodSlots } from "../../model/pods/slot-queries.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import {
   clusterActive,
   firstBlocker,
@@ -41,7 +42,7 @@ export function scaleDownGates(context: ClusterContext, target: number): readonl
 export function isExcludedFromSave(seat: PodSlot, context: ClusterContext): boolean {
   if (cannotJoin(seat)) return true;
   const { pod, membership } = seat;
-  if (!pod || !hasLedger(context) || !context.deleting) return false;
+  if (!pod || !hasLedger(context) || stopPolicy(context).waitsForUnreachableNodes) return false;
   const hasSurvivors = currentIdentity(context).members.some((uuid) => context.ledger.members?.includes(uuid));
   if (!hasSurvivors || tooManyMissing(context) !== undefined) return false;
   return isOnUnreachableNode(pod, context) && membership === "None";

@@ -2,6 +2,7 @@ import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts
 import { formatCount } from "../../../../lib/format.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
+import { findLoss } from "../../model/loss/losses.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
 import type { Gate } from "../checks/gates.ts";
 
@@ -9,11 +10,10 @@ import type { Gate } from "../checks/gates.ts";
  * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.
  */
 export const noTotalLoss: Gate = (context) => {
-  const { ledger } = context;
-  const lost = ledger?.stateLost;
+  const lost = findLoss(context, "Total");
   if (!lost) return undefined;
   const jobs = lost.jobs.length > 0 ? `; jobs that ran: ${lost.jobs.join(", ")}` : "";
-  const archive = usesArchive(context) ? ledger.archive : undefined;
+  const archive = usesArchive(context) ? context.ledger?.archive : undefined;
   const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`;
   return {
     check: "StateLost",

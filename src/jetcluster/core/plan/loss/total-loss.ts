@@ -7,12 +7,14 @@ import {
 } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { partitionGroupIndexes } from "../../model/membership/partition-groups.ts";
 import { memberIp, undividedView } from "../../model/membership/views.ts";
 import { zoneGroupIndexes } from "../../model/membership/zones.ts";
 import { observationTime } from "../../model/observation.ts";
 import { lossAcknowledgement } from "../../model/spec/acceptance.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import { firstBlocker, jobsKnown } from "../checks/gates.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -36,9 +38,8 @@ export function detectTotalLoss(context: LedgerContext): Step | undefined {
   if (sameMembers && sameGroups && (clusterId === undefined || clusterId === ledger.clusterId)) return undefined;
   const survivors = now.members.some((uuid) => ledger.members?.includes(uuid));
   // The missing members identify the jobs that their loss suspended (src/jetcluster/core/plan/jobs/job-records.ts), so read the jobs
-  // first. A deletion has a deadline and does not wait.
-  const isDeleted = context.deleting;
-  if (survivors && !context.jobs?.known && !isDeleted) return undefined;
+  // first.
+  if (survivors && !context.jobs?.known && stopPolicy(context).waitsForJobFacts) return undefined;
   // If the cluster ID was never read, its jobs were never read either, so nothing is known to be lost. If the ledger
   // was lost, the members are unknown, but the status has kept the ID.
   if (survivors || ledger.clusterId === undefined) return recordIdentity(context, now);
@@ -65,7 +66,7 @@ export function detectTotalLoss(context: LedgerContext): Step | undefined {
 export function acknowledgeLoss(context: LedgerContext): Step | undefined {
   const isForStop = isStopRequested(context) && !keepsStateWhenStopped(context);
   const acknowledged = lossAcknowledgement(context, isForStop);
-  if (!context.ledger.stateLost || acknowledged === undefined) return undefined;
+  if (!hasLoss(context, "Total") || acknowledged === undefined) return undefined;
   const next = recordLossAcknowledged(context.ledger, acknowledged);
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss of state is confirmed");
 }

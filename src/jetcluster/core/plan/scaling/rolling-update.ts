@@ -10,6 +10,7 @@ import {
   podSpecChanged,
   revertsSerializationChange,
 } from "../../model/spec/spec-diff.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
 import {
   allNodesReachable,
   evictionsBlocked,
@@ -111,7 +112,7 @@ export function continueRollingUpdate(context: LedgerContext): Step | undefined 
  * or a full restart does not wait for a failing template, because all members stop anyway.
  */
 export function isRolloutAbandoned(context: ClusterContext): boolean {
-  if (context.deleting) return true;
+  if (!stopPolicy(context).finishesRollingUpdate) return true;
   if (!isStopRequested(context) && !needsFullRestart(context)) return false;
   return context.pods.some((pod) => pod.readyButForSidecar) || placementKnown(context) !== undefined;
 }

@@ -3,6 +3,7 @@ import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts
 import type { Archive } from "../../ledger/archive-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { backupBlocker } from "../../plan/archive/scheduled-backups.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { partialLossSinceArchive } from "../../plan/loss/partial-loss.ts";
@@ -130,8 +131,8 @@ function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undef
   return { reason: "ChildRefused", message };
 }
 
-function pendingLossDecision({ ledger, context }: Assessment): ReasonAndMessage | undefined {
-  if (ledger?.stateLost) return { reason: "StateLost", message: "see StateLost" };
+function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefined {
+  if (hasLoss(context, "Total")) return { reason: "StateLost", message: "see StateLost" };
   const partLost = partialLossSinceArchive(context);
   if (!partLost) return undefined;
   const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.says})`;

@@ -9,6 +9,7 @@ import {
   unfinishedJobs,
 } from "../../model/jobs/jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
+import { findLoss } from "../../model/loss/losses.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
@@ -26,9 +27,10 @@ const type = "JobsHealthy";
 
 /** True if every active job is running or was suspended at a user's request. */
 export function jobsHealthy(assessment: Assessment): ConditionResult {
-  const { context, ledger } = assessment;
-  if (ledger?.stateLost) {
-    const lost = ledger.stateLost.jobs.join(", ");
+  const { context } = assessment;
+  const total = findLoss(context, "Total");
+  if (total) {
+    const lost = total.jobs.join(", ");
     // Jobs that were submitted after the loss may also need attention.
     const since = jobProblems(context).map((each) => ` ${sentence(each)}`);
     const message = `All members were lost, and ${lost === "" ? "their jobs" : "these jobs"} with them${lost && `: ${lost}`}.${since.join("")}`;
@@ -63,7 +65,7 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "SnapshotUnchecked", message: unknown };
   }
   // A suspended job may have lost part of its snapshot, which has never been compared.
-  const part = ledger && partialLossSinceArchive(assessment.context);
+  const part = partialLossSinceArchive(assessment.context);
   if (part) {
     const message = `Every active job runs or is suspended on request, but ${part.says}: see StateLost.`;
     return { type, status: "Unknown", reason: "StatePartlyLost", message };
@@ -172,9 +174,9 @@ function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undef
   return { says, damaged: false };
 }
 
-function describeVanishedJobs({ context, ledger }: Assessment): string | undefined {
-  const vanished = ledger?.jobs?.vanished ?? [];
-  if (vanished.length === 0) return undefined;
+function describeVanishedJobs({ context }: Assessment): string | undefined {
+  const vanished = findLoss(context, "VanishedJobs")?.jobs;
+  if (!vanished) return undefined;
   const names = vanished.map((job) => `${nameAndId(job)}, ${job.cause ?? `noticed ${job.at}`}`).join("; ");
   const confirm = `confirm that you have seen this (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`;
   if (vanished.length === 1) {

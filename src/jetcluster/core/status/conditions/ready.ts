@@ -1,5 +1,6 @@
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
 import { currentClusterSize, desiredReplicas } from "../../model/spec/replicas.ts";
 import { healthy } from "../../plan/checks/gates.ts";
 import type { Step } from "../../plan/step/step.ts";
@@ -89,7 +90,7 @@ function aboutToAct({ says }: Pick<Extract<Step, { kind: "effect" }>, "says">): 
  * Acknowledging a loss does not count, because the status reports the loss until that write is done.
  */
 function isBookkeepingOnly(assessment: Assessment): boolean {
-  if (assessment.ledger?.stateLost) return false;
+  if (hasLoss(assessment.context, "Total")) return false;
   if (assessment.step.kind !== "effect" || assessment.step.effect.kind !== "WriteLedger" || !hasDesiredSize(assessment))
     return false;
   const { ledger } = assessment.step.effect;

@@ -44,6 +44,14 @@ describe("reading a ledger", () => {
     ["Q below one", JSON.stringify({ ...formedLedger(3), quorumBase: 0 }), "damaged"],
     ["a newer version, whatever else it says", '{"v":3,"epoch":"x"}', "tooNew"],
     ["JSON null", "null", "damaged"],
+    [
+      "a stop in a step of a start",
+      JSON.stringify({
+        ...formedLedger(3),
+        operation: { kind: "Stop", step: "Loading", from: 3, to: 0, replicas: 3, startedAt: "" },
+      }),
+      "damaged",
+    ],
   ])("reads %s (%s) as %s", (_, text, kind) => {
     expect(readLedger(text).kind).toBe(kind);
   });

@@ -1,0 +1,61 @@
+/**
+ * A stop normally waits, or asks the user, rather than lose anything. A deletion has a deadline after which nothing is
+ * saved, so it saves whatever there is, even if it arrives in the middle of another stop. This file lists everything that a
+ * deletion waives. The planner asks the policy instead of testing for a deletion.
+ */
+
+import type { ClusterContext } from "../cluster-context.ts";
+
+export interface StopPolicy {
+  /** The reason that the ledger records for a requested stop. */
+  readonly reason: "Suspend" | "Remove";
+  /** A stop that keeps no state needs the user's lose-data acceptance. */
+  readonly asksBeforeLosingState: boolean;
+  /** Snapshots must be complete and undamaged, unless the user accepts the loss. */
+  readonly requiresCompleteSnapshots: boolean;
+  /** Write-behind MapStores must have written their entries, unless the user gives them up. */
+  readonly requiresWrittenEntries: boolean;
+  /** A save that cannot make the cluster PASSIVE requires that no client is connected. */
+  readonly requiresClientsGone: boolean;
+  /** After a total or partial loss, nothing is saved until the user has decided how to continue. */
+  readonly blocksOnLoss: boolean;
+  /** The planner waits until it has read the job list and the jobs' quorums. */
+  readonly waitsForJobFacts: boolean;
+  /** A pod on an unreachable node is waited for, because its member may still hold data. */
+  readonly waitsForUnreachableNodes: boolean;
+  /** A job gets its full timeout to be suspended. The second half of a deletion's timeout is reserved for the copy. */
+  readonly waitsFullJobTimeout: boolean;
+  /** A rolling update finishes first, although its template may be rejected forever. */
+  readonly finishesRollingUpdate: boolean;
+  /** The stop keeps trying if there is nothing newer to save, or no volume to save to. */
+  readonly insistsOnSaving: boolean;
+  /** The save starts over if another attempt would capture newer state. */
+  readonly retriesForNewerState: boolean;
+  /** The user can still choose an archive and return to it. */
+  readonly allowsRestore: boolean;
+}
+
+export function stopPolicy(context: ClusterContext): StopPolicy {
+  const hasNoDeadline = !context.deleting;
+  return {
+    reason: hasNoDeadline ? "Suspend" : "Remove",
+    asksBeforeLosingState: hasNoDeadline,
+    requiresCompleteSnapshots: hasNoDeadline,
+    requiresWrittenEntries: hasNoDeadline,
+    requiresClientsGone: hasNoDeadline,
+    blocksOnLoss: hasNoDeadline,
+    waitsForJobFacts: hasNoDeadline,
+    waitsForUnreachableNodes: hasNoDeadline,
+    waitsFullJobTimeout: !isDeletionTimeoutHalfSpent(context),
+    finishesRollingUpdate: hasNoDeadline,
+    insistsOnSaving: hasNoDeadline,
+    retriesForNewerState: hasNoDeadline,
+    allowsRestore: hasNoDeadline,
+  };
+}
+
+/** The timeout starts when the operator first sees the deletion. */
+function isDeletionTimeoutHalfSpent({ now, cluster, deletionSeenAt }: ClusterContext): boolean {
+  const { timeoutSeconds } = cluster.spec.deletion;
+  return deletionSeenAt !== undefined && now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
+}
