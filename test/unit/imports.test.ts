@@ -74,6 +74,21 @@ test.each(["kube", "runtime"])("%s knows none of the operator's own kinds", (par
   expect(inside.filter((file) => specific.test(readFileSync(join(source, file), "utf8")))).toEqual([]);
 });
 
+describe.each(["status", "plan/checks"])("core/%s", (folder) => {
+  const core = join(source, "jetcluster/core");
+
+  test("imports only checks/ and step/ from plan/, so that it does not depend on any rule", () => {
+    const imported = files
+      .filter((file) => file.startsWith(`jetcluster/core/${folder}/`))
+      .flatMap((file) =>
+        readImports(file).map(({ specifier }) => relative(core, resolve(source, dirname(file), specifier))),
+      )
+      .filter((target) => target.startsWith("plan/"));
+    expect(imported).not.toEqual([]);
+    expect(imported.filter((target) => !/^plan\/(checks|step)\//.test(target))).toEqual([]);
+  });
+});
+
 describe("imports", () => {
   test.each(files)("%s imports only from the allowed parts", (file) => {
     const part = partForFile(file);

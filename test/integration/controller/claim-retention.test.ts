@@ -7,7 +7,7 @@ import { ensurePvcs } from "../../../src/jetcluster/controller/apply/pvcs.ts";
 import { clusterContext } from "../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
 import { claimFacts } from "../../../src/jetcluster/core/model/pods/kubernetes-objects.ts";
-import { deleteSurplusClaim } from "../../../src/jetcluster/core/plan/checks/volumes.ts";
+import { deleteSurplusClaim } from "../../../src/jetcluster/core/plan/scaling/surplus-pvcs.ts";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
 import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
 import { ConflictError } from "../../../src/kube/errors.ts";

@@ -7,7 +7,7 @@ import type { Observation } from "../../core/model/observation.ts";
 import { runningFamily } from "../../core/model/pods/ip-families.ts";
 import { desiredMemberServiceCount } from "../../core/model/pods/placement.ts";
 import { backupSource } from "../../core/plan/archive/scheduled-backups.ts";
-import { isHealthy } from "../../core/plan/checks/gates.ts";
+import { isHealthy } from "../../core/plan/checks/health.ts";
 import { isRefusedEdit } from "../../core/plan/step/refused-edit.ts";
 import { withRejectedWrites } from "../../core/plan/step/rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";

@@ -7,7 +7,7 @@ import { clusterContext } from "../../core/model/cluster-context.ts";
 import { isJoining, memberIp } from "../../core/model/membership/views.ts";
 import type { ClusterState, KnownMember, Observation, PodFacts } from "../../core/model/observation.ts";
 import { runningClusterName } from "../../core/model/spec/spec-diff.ts";
-import { isExcludedFromSave } from "../../core/plan/loss/save-checks.ts";
+import { isExcludedFromSave } from "../../core/plan/checks/archive/absent-pods.ts";
 import type { RequestedClusterState } from "../../core/plan/step/step.ts";
 import { selectMemberTarget } from "../observe/member-target.ts";
 

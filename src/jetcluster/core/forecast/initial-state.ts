@@ -7,6 +7,7 @@ import { desiredHashes } from "../desired/desired-hashes.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { ArchiveFacts } from "../model/archive/archive.ts";
 import { archiveClaimFacts, archiveJobFacts } from "../model/archive/kubernetes-objects.ts";
+import { vanishedStatus } from "../model/loss/lost-jobs.ts";
 import type {
   ClusterState,
   JobFacts,
@@ -19,7 +20,6 @@ import type {
 import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects.ts";
 import { engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
-import { vanishedStatus } from "../plan/loss/lost-jobs.ts";
 import { suspendedOnRequestReason } from "../status/jobs.ts";
 import { jobFacts } from "./jobs.ts";
 

@@ -7,8 +7,9 @@ import { stopPolicy } from "../model/spec/stop-policy.ts";
 import { recordVerifiedArchive } from "./archive/archive-save.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { continueBootstrap } from "./lifecycle/bootstrap.ts";
+import { undoLatePassive } from "./lifecycle/reactivate.ts";
 import { continueStart } from "./lifecycle/start.ts";
-import { continueStop, hasNothingToLose, stop, undoLatePassive } from "./lifecycle/stop.ts";
+import { continueStop, hasNothingToLose, stop } from "./lifecycle/stop.ts";
 import { recordMembersDuringChange } from "./loss/member-records.ts";
 import { continueMembershipChange } from "./scaling/membership-change.ts";
 import type { Step } from "./step/step.ts";
@@ -63,5 +64,5 @@ function stopsImmediately(context: LedgerContext): boolean {
  */
 function mayRestoreDuringOperation(context: LedgerContext): boolean {
   const { operation } = context.ledger;
-  return stopPolicy(context).allowsRestore && (operation?.kind !== "Start" || operation.step === "Releasing");
+  return operation?.kind !== "Start" || operation.step === "Releasing";
 }

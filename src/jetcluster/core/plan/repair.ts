@@ -10,19 +10,15 @@ import { anyCannotJoin, anyPodStuck, noPodRuns, replaceablePods } from "../model
 import { nextWindow } from "../model/spec/maintenance-windows.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/spec-diff.ts";
 import { deleteArchiveJob } from "./archive/archive-job.ts";
-import {
-  allNodesReachable,
-  checkMajorityActive,
-  evictionsBlocked,
-  firstBlocker,
-  jobsKnown,
-  remainingMembersSafe,
-} from "./checks/gates.ts";
+import { readyToSave } from "./checks/archive/absent-pods.ts";
+import { firstBlocker } from "./checks/gates.ts";
+import { checkMajorityActive } from "./checks/health.ts";
+import { jobsKnown, noPassivePending } from "./checks/jobs.ts";
+import { remainingMembersSafe } from "./checks/members.ts";
 import { outdatedPods } from "./checks/outdated-pods.ts";
+import { allNodesReachable, evictionsBlocked, noRestartBehindStuckPods } from "./checks/pods.ts";
 import { replacesOnlyWorkingMembers } from "./lifecycle/pod-changes.ts";
-import { noPassivePending } from "./lifecycle/stop.ts";
-import { readyToSave } from "./loss/save-checks.ts";
-import { beginRollingUpdate, noRestartBehindStuckPods } from "./scaling/rolling-update.ts";
+import { beginRollingUpdate } from "./scaling/rolling-update.ts";
 import { scaleDown, sizeToKeep } from "./scaling/scale-down.ts";
 import { planEffect } from "./step/effect.ts";
 import { type Step, waitOrBlocked } from "./step/step.ts";

@@ -3,7 +3,7 @@ import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
 import { hasLoss } from "../model/loss/losses.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/acceptance.ts";
-import { resumeBlocker } from "../plan/jobs/resume-jobs.ts";
+import { resumeBlocker } from "../plan/checks/resume.ts";
 import type { Assessment } from "./assessment.ts";
 import { reportedLoss } from "./conditions/state-lost.ts";
 

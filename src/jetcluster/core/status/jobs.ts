@@ -3,9 +3,9 @@ import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { withoutSecrets } from "../../../lib/secrets.ts";
 import { jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
 import { findLoss } from "../model/loss/losses.ts";
+import { type MissingJob, missingJobs, vanishedStatus } from "../model/loss/lost-jobs.ts";
 import type { JobFacts, Millis } from "../model/observation.ts";
 import { isStopRequested } from "../model/spec/spec-diff.ts";
-import { type MissingJob, missingJobs, vanishedStatus } from "../plan/loss/lost-jobs.ts";
 import type { Assessment } from "./assessment.ts";
 import { toApiTimestamp, truncateText } from "./text.ts";
 

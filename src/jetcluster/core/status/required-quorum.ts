@@ -1,7 +1,7 @@
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../model/jobs/jobs.ts";
+import { vanishedStatus } from "../model/loss/lost-jobs.ts";
 import { majorityOf } from "../model/membership/quorum.ts";
-import { vanishedStatus } from "../plan/loss/lost-jobs.ts";
 
 export interface Quorum {
   readonly base: number;

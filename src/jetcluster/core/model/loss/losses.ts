@@ -28,7 +28,7 @@ export type Loss =
   | { readonly kind: "LastSnapshot"; readonly message: string | undefined };
 
 /** Returns the losses that are not resolved yet, at most one of each kind, in the order of `Loss`. */
-function losses(context: ClusterContext): Loss[] {
+export function losses(context: ClusterContext): Loss[] {
   const { stateLost, unsaved, partLost, jobs, earlierLoss, lastOperation } = context.ledger ?? {};
   const damaged = unfinishedJobs(context).filter(hasDamagedSnapshot);
   const found: Loss[] = [];

@@ -78,3 +78,7 @@ function usesCpSubsystem({ cluster }: Observation): boolean {
 export function runningClusterName({ cluster, statefulSet }: Pick<Observation, "cluster" | "statefulSet">): string {
   return statefulSet?.clusterName ?? cluster.spec.clusterName ?? cluster.metadata.name;
 }
+
+export function isStopWithdrawn(context: ClusterContext): boolean {
+  return !isStopRequested(context) && !needsFullRestart(context);
+}

@@ -5,12 +5,12 @@
 
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/map-stores.ts";
 import { childNames } from "../../../../api/jetcluster/names.ts";
-import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
 import { podAdmissionHash } from "../../desired/pod/pod-admission.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { remediesFor, remedyCommandFor } from "../../messages/remedies.ts";
-import { type ArchiveJobFacts, archiveRunId } from "../../model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
+import { type ArchiveAttempt, isArchiveBeingChecked } from "../../model/archive/attempts.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/views.ts";
@@ -18,11 +18,9 @@ import type { KnownMember, Millis } from "../../model/observation.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
 import { userAccepted } from "../../model/spec/acceptance.ts";
 import { runningClusterName } from "../../model/spec/spec-diff.ts";
+import { archiveJobStillExists } from "../checks/archive/archive-volume.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
-
-/** One attempt to save or restore, as defined by the operation that it belongs to. */
-export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapStores">;
 
 /**
  * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
@@ -30,15 +28,6 @@ export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapS
  */
 export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): string {
   return (uid.replaceAll("-", "") + epoch.toString(16).padStart(8, "0")).slice(-16).padStart(16, "0");
-}
-
-/** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
-export function findArchiveJob(
-  { archive }: ClusterContext,
-  { does, nonce }: ArchiveAttempt,
-): ArchiveJobFacts | undefined {
-  const { work } = archive ?? {};
-  return work && !work.deleting && work.run === archiveRunId(does, nonce) ? work : undefined;
 }
 
 /**
@@ -128,28 +117,6 @@ export function deleteOutdatedArchiveJob(context: ClusterContext): Step | undefi
     context,
     "recreating the archive Job, because the pod settings changed before its pod started",
   );
-}
-
-/**
- * Whether the user has accepted restoring the archive, and the Job that first reads all of it is running or has
- * finished.
- */
-export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
-  return archive?.work?.run?.startsWith("check/") ?? false;
-}
-
-/** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */
-export function volumeFree({ archive }: ClusterContext): Blocker | undefined {
-  return archive?.work ? archiveJobStillExists(archive.work) : undefined;
-}
-
-function archiveJobStillExists({ name }: ArchiveJobFacts): Blocker {
-  return {
-    check: "ArchiveBusy",
-    observed: `${name} or its pod still exists`,
-    needed: "no other pod on the archive's volume",
-    remedy: "wait: it is being ended; if its node is unreachable, recover the node",
-  };
 }
 
 const inspectPodRemedy = "check the pod's events and log: kubectl describe job, kubectl logs";

@@ -12,36 +12,27 @@ import {
 } from "../../ledger/start-transitions.ts";
 import { finishOperation } from "../../ledger/transitions.ts";
 import { type ArchiveJobFacts, archivedJobs } from "../../model/archive/archive.ts";
+import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/attempts.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { currentIdentity } from "../../model/membership/identity.ts";
 import { observationTime } from "../../model/observation.ts";
-import {
-  acceptCommand,
-  consumeExistingAcceptance,
-  requiredAcceptValue,
-  userAccepted,
-} from "../../model/spec/acceptance.ts";
-import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
+import { consumeExistingAcceptance, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
+import { isOtherMinorVersion } from "../../model/spec/minor-version.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { enoughMembersForArchive, loweredQuorum } from "../checks/archive-quorum.ts";
-import { archiveVolumeExists, lostArchiveRemedy } from "../checks/archive-volume.ts";
-import { firstBlocker, type Gate, healthy, jobsKnown } from "../checks/gates.ts";
+import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/archive-quorum.ts";
+import { archiveVolumeExists, lostArchiveRemedy, volumeFree } from "../checks/archive/archive-volume.ts";
+import { checkRestoredJobs } from "../checks/archive/restored-jobs.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
+import { jobsKnown, noJobs } from "../checks/jobs.ts";
 import { desiredProtectionMet } from "../checks/split-brain-protection.ts";
-import { lostSqlObjects } from "../checks/sql-catalog.ts";
+import { archivedJobCount } from "../checks/upgrade/minor-version.ts";
 import { resumeJobs } from "../jobs/suspend-jobs.ts";
-import { currentIdentity } from "../loss/total-loss.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
-import {
-  type ArchiveAttempt,
-  archiveJobNotReady,
-  deleteArchiveJob,
-  findArchiveJob,
-  mayRetry,
-  startArchiveJob,
-  volumeFree,
-} from "./archive-job.ts";
+import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./archive-job.ts";
 import { handleRejectedData } from "./unrestorable-data.ts";
 
 /**
@@ -71,62 +62,8 @@ export function startFromArchive(context: LedgerContext, archive: Archive): Step
   return planEffect(context, { kind: "Scale", from: 0, to: size, ledger: next }, message);
 }
 
-/** Returns `major.minor` of an engine version. Job records are bound to it. */
-export const minorVersion = (version: string): string => version.split(".").slice(0, 2).join(".");
-
-/**
- * Requires the minor version that wrote the archive. Job records are bound to it, and any other version fails with "the
- * cluster was upgraded since the job was submitted".
- */
-export function archiveVersionMatches({ version, generation }: Archive): Gate {
-  return ({ engine }) =>
-    minorVersion(engine.version) === minorVersion(version)
-      ? undefined
-      : {
-          check: "ArchiveOfOtherVersion",
-          observed: `archive ${generation} was written by ${version}; the spec requests ${engine.version}`,
-          needed: `an engine of minor version ${minorVersion(version)}: no other version resumes the jobs of this archive automatically`,
-          remedy: `set spec.version to ${version}`,
-        };
-}
-
-export function isOtherMinorVersion({ engine }: ClusterContext, { version }: Pick<Archive, "version">): boolean {
-  return minorVersion(engine.version) !== minorVersion(version);
-}
-
-const archivedJobCount = ({ jobs, live }: Archive) => live?.jobs ?? jobs.length;
-
 const resubmitAcceptance = (context: ClusterContext) =>
   userAccepted(context, "submit-again") ? requiredAcceptValue(context, "submit-again") : undefined;
-
-/**
- * Whether the user has accepted resubmitting the jobs, either in the current annotation or earlier, as recorded in the
- * ledger.
- */
-export function isResubmitAccepted(context: LedgerContext): boolean {
-  const { submitAgain: version } = context.ledger;
-  return userAccepted(context, "submit-again") || (version !== undefined && !isOtherMinorVersion(context, { version }));
-}
-
-/**
- * Requires the minor version of the archive, unless the user has accepted resubmitting the jobs. Any version can
- * restore maps. For jobs, another version restores only their state, from which the user must submit them again.
- */
-export function versionAccepted(archive: Archive): Gate<LedgerContext> {
-  return (context) => {
-    const other = archiveVersionMatches(archive)(context);
-    if (!canReadVersion(context.engine, archive.version)) return other;
-    const catalog = lostSqlObjects(context, archive.version, archive.sqlObjects);
-    if (!other || (archivedJobCount(archive) === 0 && !catalog) || isResubmitAccepted(context)) return undefined;
-    return {
-      ...other,
-      observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
-      needed: `an engine of minor version ${minorVersion(archive.version)}, which resumes the archive's jobs automatically, or your confirmation that you will submit them again`,
-      remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(context, "submit-again")}`,
-      accepts: ["submit-again"],
-    };
-  };
-}
 
 const restoreTask = (
   { generation, nonce, digest }: Archive,
@@ -222,18 +159,6 @@ function recordLossAfterRestore(context: LedgerContext, { generation, jobs }: Ar
   return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
-/** Requires a cluster without jobs, because existing jobs would be confused with the restored ones. */
-export const noJobs: Gate = (context) => {
-  const existingJobs = unfinishedJobs(context).map(nameAndId);
-  if (existingJobs.length === 0) return undefined;
-  return {
-    check: "ForeignJobs",
-    observed: `the cluster to restore into already has jobs: ${existingJobs.join(", ")}`,
-    needed: "a cluster without jobs as the restore target",
-    remedy: "cancel these jobs, which were submitted since the restore began; the archive stays as it is",
-  };
-};
-
 /**
  * Runs the restore Job. This is idempotent: after any crash the Job writes the same entries again, even if the cluster
  * has restarted in the meantime.
@@ -317,34 +242,6 @@ function restoreFailed(message: string | undefined, archive: Archive): Blocker {
     observed: message ?? "the restore Job failed",
     needed: `archive ${archive.generation} in the cluster`,
     remedy: `the operator retries every minute and leaves the archive unchanged; check the Job's log and fix the cause (a corrected spec applies immediately); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
-  };
-}
-
-/**
- * Checks that the cluster lists exactly the jobs of the archive, all suspended. A list from before a crash of the
- * members would differ.
- */
-function checkRestoredJobs(
-  context: ClusterContext,
-  { jobs, live }: Pick<Archive, "jobs" | "live">,
-): Blocker | undefined {
-  const existingJobs = unfinishedJobs(context);
-  const wrong = [
-    ...(live && live.jobs !== existingJobs.length
-      ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} found`]
-      : []),
-    ...jobs.filter(({ id }) => !existingJobs.some((job) => job.id === id)).map((job) => `${nameAndId(job)} is missing`),
-    ...existingJobs
-      .filter(({ id }) => !jobs.some((job) => job.id === id))
-      .map((job) => `${nameAndId(job)} is not in the archive`),
-    ...existingJobs.filter(({ status }) => status !== "SUSPENDED").map((job) => `${nameAndId(job)} is ${job.status}`),
-  ];
-  if (wrong.length === 0) return undefined;
-  return {
-    check: "RestoreIncomplete",
-    observed: wrong.join("; "),
-    needed: "exactly the archive's jobs, all suspended",
-    remedy: "wait: the operator restores the archive again",
   };
 }
 

@@ -1,24 +1,21 @@
 import type { StopOperation } from "../../ledger/operation.ts";
 import { recordClientsBlocked, suspendForArchive } from "../../ledger/stop-transitions.ts";
 import { enterStep } from "../../ledger/transitions.ts";
+import { findSaveJob } from "../../model/archive/attempts.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { isSkippedAsStuck, quiescedState } from "../../model/jobs/stuck-jobs.ts";
 import { type JobFacts, observationTime } from "../../model/observation.ts";
+import { readyToSave } from "../checks/archive/absent-pods.ts";
+import { checkSaveJobAlive, notSuspended } from "../checks/archive/save.ts";
 import { suspendListedJobs } from "../jobs/suspend-jobs.ts";
-import { readyToSave } from "../loss/save-checks.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import { abortOnSnapshotLoss, abortStop } from "./abort-save.ts";
 import { archiveJobNotReady } from "./archive-job.ts";
-import {
-  abortOnSnapshotLoss,
-  abortStop,
-  checkSaveJobAlive,
-  findSaveJob,
-  notSuspended,
-  startSaveJob,
-  startSaving,
-} from "./archive-save.ts";
-import { isSkippedAsStuck, quiescedState, updateStuckJobs, withRemedy } from "./stuck-jobs.ts";
+import { startSaving } from "./archive-save.ts";
+import { startSaveJob } from "./archive-stop.ts";
+import { updateStuckJobs, withRemedy } from "./stuck-jobs.ts";
 
 /**
  * Suspends the jobs one at a time, so that each ends with a complete snapshot of its own. Clients stay connected

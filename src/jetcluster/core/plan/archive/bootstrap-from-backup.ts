@@ -3,19 +3,18 @@ import { bucketName } from "../../desired/archive/object-storage.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/transitions.ts";
 import { toArchiveRecord } from "../../model/archive/archive.ts";
+import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/attempts.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { archiveImageKnown } from "../checks/archive-volume.ts";
+import { archiveImageKnown } from "../checks/archive/archive-volume.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
 import {
-  type ArchiveAttempt,
   archiveJobNotReady,
   attemptNonce,
   deleteArchiveJob,
   deleteOutdatedArchiveJob,
-  findArchiveJob,
   mayRetry,
   startArchiveJob,
 } from "./archive-job.ts";

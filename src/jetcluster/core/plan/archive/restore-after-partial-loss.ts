@@ -2,25 +2,20 @@ import { formatAllMembers } from "../../../../lib/format.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
+import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/attempts.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
 import { observationTime } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import { archiveVolumeExists } from "../checks/archive-volume.ts";
-import { evictionsBlocked, firstBlocker } from "../checks/gates.ts";
-import { partialLossSinceArchive } from "../loss/partial-loss.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
+import { archiveVolumeExists } from "../checks/archive/archive-volume.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { evictionsBlocked } from "../checks/pods.ts";
+import { archiveVersionMatches } from "../checks/upgrade/minor-version.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import {
-  type ArchiveAttempt,
-  archiveJobNotReady,
-  deleteArchiveJob,
-  findArchiveJob,
-  isArchiveBeingChecked,
-  mayRetry,
-  startArchiveJob,
-} from "./archive-job.ts";
-import { archiveVersionMatches } from "./archive-restore.ts";
+import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./archive-job.ts";
 
 /**
  * Restores the newest archive after a partial loss, if the user has accepted it in place of the remaining state. An
@@ -30,7 +25,7 @@ import { archiveVersionMatches } from "./archive-restore.ts";
  */
 export function restoreAfterPartialLoss(context: LedgerContext): Step | undefined {
   const { archive } = context.ledger;
-  if (!archive || !userAccepted(context, "restore-archive")) return undefined;
+  if (!archive || !stopPolicy(context).allowsRestore || !userAccepted(context, "restore-archive")) return undefined;
   if (!partialLossSinceArchive(context)) return consumeObsoleteAcceptance(context);
   // Check everything that could prevent the restore while the remaining state still exists.
   const blocker = firstBlocker(context, [archiveVolumeExists, archiveVersionMatches(archive)]);

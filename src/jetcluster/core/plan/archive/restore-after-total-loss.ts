@@ -6,13 +6,16 @@ import { hasLoss } from "../../model/loss/losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { enoughMembersForArchive, loweredQuorum } from "../checks/archive-quorum.ts";
-import { archiveVolumeExists } from "../checks/archive-volume.ts";
-import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
+import { stopPolicy } from "../../model/spec/stop-policy.ts";
+import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/archive-quorum.ts";
+import { archiveVolumeExists, volumeFree } from "../checks/archive/archive-volume.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
+import { jobsKnown, noJobs } from "../checks/jobs.ts";
+import { archiveVersionMatches } from "../checks/upgrade/minor-version.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import { deleteArchiveJob, volumeFree } from "./archive-job.ts";
-import { archiveVersionMatches, noJobs } from "./archive-restore.ts";
+import { deleteArchiveJob } from "./archive-job.ts";
 
 /**
  * Restores the newest archive after all members have lost their state. Jobs then repeat the work that they have done
@@ -25,7 +28,8 @@ import { archiveVersionMatches, noJobs } from "./archive-restore.ts";
  */
 export function restoreAfterTotalLoss(context: LedgerContext): Step | undefined {
   const { archive } = context.ledger;
-  if (!hasLoss(context, "Total") || !archive || !usesArchive(context)) return undefined;
+  if (!hasLoss(context, "Total") || !archive || !usesArchive(context) || !stopPolicy(context).allowsRestore)
+    return undefined;
   const size = context.replicas;
   const desiredSize = desiredReplicas(context.cluster.spec) || size;
   const lowered = loweredQuorum(context, archive, desiredSize);

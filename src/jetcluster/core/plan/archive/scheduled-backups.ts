@@ -6,21 +6,12 @@ import { recordArchive } from "../../ledger/stop-transitions.ts";
 import { type ArchiveJobFacts, type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { findLoss, hasLoss } from "../../model/loss/losses.ts";
+import { missingJobs } from "../../model/loss/lost-jobs.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
 import { runningClusterName } from "../../model/spec/spec-diff.ts";
-import { archiveImageKnown, noForeignArchive } from "../checks/archive-volume.ts";
-import { firstBlocker } from "../checks/gates.ts";
-import { missingJobs } from "../loss/lost-jobs.ts";
-import { partialLossSinceArchive } from "../loss/partial-loss.ts";
+import { backupBlocker } from "../checks/archive/archive-volume.ts";
 import { planEffect } from "../step/effect.ts";
-import type { Blocker, Step } from "../step/step.ts";
-
-/**
- * Returns why no backup can be made. As with a stop, backups would eventually displace the archive of another
- * JetCluster from the volume.
- */
-export function backupBlocker(context: ClusterContext): Blocker | undefined {
-  return firstBlocker(context, [archiveImageKnown, noForeignArchive]);
-}
+import type { Step } from "../step/step.ts";
 
 /** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
 export function backupSource(context: ClusterContext): BackupSource | undefined {

@@ -5,6 +5,7 @@ import type { Archive } from "../../ledger/archive-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
+import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/attempts.ts";
 import {
   currentRestoreRequest,
   fullBackupId,
@@ -16,17 +17,10 @@ import {
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import { archiveVolumeExists } from "../checks/archive-volume.ts";
+import { archiveVolumeExists } from "../checks/archive/archive-volume.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
-import {
-  type ArchiveAttempt,
-  archiveJobNotReady,
-  deleteArchiveJob,
-  findArchiveJob,
-  mayRetry,
-  startArchiveJob,
-} from "./archive-job.ts";
+import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./archive-job.ts";
 
 /**
  * Makes the backup in the restore annotation the archive that a stopped cluster starts from. A Job verifies or downloads it first, and the

@@ -2,21 +2,20 @@
 
 import { formatCount } from "../../../../lib/format.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
-import { acceptSnapshotLoss } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/losses.ts";
 import { roundUpToOdd } from "../../model/membership/quorum.ts";
 import { partitionShareCount } from "../../model/membership/zones.ts";
-import { type JobFacts, observationTime } from "../../model/observation.ts";
+import type { JobFacts } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import { planEffect } from "../step/effect.ts";
-import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
-import { firstBlocker, type Gate, jobsKnown } from "./gates.ts";
+import type { Blocker } from "../step/step.ts";
+import { firstBlocker, type Gate } from "./gates.ts";
+import { jobsKnown } from "./jobs.ts";
 
 /** How a step relies on snapshots. */
-interface SnapshotReliance {
+export interface SnapshotReliance {
   /** The number of members after the step. */
   readonly size: number;
   /**
@@ -38,7 +37,7 @@ export function membershipChangeReliance({ cluster }: ClusterContext, size: numb
  * checked. Jobs restart during it too, but adding members is the only thing that ends the loss, and until then any
  * failure loses state.
  */
-function checkSnapshotLoss(
+export function checkSnapshotLoss(
   context: ClusterContext,
   { size, snapshots, archived }: SnapshotReliance,
 ): Blocker | undefined {
@@ -191,27 +190,6 @@ export function noUnacceptedSnapshotLoss(reliance: SnapshotReliance): Gate {
 }
 
 /** Whether the loss was accepted during the current membership change, for this number of remaining members. */
-function isAcceptedFor({ changing }: Ledger, { size }: SnapshotReliance): boolean {
+export function isAcceptedFor({ changing }: Ledger, { size }: SnapshotReliance): boolean {
   return changing?.lossAccepted !== undefined && size >= changing.lossAccepted;
-}
-
-/**
- * Rechecks the snapshots before each further step of an operation, because jobs have restarted on fewer or different
- * members since the last step. An acceptance is recorded first, so that it applies to the rest of this operation and to
- * no other.
- */
-export function holdForSnapshots(context: LedgerContext, reliance: SnapshotReliance): Step | undefined {
-  if (context.ledger.operation?.lossAccepted || isAcceptedFor(context.ledger, reliance)) return undefined;
-  const blocker = checkSnapshotLoss(context, reliance);
-  if (!blocker) return undefined;
-  return (
-    (blocker.check === "JobsUnknown" ? undefined : recordSnapshotLossAcceptance(context)) ?? waitOrBlocked(blocker)
-  );
-}
-
-/** Records the user's acceptance of a snapshot loss. Returns undefined if there is none. */
-export function recordSnapshotLossAcceptance(context: LedgerContext): Step | undefined {
-  if (!userAccepted(context, "lose-data")) return undefined;
-  const next = acceptSnapshotLoss(context.ledger, requiredAcceptValue(context, "lose-data"), observationTime(context));
-  return planEffect(context, { kind: "WriteLedger", ledger: next }, "incomplete snapshots are accepted");
 }

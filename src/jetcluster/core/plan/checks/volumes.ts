@@ -3,8 +3,7 @@ import { formatAllMembers } from "../../../../lib/format.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { isStampedByThisCluster } from "../../model/membership/recovered-state.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
-import { planEffect } from "../step/effect.ts";
-import type { Step } from "../step/step.ts";
+import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
 /**
@@ -36,20 +35,17 @@ export function memberVolumesExist(size: number): Gate {
 }
 
 /**
- * With `whenScaled: Delete`, deletes the PVCs of members that a finished scale-down removed. This never happens after a
- * stop, whatever the replica count, because the cluster returns to its recorded size. In a mode without member volumes,
- * the PVCs belong to an earlier cluster.
+ * A PVC that carries the record of another cluster holds that cluster's data. It must be neither mounted on a guess nor
+ * silently ignored.
  */
-export function deleteSurplusClaim(context: ClusterContext): Step | undefined {
-  const size = context.replicas;
-  const { persistentVolumeClaimRetentionPolicy: policy } = context.cluster.spec;
-  if (policy.whenScaled !== "Delete" || !keepsStateOnMemberVolumes(context)) return undefined;
-  const surplus = context.claims.filter((c) => c.ordinal >= size && !c.deleting && isStampedByThisCluster(c, context));
-  const last = surplus[surplus.length - 1];
-  if (!last) return undefined;
-  return planEffect(
-    context,
-    { kind: "DeleteClaim", name: last.name, uid: last.uid },
-    `deleting ${last.name}: its member left, and whenScaled is Delete`,
-  );
+export function checkForeignVolumes(context: ClusterContext): Blocker | undefined {
+  const foreign = context.claims.filter((c) => !isStampedByThisCluster(c, context) && c.stamp !== undefined);
+  if (foreign.length === 0) return undefined;
+  const whose = `clusterName ${foreign[0]?.stamp?.clusterName} and mode HotRestart`;
+  return {
+    check: "ForeignVolumes",
+    observed: `${foreign.map((c) => c.name).join(", ")} hold data of another JetCluster with ${whose}`,
+    needed: "PVCs that belong to this cluster, or no PVCs",
+    remedy: `delete these PVCs if their data is no longer needed; to start from them, create this JetCluster again with ${whose}; to keep both, choose another name for this JetCluster`,
+  };
 }

@@ -10,11 +10,15 @@ import {
   lastSnapshotKey,
   wasSuspendedByMemberLoss,
 } from "../../model/jobs/suspension.ts";
+import {
+  currentVanishedJobs,
+  isJobListFromRecordedCluster,
+  jobsExpectedAfterStart,
+} from "../../model/loss/lost-jobs.ts";
 import { membersMissingFrom, undividedView, type View } from "../../model/membership/views.ts";
 import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
-import { isHealthy } from "../checks/gates.ts";
-import { currentVanishedJobs, isJobListFromRecordedCluster, jobsExpectedAfterStart } from "../loss/lost-jobs.ts";
+import { isHealthy } from "../checks/health.ts";
 import { consumeEarlierAcceptance } from "../loss/partial-loss.ts";
 import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";

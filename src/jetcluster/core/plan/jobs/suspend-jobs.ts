@@ -1,22 +1,17 @@
-import { formatCount } from "../../../../lib/format.ts";
 import type { SuspendedJob } from "../../ledger/job-schemas.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import {
-  jobById,
-  jobsNeedingMoreThanMajority,
-  jobsStrandedAtSize,
-  nameAndId,
-  unfinishedJobs,
-} from "../../model/jobs/jobs.ts";
-import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import { jobById, jobsNeedingMoreThanMajority, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { majorityOf } from "../../model/membership/quorum.ts";
 import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import { firstBlocker, type Gate, healthy, jobsKnown, quorumsKnownExcept, quorumUnknown } from "../checks/gates.ts";
-import { holdForSnapshots } from "../checks/snapshots.ts";
+import { firstBlocker, type Gate } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
+import { jobsKnown, quorumUnknown } from "../checks/jobs.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import { holdForSnapshots } from "./snapshot-loss.ts";
 
 /**
  * Returns the jobs that a membership change suspends first and resumes afterward:
@@ -43,33 +38,6 @@ export function jobsToSuspend(context: ClusterContext, target: number | undefine
     ...listed.map(({ id, refresh }) => ({ id, refresh: refresh || refreshed.has(id) })),
     ...others.map(({ id }) => ({ id, refresh: refreshed.has(id) })),
   ];
-}
-
-/**
- * Reports jobs that could never restart with `target` members, unless their quorum is refreshed during the change.
- * @param listed the jobs that the operation suspends, if it has begun
- */
-export function jobsWouldStrand(
-  context: ClusterContext,
-  target: number,
-  listed: readonly SuspendedJob[] = jobsToSuspend(context, target),
-): Blocker | undefined {
-  const saved = new Set(listed.flatMap((job) => (job.refresh ? [job.id] : [])));
-  const stranded = jobsStrandedAtSize(context, target).filter((job) => !saved.has(job.id));
-  if (stranded.length === 0) return firstBlocker(context, [quorumsKnownExcept([...saved])]);
-  const canRefresh = runningEngine(context).jobConfigUpdate;
-  return {
-    check: "JobsWouldStrand",
-    observed: stranded
-      .map((job) => `${nameAndId(job)} cannot restart with fewer than ${formatCount(job.quorum ?? 0, "member")}`)
-      .join(", "),
-    needed: `jobs that can restart with ${formatCount(target, "member")}`,
-    remedy: `keep at least ${roundUpToOdd(Math.max(...stranded.map((job) => job.quorum ?? 0)))} members, or cancel the jobs${
-      canRefresh
-        ? ", or set spec.jobs.quorumRefresh to Automatic while they run: the operator then adapts them to the new size"
-        : ""
-    }`,
-  };
 }
 
 /**

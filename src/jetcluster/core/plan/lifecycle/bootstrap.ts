@@ -16,24 +16,27 @@ import {
 } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
-import { isStampedByThisCluster, type RecoveredState, recoverState } from "../../model/membership/recovered-state.ts";
+import { currentIdentity } from "../../model/membership/identity.ts";
+import { type RecoveredState, recoverState } from "../../model/membership/recovered-state.ts";
 import { observationTime } from "../../model/observation.ts";
-import { acceptCommand, consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
+import { consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { podSpecChanged } from "../../model/spec/spec-diff.ts";
-import { minorVersion } from "../archive/archive-restore.ts";
+import { isStopRequested, podSpecChanged } from "../../model/spec/spec-diff.ts";
 import { bootstrapFromBackup, startsWithoutBackup } from "../archive/bootstrap-from-backup.ts";
-import { archiveVolumeExists, noForeignArchive } from "../checks/archive-volume.ts";
-import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
+import { archiveVolumeExists, noForeignArchive } from "../checks/archive/archive-volume.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
+import { jobsKnown } from "../checks/jobs.ts";
 import { outdatedPods } from "../checks/outdated-pods.ts";
-import { memberVolumesExist } from "../checks/volumes.ts";
-import { currentIdentity } from "../loss/total-loss.ts";
+import { checkVolumesVersion } from "../checks/upgrade/minor-version.ts";
+import { checkForeignVolumes, memberVolumesExist } from "../checks/volumes.ts";
 import { planEffect } from "../step/effect.ts";
-import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
-import { minorVersionChanged } from "./restart.ts";
+import { type Blocker, blocked, done, type Step, waitOrBlocked } from "../step/step.ts";
 
 /** Creates the first StatefulSet, or recreates a deleted one at its former size. */
-export function bootstrap(context: ClusterContext): Step {
+export function bootstrap(context: ClusterContext): Step | undefined {
+  if (context.statefulSet) return undefined;
+  if (isStopRequested(context)) return done;
   const foreign = checkForeignVolumes(context);
   if (foreign) return blocked(foreign);
   const start = {
@@ -95,17 +98,6 @@ function recreateFromVolumes(context: ClusterContext, recovered: RecoveredState,
     { kind: "CreateStatefulSet", replicas: recovered.size, ledger },
     `starting the ${recovered.size} members whose volumes exist`,
   );
-}
-
-/** There is no record of which jobs the volumes hold, and another minor version would lose them silently. */
-function checkVolumesVersion(context: ClusterContext, { version }: RecoveredState): Blocker | undefined {
-  if (minorVersion(context.engine.version) === minorVersion(version)) return undefined;
-  return {
-    ...minorVersionChanged(context, version),
-    observed: `the members' volumes were written by ${version}; the spec requests ${context.engine.version}`,
-    remedy: `set spec.version to ${version}; or, to proceed this once without resuming any job: ${acceptCommand(context, "lose-data")}`,
-    accepts: ["lose-data"],
-  };
 }
 
 /**
@@ -180,20 +172,4 @@ function updateBootstrapTemplate(context: LedgerContext, blocker: Blocker | unde
   if (!outdated) return undefined;
   const { name, uid } = outdated;
   return planEffect(context, { kind: "DeletePod", name, uid }, `replacing ${name}: no cluster has formed yet`);
-}
-
-/**
- * A PVC that carries the record of another cluster holds that cluster's data. It must be neither mounted on a guess nor
- * silently ignored.
- */
-function checkForeignVolumes(context: ClusterContext): Blocker | undefined {
-  const foreign = context.claims.filter((c) => !isStampedByThisCluster(c, context) && c.stamp !== undefined);
-  if (foreign.length === 0) return undefined;
-  const whose = `clusterName ${foreign[0]?.stamp?.clusterName} and mode HotRestart`;
-  return {
-    check: "ForeignVolumes",
-    observed: `${foreign.map((c) => c.name).join(", ")} hold data of another JetCluster with ${whose}`,
-    needed: "PVCs that belong to this cluster, or no PVCs",
-    remedy: `delete these PVCs if their data is no longer needed; to start from them, create this JetCluster again with ${whose}; to keep both, choose another name for this JetCluster`,
-  };
 }

@@ -6,9 +6,9 @@ import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
 import { findLoss, hasLoss } from "../../model/loss/losses.ts";
 import { observationTime } from "../../model/observation.ts";
-import { type AnyPvc, ownedPvcs } from "../../model/pods/owned-pvcs.ts";
+import { claimsReady } from "../checks/retention.ts";
 import { planEffect } from "../step/effect.ts";
-import { type Blocker, done, type Step, waitFor } from "../step/step.ts";
+import { done, type Step, waitFor } from "../step/step.ts";
 
 /**
  * Adds or removes the finalizer. A cluster has it only if a deletion can preserve its state. Any other cluster is
@@ -18,7 +18,7 @@ export function syncFinalizer(context: ClusterContext): Step | undefined {
   const { cluster } = context;
   const wanted = keepsStateWhenStopped(context) && cluster.spec.deletion.graceful;
   const hasFinalizer = cluster.metadata.finalizers?.includes(finalizer) ?? false;
-  if (wanted === hasFinalizer || context.deleting) return undefined;
+  if (wanted === hasFinalizer) return undefined;
   return wanted
     ? planEffect(
         context,
@@ -35,9 +35,10 @@ export function syncFinalizer(context: ClusterContext): Step | undefined {
 /**
  * Plans the deletion of a JetCluster. The cluster first stops gracefully, but it is deleted within
  * `deletion.timeoutSeconds` whatever the engine does. If its namespace is being deleted too, it is deleted immediately.
- * @param stopFirst plans the graceful stop
+ * @returns undefined if the JetCluster is not being deleted, or while the later rules stop it gracefully
  */
-export function planDeletion(context: ClusterContext, stopFirst: () => Step): Step {
+export function finishDeletion(context: ClusterContext): Step | undefined {
+  if (!context.deleting) return undefined;
   const { ledger, statefulSet, pods } = context;
   const { metadata, spec } = context.cluster;
   const hasNoMembers = !statefulSet || (statefulSet.replicas === 0 && pods.length === 0);
@@ -47,13 +48,13 @@ export function planDeletion(context: ClusterContext, stopFirst: () => Step): St
   const since = context.deletionSeenAt ?? Date.parse(metadata.deletionTimestamp ?? "");
   const isOverdue = context.now - since > spec.deletion.timeoutSeconds * 1_000;
   const saved = ledger?.operation?.step === "Halting" ? ledger.archive : undefined;
-  if (!isOverdue && saved) return stopFirst();
+  if (!isOverdue && saved) return undefined;
   const why = finalizerRemovalReason(context, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
   // A member that runs a stuck job terminates only when the grace period of its pod expires.
   const isKept = isOverdue && saved && ledger?.operation?.lossless;
   const message =
     why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
-  if (message === undefined) return stopFirst();
+  if (message === undefined) return undefined;
   const unsaved = isOverdue && hasLedger(context) ? recordUnsavedState(context) : undefined;
   if (unsaved) return unsaved;
   const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
@@ -99,50 +100,4 @@ function finalizerRemovalReason(
   if (!graceful) return "no graceful stop is requested";
   if (namespaceTerminating) return "the namespace is being deleted: no graceful stop is possible";
   return isOverdue ? `no graceful stop within ${timeoutSeconds} s` : undefined;
-}
-
-/**
- * Waits until the PVCs reflect what should happen to their volumes, because nothing corrects them once the JetCluster
- * is gone. If the operator was down, the deletion timeout may have expired before its first reconcile, so the timeout
- * alone does not end this wait. A PVC is skipped only if the API server has also rejected the write.
- */
-function claimsReady(context: ClusterContext, isOverdue: boolean): Blocker | undefined {
-  const refused = context.refused.map(({ object }) => object);
-  const claims = ownedPvcs(context).filter(
-    ({ name }) => !isOverdue || !refused.includes(`PersistentVolumeClaim/${name}`),
-  );
-  return (
-    checkRetentionPolicy(context, claims) ?? (hasLedger(context) ? checkArchiveClaimRecord(context, claims) : undefined)
-  );
-}
-
-/** A PVC that is owned by the JetCluster is garbage collected with it, whatever the retention policy says by now. */
-function checkRetentionPolicy({ cluster }: ClusterContext, claims: readonly AnyPvc[]): Blocker | undefined {
-  const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
-  const others = claims.filter(({ tied }) => tied !== (whenDeleted === "Delete")).map(({ name }) => name);
-  if (others.length === 0) return undefined;
-  return {
-    check: "RetentionPending",
-    observed: `${others.join(", ")} would ${whenDeleted === "Delete" ? "stay" : "be deleted"}`,
-    needed: `PVC owner references that match whenDeleted: ${whenDeleted}`,
-    remedy: "wait: the operator is updating the PVCs",
-  };
-}
-
-/**
- * Waits for the record on the archive PVC. The PVC outlives the JetCluster, and nothing else shows a new JetCluster of
- * this name what was saved.
- */
-function checkArchiveClaimRecord({ archive, ledger }: LedgerContext, claims: readonly AnyPvc[]): Blocker | undefined {
-  const claim = claims.find(({ uid }) => uid === archive?.claim?.uid);
-  const wanted = toClaimRecord(ledger, "");
-  if (!claim || !(wanted.stopped || wanted.unsaved)) return undefined;
-  const isRecorded = wanted.stopped ? claim.stamp?.stopped : claim.stamp?.unsaved;
-  if (isRecorded && claim.stamp?.archive?.digest === wanted.archive?.digest) return undefined;
-  return {
-    check: "StampMissing",
-    observed: `the PVC ${claim.name} is not yet annotated with what was saved`,
-    needed: "the annotation that lets a new JetCluster with this name find the saved state",
-    remedy: "wait: the operator is writing the annotation",
-  };
 }

@@ -21,7 +21,8 @@ import { done, type Step } from "../step/step.ts";
  * PVCs. If there are no replicas and nothing can be recovered, the cluster has never run and is bootstrapped from the
  * beginning.
  */
-export function recoverLedger(context: ClusterContext): Step {
+export function recoverLedger(context: ClusterContext): Step | undefined {
+  if (context.ledger) return undefined;
   const start = {
     uid: context.cluster.metadata.uid,
     at: observationTime(context),

@@ -1,20 +1,29 @@
 import { formatCount } from "../../../../lib/format.ts";
-import { isLedgerIdle, type Ledger } from "../../ledger/ledger.ts";
+import { expectedReplicas, isLedgerIdle, type Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { adoptReplicas, recordMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
-import { allPartitionsSafe, firstBlocker, type Gate, healthy, membershipCompleteGates } from "../checks/gates.ts";
+import { firstBlocker, type Gate } from "../checks/gates.ts";
+import { healthy, membershipCompleteGates } from "../checks/health.ts";
+import { allPartitionsSafe } from "../checks/members.ts";
+import { allPodsGone } from "../checks/pods.ts";
 import { memberVolumesExist } from "../checks/volumes.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import { allPodsGone } from "./stop.ts";
+
+export function enforceReplicas(context: LedgerContext): Step | undefined {
+  const { replicas } = context;
+  const expected = expectedReplicas(context.ledger) ?? replicas;
+  if (replicas === expected) return undefined;
+  return revertManualScale(context, expected);
+}
 
 /**
  * Handles a StatefulSet that was scaled manually. The operator owns the size and reverts it, subject to the same gates
  * as any other size change.
  */
-export function revertManualScale(context: LedgerContext, expected: number): Step {
+function revertManualScale(context: LedgerContext, expected: number): Step {
   const { ledger, replicas } = context;
   if (requiresExactSize(ledger)) return scaleToExpected(context, expected);
   if (replicas > expected) return adoptLargerSize(context, replicas);

@@ -9,28 +9,32 @@ import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { isJoining } from "../../model/membership/views.ts";
 import { observationTime } from "../../model/observation.ts";
 import { anyCannotStart, noPodRuns } from "../../model/pods/slot-queries.ts";
+import { isOtherMinorVersion, minorVersion } from "../../model/spec/minor-version.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { isStopRequested, podSpecChanged } from "../../model/spec/spec-diff.ts";
-import {
-  continueRestore,
-  isOtherMinorVersion,
-  minorVersion,
-  startFromArchive,
-  versionAccepted,
-} from "../archive/archive-restore.ts";
-import { firstBlocker, healthy, jobsKnown, membershipCompleteGates, podsReady } from "../checks/gates.ts";
+import { continueRestore, startFromArchive } from "../archive/archive-restore.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy, membershipCompleteGates } from "../checks/health.ts";
+import { jobsKnown, noPassivePending } from "../checks/jobs.ts";
+import { allPodsGone, podsReady } from "../checks/pods.ts";
+import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/minor-version.ts";
+import { archiveStaysReadable, stateStaysReadable } from "../checks/upgrade/readable-state.ts";
 import { memberVolumesExist } from "../checks/volumes.ts";
 import { resumeJobs } from "../jobs/suspend-jobs.ts";
 import { planEffect } from "../step/effect.ts";
-import { type Step, waitOrBlocked } from "../step/step.ts";
-import { archiveStaysReadable, stateStaysReadable, stoppedJobsVersionMatches } from "./restart.ts";
-import { allPodsGone, ensureActive, noPassivePending } from "./stop.ts";
+import { done, type Step, waitOrBlocked } from "../step/step.ts";
+import { ensureActive } from "./reactivate.ts";
+
+export function startIfStopped(context: LedgerContext): Step | undefined {
+  if (!context.ledger.stopped) return undefined;
+  return isStopRequested(context) ? done : start(context);
+}
 
 /**
  * Starts a stopped cluster. A lossless start from volumes uses exactly the members that were stopped, and a different
  * size in the spec waits until they are back. A new template is written while no member runs.
  */
-export function start(context: LedgerContext): Step {
+function start(context: LedgerContext): Step {
   const { ledger } = context;
   const saved = ledger.stopped?.lossless && !keepsStateOnMemberVolumes(context) ? ledger.archive : undefined;
   const readable = ledger.stopped?.lossless ? [saved ? archiveStaysReadable(saved) : stateStaysReadable] : [];

@@ -7,13 +7,13 @@ import {
 } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
+import { lostAtOnce } from "../../model/loss/missing-members.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
+import { isOtherMinorVersion } from "../../model/spec/minor-version.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
-import { isOtherMinorVersion } from "../archive/archive-restore.ts";
 import { syncJobRecords } from "../jobs/job-records.ts";
 import { suspendMinorityJobs } from "../jobs/split-minority.ts";
-import { lostAtOnce } from "../loss/missing-members.ts";
-import { partialLossSinceArchive } from "../loss/partial-loss.ts";
 import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 

@@ -1,9 +1,11 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { firstBlocker, isHealthy, steadyStateGates } from "../checks/gates.ts";
+import { currentIdentity } from "../../model/membership/identity.ts";
+import { readyToSave } from "../checks/archive/absent-pods.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { isHealthy, steadyStateGates } from "../checks/health.ts";
 import type { Step } from "../step/step.ts";
-import { readyToSave } from "./save-checks.ts";
-import { currentIdentity, detectTotalLoss } from "./total-loss.ts";
+import { detectTotalLoss } from "./total-loss.ts";
 
 /**
  * Records the members in the ledger whenever all of them are present. Pods that hold no data are left out, so that they

@@ -1,51 +1,31 @@
-import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { nameAndId } from "../../model/jobs/jobs.ts";
-import { findLoss, hasLoss } from "../../model/loss/losses.ts";
-import { acceptCommand, consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
-import { isArchiveBeingChecked } from "../archive/archive-job.ts";
-import type { Gate } from "../checks/gates.ts";
-import { missingJobs } from "./lost-jobs.ts";
-import { describeArchiveContents } from "./total-loss-gate.ts";
+import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { withPartialLoss } from "../../ledger/transitions.ts";
+import { isArchiveBeingChecked } from "../../model/archive/attempts.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/losses.ts";
+import { lostAtOnce, restartedWhilePassive } from "../../model/loss/missing-members.ts";
+import { observationTime } from "../../model/observation.ts";
+import { consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
+import { planEffect } from "../step/effect.ts";
+import type { Step } from "../step/step.ts";
 
 /**
- * A partial loss since the newest archive was saved. More members than there are partition backups were lost at once,
- * while others survived. The cluster keeps its name and ID, but part of its data is gone, so the next archive would be
- * worse than the current one.
+ * Records a possible partial loss immediately. Once all members are back, the only remaining evidence is what the
+ * engine itself finds missing.
  */
-export interface PartialLoss {
-  /**
-   * True if the engine itself is missing something. False if only members were missing, which loses nothing if they
-   * shut down gracefully.
-   */
-  readonly certain: boolean;
-  readonly says: string;
-}
-
-/**
- * Returns the partial loss that blocks a save. If there is no archive that a worse one could replace, only a certain
- * loss counts: data that a copy lacked twice, or a member that restarted while the cluster was PASSIVE.
- */
-export function partialLossSinceArchive(context: ClusterContext): PartialLoss | undefined {
-  if (!context.ledger) return undefined;
-  const { archive, stopped, operation } = context.ledger;
-  const isStopped = stopped || operation?.step === "Halting";
-  if (isStopped || !usesArchive(context)) return undefined;
-  const partLost = findLoss(context, "Partial");
-  if (!archive) return partLost?.certain ? partLost : undefined;
-  if (hasLoss(context, "Total")) return undefined;
-  const vanished = findLoss(context, "VanishedJobs")?.jobs ?? [];
-  const gone = vanished.filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
-  const damaged = findLoss(context, "DamagedSnapshots")?.jobs.map(nameAndId) ?? [];
-  // A backup that began after the loss lacks the same data.
-  const lost = archive.live && partLost && Date.parse(partLost.at) < Date.parse(archive.at) ? undefined : partLost;
-  const findings = [
-    ...(gone.length > 0 ? [`jobs that are gone, although they were not cancelled: ${gone.join(", ")}`] : []),
-    ...(damaged.length > 0 ? [`jobs whose snapshot is damaged: ${damaged.join(", ")}`] : []),
-    ...(lost ? [lost.says] : []),
-  ];
-  if (findings.length === 0) return undefined;
-  return { certain: gone.length > 0 || damaged.length > 0 || lost?.certain === true, says: findings.join("; ") };
+export function detectPartialLoss(context: LedgerContext): Step | undefined {
+  const { stopped, operation, changing } = context.ledger;
+  if (stopped || hasLoss(context, "Total", "Partial") || keepsStateOnMemberVolumes(context)) return undefined;
+  const isBeingPopulated =
+    operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
+  if (isBeingPopulated || operation?.step === "Halting") return undefined;
+  // Scaling or a rolling update brings new members of its own.
+  const replaced = changing ? undefined : restartedWhilePassive(context);
+  const says = replaced ?? lostAtOnce(context);
+  if (says === undefined) return undefined;
+  const loss = { at: observationTime(context), says, certain: replaced !== undefined };
+  const next = { ...withPartialLoss(context.ledger, loss), ...consumeEarlierAcceptance(context) };
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, says);
 }
 
 /**
@@ -57,61 +37,3 @@ export function consumeEarlierAcceptance(context: LedgerContext) {
   const wasReported = hasLoss(context, "Partial", "VanishedJobs") || isArchiveBeingChecked(context);
   return wasReported && userAccepted(context, "restore-archive") ? {} : consumeExistingAcceptance(context);
 }
-
-/**
- * Blocks a save after a partial loss. The new archive would lack the lost data, and it would eventually displace any
- * older archive that still has it.
- */
-export const noLossSinceArchive: Gate = (context) => {
-  const loss = partialLossSinceArchive(context);
-  if (!loss) return undefined;
-  const archive = context.ledger?.archive;
-  const restoreRemedy = archive
-    ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}; or, `
-    : "";
-  return {
-    check: "StatePartlyLost",
-    observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.says}`,
-    needed: `your decision, before ${archive ? `a new archive replaces archive ${archive.generation}` : "anything is saved"}`,
-    remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
-    accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
-  };
-};
-
-/**
- * Reports a partial loss in the status without blocking anything, until the user acknowledges it or all members have
- * been replaced.
- */
-export const unacknowledgedPartialLoss: Gate = (context) => {
-  const loss = findLoss(context, "Partial", "VanishedJobs", "BeforeStop");
-  if (!loss) return undefined;
-  const partLost =
-    loss.kind === "VanishedJobs"
-      ? {
-          certain: true,
-          says: `these jobs are gone, although they were not cancelled: ${loss.jobs.map(nameAndId).join(", ")}`,
-        }
-      : loss;
-  return {
-    check: "StatePartlyLost",
-    observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
-    needed: "your check of the jobs; the cluster keeps working meanwhile",
-    remedy: `cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
-    accepts: ["acknowledge-loss"],
-  };
-};
-
-/**
- * Like `noLossSinceArchive`, for use during a stop, when jobs that the engine no longer lists have not been recorded
- * yet.
- */
-export const noJobLost: Gate = (context) => {
-  const missing = context.ledger?.archive ? missingJobs(context).map(nameAndId) : [];
-  if (missing.length === 0) return noLossSinceArchive(context);
-  return {
-    check: "StatePartlyLost",
-    observed: `jobs disappeared during the stop, although they were not cancelled: ${missing.join(", ")}`,
-    needed: "all jobs that existed when the stop began",
-    remedy: "wait: the cluster keeps running, and the status then shows your options",
-  };
-};

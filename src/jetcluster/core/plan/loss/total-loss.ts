@@ -5,17 +5,17 @@ import {
   recordLossAcknowledged,
   recordTotalLoss,
 } from "../../ledger/transitions.ts";
-import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/jobs.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
-import { partitionGroupIndexes } from "../../model/membership/partition-groups.ts";
-import { memberIp, undividedView } from "../../model/membership/views.ts";
-import { zoneGroupIndexes } from "../../model/membership/zones.ts";
+import { currentIdentity } from "../../model/membership/identity.ts";
 import { observationTime } from "../../model/observation.ts";
 import { lossAcknowledgement } from "../../model/spec/acceptance.ts";
-import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { isStopRequested } from "../../model/spec/spec-diff.ts";
 import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import { firstBlocker, jobsKnown } from "../checks/gates.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { jobsKnown } from "../checks/jobs.ts";
+import { noTotalLoss } from "../checks/losses.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { consumeEarlierAcceptance } from "./partial-loss.ts";
@@ -63,39 +63,12 @@ export function detectTotalLoss(context: LedgerContext): Step | undefined {
  * complete the cluster, such as a corrected spec, may be waiting for the acknowledgment. A stop that discards all state
  * needs lose-data for itself, and that acknowledges the loss too.
  */
-export function acknowledgeLoss(context: LedgerContext): Step | undefined {
+function acknowledgeLoss(context: LedgerContext): Step | undefined {
   const isForStop = isStopRequested(context) && !keepsStateWhenStopped(context);
   const acknowledged = lossAcknowledgement(context, isForStop);
   if (!hasLoss(context, "Total") || acknowledged === undefined) return undefined;
   const next = recordLossAcknowledged(context.ledger, acknowledged);
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss of state is confirmed");
-}
-
-/**
- * Returns the identity of the cluster in this observation. The member list is empty unless the members form one view.
- */
-export function currentIdentity(context: ClusterContext): ClusterIdentity {
-  const { cluster, jobs } = context;
-  const view = undividedView(context.views)?.members ?? [];
-  const sorted = [...view].sort((a, b) => (a.uuid < b.uuid ? -1 : 1));
-  const members = sorted.map(({ uuid }) => uuid);
-  const hosts = sorted.map(({ address }) => memberIp(address));
-  const wanted = partitionGroupIndexes(cluster.spec, hosts);
-  const given = wanted && areGroupsInEffect(context, members, wanted) ? wanted : undefined;
-  const groups = zoneGroupIndexes(context, hosts) ?? given;
-  return { members, groups, clusterId: jobs?.known ? jobs.clusterId : undefined };
-}
-
-/**
- * Whether the configured partition groups are in effect. Members that have not restarted for a change yet do not know
- * the new groups. The recorded groups of the surviving members show whether the groups have changed.
- */
-function areGroupsInEffect(context: ClusterContext, members: readonly string[], groups: readonly number[]): boolean {
-  if (!needsFullRestart(context)) return true;
-  const { members: known = [], groups: before = [] } = context.ledger ?? {};
-  const groupChanges = members.map((uuid, index) => ({ before: before[known.indexOf(uuid)], now: groups[index] }));
-  const staying = groupChanges.filter((group) => group.before !== undefined);
-  return staying.length > 0 && staying.every((group) => group.before === group.now);
 }
 
 function recordIdentity(context: LedgerContext, now: ClusterIdentity): Step {
@@ -111,4 +84,9 @@ function lastReportedJobs({ cluster, ledger: { archive, lastOperation } }: Ledge
   const reported = cluster.status?.jobs ?? [];
   const restored = lastOperation?.kind === "Start" ? (archive?.jobs ?? []) : [];
   return (reported.length > 0 ? reported : restored).map((job) => nameAndId({ id: job.id, name: job.name }));
+}
+
+export function blockOnTotalLoss(context: LedgerContext): Step | undefined {
+  const lost = firstBlocker(context, [noTotalLoss]);
+  return lost && (acknowledgeLoss(context) ?? waitOrBlocked(lost));
 }

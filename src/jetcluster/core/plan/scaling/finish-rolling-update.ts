@@ -1,7 +1,9 @@
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
-import { firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
+import { jobsKnown } from "../checks/jobs.ts";
 import { outdatedPods } from "../checks/outdated-pods.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";

@@ -4,7 +4,7 @@ import { finishOperation } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
-import { healthy } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
 import { refreshNextQuorum, resumeNextJob } from "../jobs/suspend-jobs.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";

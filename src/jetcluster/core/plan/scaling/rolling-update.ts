@@ -2,7 +2,7 @@ import { isSizeRecorded, type MembershipChange } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime, type PodFacts } from "../../model/observation.ts";
-import { anyCannotJoin, nonMembers, noPodRuns, replaceablePods } from "../../model/pods/slot-queries.ts";
+import { anyCannotJoin, nonMembers, noPodRuns } from "../../model/pods/slot-queries.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import {
   isStopRequested,
@@ -11,27 +11,16 @@ import {
   revertsSerializationChange,
 } from "../../model/spec/spec-diff.ts";
 import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import {
-  allNodesReachable,
-  evictionsBlocked,
-  firstBlocker,
-  type Gate,
-  healthy,
-  isHealthy,
-  jobsKnown,
-  jobsStarted,
-  remainingMembersHealthy,
-  remainingMembersSafe,
-} from "../checks/gates.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy, isHealthy, remainingMembersHealthy } from "../checks/health.ts";
+import { jobsKnown, jobsStarted } from "../checks/jobs.ts";
+import { remainingMembersSafe } from "../checks/members.ts";
 import { nextToReplace, outdatedPods } from "../checks/outdated-pods.ts";
 import { placementKnown } from "../checks/placement.ts";
-import {
-  holdForSnapshots,
-  membershipChangeReliance,
-  noUnacceptedSnapshotLoss,
-  snapshotLossAcceptance,
-} from "../checks/snapshots.ts";
+import { allNodesReachable, evictionsBlocked } from "../checks/pods.ts";
+import { membershipChangeReliance, noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/snapshots.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-protection.ts";
+import { holdForSnapshots } from "../jobs/snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-jobs.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -126,23 +115,6 @@ function isFinishedRepair(context: ClusterContext, { since }: MembershipChange):
   const began = { cluster: context.cluster, now: Date.parse(since) };
   return nextWindow(context) !== undefined && nextWindow(began) !== undefined && isHealthy(context);
 }
-
-/**
- * A setting that all members must share cannot be applied by a rolling update, so it waits until the current update has
- * finished. A restart that keeps state needs all members too. Pods that cannot start must therefore be repaired first,
- * without that setting.
- */
-export const noRestartBehindStuckPods: Gate = (context) => {
-  const stuck = replaceablePods(context).filter((pod) => pod.trouble !== undefined);
-  if (stuck.length === 0 || !needsFullRestart(context)) return undefined;
-  return {
-    check: "RestartWaits",
-    observed: `${stuck.map((pod) => `${pod.name}: ${pod.trouble}`).join("; ")}, while the spec requires a restart of all members`,
-    needed: "every pod running before the full restart",
-    remedy:
-      "revert the settings that all members share (clusterName, backupCount, the partition count, the minor version) and keep the change that lets the pod run; change them again when all pods are running",
-  };
-};
 
 /** Replaces one outdated pod at a time. */
 function replaceNext(context: LedgerContext, outdated: readonly PodFacts[]): Step {

@@ -7,18 +7,13 @@ import { observationTime } from "../../model/observation.ts";
 import { countLastThatCannotJoin, firstThatCannotJoin } from "../../model/pods/slot-queries.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { isStopRequested } from "../../model/spec/spec-diff.ts";
-import {
-  evictionsBlocked,
-  firstBlocker,
-  isHealthy,
-  jobsKnown,
-  jobsStarted,
-  remainingMembersHealthy,
-} from "../checks/gates.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { isHealthy, remainingMembersHealthy, scaleDownGates } from "../checks/health.ts";
+import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/jobs.ts";
+import { evictionsBlocked } from "../checks/pods.ts";
 import { membershipChangeReliance, noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/snapshots.ts";
 import { runningProtectionMet } from "../checks/split-brain-protection.ts";
-import { jobsToSuspend, jobsWouldStrand, suspendBeforeMemberLeaves } from "../jobs/suspend-jobs.ts";
-import { scaleDownGates } from "../loss/save-checks.ts";
+import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-jobs.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

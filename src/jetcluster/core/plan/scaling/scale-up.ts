@@ -7,9 +7,11 @@ import { memberIp, splitSides } from "../../model/membership/views.ts";
 import { observationTime } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { isStopRequested } from "../../model/spec/spec-diff.ts";
-import { allNodesReachable, firstBlocker, healthy, jobsKnown } from "../checks/gates.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { healthy } from "../checks/health.ts";
+import { jobsKnown, jobsWouldStrand } from "../checks/jobs.ts";
 import { placementKnown } from "../checks/placement.ts";
-import { jobsWouldStrand } from "../jobs/suspend-jobs.ts";
+import { allNodesReachable } from "../checks/pods.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

@@ -6,7 +6,7 @@ import type { ArchiveFacts } from "../../model/archive/archive.ts";
 import { requiredArchiveCapacity, type StateSize } from "../../model/archive/state-size.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
-import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive-volume.ts";
+import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume.ts";
 import type { Assessment, ConditionResult } from "../assessment.ts";
 import { lossAtStop } from "./all-state-kept.ts";
 

@@ -4,9 +4,9 @@ import type { Archive } from "../../ledger/archive-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
-import { backupBlocker } from "../../plan/archive/scheduled-backups.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
+import { backupBlocker } from "../../plan/checks/archive/archive-volume.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
-import { partialLossSinceArchive } from "../../plan/loss/partial-loss.ts";
 import type { Assessment, ConditionResult } from "../assessment.ts";
 import { toApiTimestamp, truncateText } from "../text.ts";
 

@@ -10,13 +10,13 @@ import {
 } from "../../model/jobs/jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
+import { resumeBlocker } from "../../plan/checks/resume.ts";
 import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/snapshots.ts";
-import { resumeBlocker } from "../../plan/jobs/resume-jobs.ts";
-import { partialLossSinceArchive } from "../../plan/loss/partial-loss.ts";
 import { type Assessment, type ConditionResult, capitalizeSentence, explainCheck } from "../assessment.ts";
 import { unlistedJobs } from "../jobs.ts";
 import { describeJobsToSubmit } from "../jobs-to-submit.ts";

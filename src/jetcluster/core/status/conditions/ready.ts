@@ -2,7 +2,7 @@ import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
 import { currentClusterSize, desiredReplicas } from "../../model/spec/replicas.ts";
-import { healthy } from "../../plan/checks/gates.ts";
+import { healthy } from "../../plan/checks/health.ts";
 import type { Step } from "../../plan/step/step.ts";
 import {
   type Assessment,

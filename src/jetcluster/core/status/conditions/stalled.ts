@@ -1,6 +1,6 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isArchiveBeingChecked } from "../../model/archive/attempts.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
-import { isArchiveBeingChecked } from "../../plan/archive/archive-job.ts";
 import { type Assessment, type ConditionResult, explainCheckWithOperation } from "../assessment.ts";
 
 /** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */

@@ -1,12 +1,8 @@
+import { copiesLostWith } from "../../model/loss/missing-members.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
 import { currentBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
 import { membersMissingFrom } from "../../model/membership/views.ts";
-import { copiesLostWith } from "../../plan/loss/missing-members.ts";
-import {
-  noLossSinceArchive,
-  partialLossSinceArchive,
-  unacknowledgedPartialLoss,
-} from "../../plan/loss/partial-loss.ts";
-import { noTotalLoss } from "../../plan/loss/total-loss-gate.ts";
+import { noLossSinceArchive, noTotalLoss, unacknowledgedPartialLoss } from "../../plan/checks/losses.ts";
 import type { Blocker } from "../../plan/step/step.ts";
 import { type Assessment, type ConditionResult, explainCheck, largestView } from "../assessment.ts";
 

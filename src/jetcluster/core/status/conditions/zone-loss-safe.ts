@@ -2,7 +2,7 @@ import { restartCommand } from "../../messages/kubectl-commands.ts";
 import { majorityOf } from "../../model/membership/quorum.ts";
 import { membersByZone } from "../../model/membership/zones.ts";
 import { currentClusterSize } from "../../model/spec/replicas.ts";
-import { healthy } from "../../plan/checks/gates.ts";
+import { healthy } from "../../plan/checks/health.ts";
 import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
 
 const type = "ZoneLossSafe";

@@ -9,7 +9,8 @@ import {
 } from "../../../../../src/jetcluster/controller/observe/observer.ts";
 import { writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { firstBlocker, steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/gates.ts";
+import { firstBlocker } from "../../../../../src/jetcluster/core/plan/checks/gates.ts";
+import { steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/health.ts";
 import type { IndexFunction } from "../../../../../src/kube/cache/store.ts";
 import { resources } from "../../../../../src/kube/objects.ts";
 import { clusterUid, formedLedger, now, observe } from "../../core/observation-fixture.ts";

@@ -9,7 +9,7 @@ import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/tr
 import type { ArchiveJobFacts, ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
-import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive-quorum.ts";
+import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive/archive-quorum.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { claim, savedArchive } from "../../archive-fixture.ts";
 import { at, backedUpCase, ledgerAfter, result, runningLedger, succeededBackups } from "../../backup-fixture.ts";

@@ -14,7 +14,7 @@ import { requireOperation } from "../../../../../../src/jetcluster/core/ledger/t
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/archive/ledger-size.ts";
+import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-size.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { beginLegacyRollout, beginLegacyScaleUp, enterStep } from "../../legacy-ledger-fixture.ts";

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { clusterContext, hasLedger } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { tooManyMissing } from "../../../../../../src/jetcluster/core/model/loss/missing-members.ts";
+import { currentIdentity } from "../../../../../../src/jetcluster/core/model/membership/identity.ts";
 import type { MemberService, PodFacts, PodPlacement } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import {
   desiredMemberServiceCount,
@@ -7,8 +9,6 @@ import {
   surplusServices,
 } from "../../../../../../src/jetcluster/core/model/pods/placement.ts";
 import { nextToReplace } from "../../../../../../src/jetcluster/core/plan/checks/outdated-pods.ts";
-import { tooManyMissing } from "../../../../../../src/jetcluster/core/plan/loss/missing-members.ts";
-import { currentIdentity } from "../../../../../../src/jetcluster/core/plan/loss/total-loss.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

@@ -3,7 +3,7 @@ import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { readyToSave } from "../../../../../../src/jetcluster/core/plan/loss/save-checks.ts";
+import { readyToSave } from "../../../../../../src/jetcluster/core/plan/checks/archive/absent-pods.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { formedLedger, now, observe } from "../../observation-fixture.ts";

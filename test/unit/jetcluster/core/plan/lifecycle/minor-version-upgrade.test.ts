@@ -15,7 +15,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { runningEngine } from "../../../../../../src/jetcluster/core/model/observed-ledger.ts";
-import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/archive/ledger-size.ts";
+import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-size.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

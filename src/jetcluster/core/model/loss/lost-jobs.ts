@@ -1,8 +1,8 @@
 import type { LedgerJobRecords } from "../../ledger/job-schemas.ts";
-import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
-import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import { findLoss } from "../../model/loss/losses.ts";
-import { type Millis, observationTime } from "../../model/observation.ts";
+import { type ClusterContext, hasLedger, type LedgerContext } from "../cluster-context.ts";
+import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../jobs/jobs.ts";
+import { type Millis, observationTime } from "../observation.ts";
+import { findLoss } from "./losses.ts";
 
 /**
  * The engine keeps the results of 1,000 ended jobs for a week. Close to that limit, a job may have ended without a

@@ -1,38 +1,17 @@
-/** Gates for saving or scaling down a cluster in which some pods are not members and therefore hold no data. */
+/** Gates for saving a cluster in which some pods are not members and therefore hold no data. */
 
-import { label } from "../../../../api/jetcluster/names.ts";
-import { formatCount } from "../../../../lib/format.ts";
-import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
-import { majorityOf } from "../../model/membership/quorum.ts";
-import { undividedView } from "../../model/membership/views.ts";
-import type { PodSlot } from "../../model/pods/pod-slots.ts";
-import { anyCannotJoin, cannotJoin, expectedPodSlots } from "../../model/pods/slot-queries.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import {
-  clusterActive,
-  firstBlocker,
-  type Gate,
-  healthy,
-  isOnUnreachableNode,
-  membershipCompleteGates,
-  noMemberJoining,
-  noMemberLeaving,
-  remainingMembersHealthy,
-  remainingMembersSafe,
-  surplusPodsGone,
-} from "../checks/gates.ts";
-import { tooManyMissing } from "./missing-members.ts";
-import { currentIdentity } from "./total-loss.ts";
-
-/**
- * Returns the gates for removing the last member. Normally the whole cluster must be healthy. If one of the pods to be
- * removed is not a member, all actual members must be healthy, and they must include every pod that stays.
- */
-export function scaleDownGates(context: ClusterContext, target: number): readonly Gate[] {
-  return anyCannotJoin(context, target)
-    ? [remainingMembersHealthy, noMemberJoining, remainingPodsReady(target)]
-    : [healthy];
-}
+import { type ClusterContext, hasLedger } from "../../../model/cluster-context.ts";
+import { tooManyMissing } from "../../../model/loss/missing-members.ts";
+import { currentIdentity } from "../../../model/membership/identity.ts";
+import { majorityOf } from "../../../model/membership/quorum.ts";
+import { undividedView } from "../../../model/membership/views.ts";
+import type { PodSlot } from "../../../model/pods/pod-slots.ts";
+import { cannotJoin, expectedPodSlots } from "../../../model/pods/slot-queries.ts";
+import { stopPolicy } from "../../../model/spec/stop-policy.ts";
+import { firstBlocker, type Gate } from "../gates.ts";
+import { healthy, membershipCompleteGates } from "../health.ts";
+import { clusterActive, noMemberLeaving, remainingMembersSafe } from "../members.ts";
+import { isOnUnreachableNode, surplusPodsGone } from "../pods.ts";
 
 /**
  * Whether a save loses nothing without this pod, because the pod is not a member. That also applies to a pod on an
@@ -73,18 +52,4 @@ function checkIgnoringAbsentPods(context: ClusterContext, all: readonly Gate[], 
   const viewSize = undividedView(context.views)?.members.length ?? 0;
   if (!blocker || absent.length === 0 || base === undefined || viewSize < majorityOf(base)) return blocker;
   return viewSize + absent.length === replicas && !firstBlocker(context, others) ? undefined : blocker;
-}
-
-function remainingPodsReady(target: number): Gate {
-  return ({ pods, cluster }) => {
-    const ready = pods.filter((pod) => pod.ordinal < target && pod.ready && !pod.terminating).length;
-    if (ready === target) return undefined;
-    return {
-      check: "PodsNotReady",
-      observed: `scaling down to ${formatCount(target, "pod")}, of which only ${ready} ${ready === 1 ? "is" : "are"} ready`,
-      needed: `${formatCount(target, "pod")} ready before any pod is removed`,
-      remedy: "wait; if this persists, check the pods' events: kubectl describe pod",
-      command: `kubectl describe pod -n ${cluster.metadata.namespace} -l ${label.cluster}=${cluster.metadata.name}`,
-    };
-  };
 }

@@ -1,7 +1,7 @@
-import { isCatalogCompatible } from "../../../../hazelcast/sql-catalog.ts";
-import { formatCount } from "../../../../lib/format.ts";
-import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { Blocker } from "../step/step.ts";
+import { isCatalogCompatible } from "../../../../../hazelcast/sql-catalog.ts";
+import { formatCount } from "../../../../../lib/format.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import type { Blocker } from "../../step/step.ts";
 
 /** Describes the SQL objects that the spec's version would lose. Undefined if it loses none. */
 export function lostSqlObjects({ engine }: ClusterContext, writtenBy: string, count = 0): string | undefined {

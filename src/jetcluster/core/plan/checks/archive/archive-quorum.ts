@@ -1,10 +1,10 @@
-import { formatCount } from "../../../../lib/format.ts";
-import type { Archive } from "../../ledger/archive-schema.ts";
-import type { ClusterContext } from "../../model/cluster-context.ts";
-import { nameAndId } from "../../model/jobs/jobs.ts";
-import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
-import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import type { Gate } from "./gates.ts";
+import { formatCount } from "../../../../../lib/format.ts";
+import type { Archive } from "../../../ledger/archive-schema.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import { nameAndId } from "../../../model/jobs/jobs.ts";
+import { majorityOf, roundUpToOdd } from "../../../model/membership/quorum.ts";
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/acceptance.ts";
+import type { Gate } from "../gates.ts";
 
 /** The user's acceptance of a restore into fewer members than the protected jobs need. */
 export interface LoweredQuorum {

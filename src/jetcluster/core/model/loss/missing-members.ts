@@ -3,19 +3,13 @@
  */
 
 import { minMapBackupCount } from "../../../../api/jetcluster/maps/partition-backups.ts";
-import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
-import { withPartialLoss } from "../../ledger/transitions.ts";
-import type { LedgerContext } from "../../model/cluster-context.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
-import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import { replicasInGroups } from "../../model/membership/partition-groups.ts";
-import { effectiveBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
-import { memberIp, membersMissingFrom, undividedView } from "../../model/membership/views.ts";
-import { type Millis, observationTime } from "../../model/observation.ts";
-import { planEffect } from "../step/effect.ts";
-import type { Step } from "../step/step.ts";
-import { consumeEarlierAcceptance } from "./partial-loss.ts";
+import type { LedgerContext } from "../cluster-context.ts";
+import { memberOfPod } from "../membership/member-of-pod.ts";
+import { replicasInGroups } from "../membership/partition-groups.ts";
+import { effectiveBackupCount, formatFewBackups } from "../membership/partition-replicas.ts";
+import { memberIp, membersMissingFrom, undividedView } from "../membership/views.ts";
+import { type Millis, observationTime } from "../observation.ts";
 
 /**
  * Returns the lowest number of partition backups that protects any data. `backupCount` applies to the state of jobs,
@@ -83,7 +77,7 @@ function gracefulLeaveCount({ changing, formedSize = 0 }: Pick<Ledger, "changing
  * The pods wait before they start to prevent this (src/jetcluster/core/desired/pod/start-command.ts). This check reports the case in
  * which they got no response.
  */
-function restartedWhilePassive({ members, ledger: { members: before } }: LedgerContext): string | undefined {
+export function restartedWhilePassive({ members, ledger: { members: before } }: LedgerContext): string | undefined {
   const fresh = members.flatMap((member) => {
     const closed = member.known && (member.clusterState === "PASSIVE" || member.clusterState === "FROZEN");
     const joined = closed && member.view.length > 1;
@@ -134,23 +128,4 @@ function replacedAtOnce(context: LedgerContext): string | undefined {
  */
 export function lostAtOnce(context: LedgerContext): string | undefined {
   return tooManyMissing(context) ?? replacedAtOnce(context);
-}
-
-/**
- * Records a possible partial loss immediately. Once all members are back, the only remaining evidence is what the
- * engine itself finds missing.
- */
-export function detectPartialLoss(context: LedgerContext): Step | undefined {
-  const { stopped, operation, changing } = context.ledger;
-  if (stopped || hasLoss(context, "Total", "Partial") || keepsStateOnMemberVolumes(context)) return undefined;
-  const isBeingPopulated =
-    operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
-  if (isBeingPopulated || operation?.step === "Halting") return undefined;
-  // Scaling or a rolling update brings new members of its own.
-  const replaced = changing ? undefined : restartedWhilePassive(context);
-  const says = replaced ?? lostAtOnce(context);
-  if (says === undefined) return undefined;
-  const loss = { at: observationTime(context), says, certain: replaced !== undefined };
-  const next = { ...withPartialLoss(context.ledger, loss), ...consumeEarlierAcceptance(context) };
-  return planEffect(context, { kind: "WriteLedger", ledger: next }, says);
 }

@@ -1,7 +1,10 @@
-import { childNames } from "../../../../api/jetcluster/names.ts";
-import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { isForeignArchive } from "../../model/pods/owned-pvcs.ts";
-import type { Gate } from "./gates.ts";
+import { childNames } from "../../../../../api/jetcluster/names.ts";
+import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { ArchiveJobFacts } from "../../../model/archive/archive.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import { isForeignArchive } from "../../../model/pods/owned-pvcs.ts";
+import type { Blocker } from "../../step/step.ts";
+import { firstBlocker, type Gate } from "../gates.ts";
 
 /**
  * Requires the PVC that holds the archives, and an image that can use it. The PVC need not be bound until a pod mounts
@@ -52,3 +55,25 @@ export const noForeignArchive: Gate = (context) => {
     command: `kubectl delete pvc -n ${context.cluster.metadata.namespace} ${name}`,
   };
 };
+
+/**
+ * Returns why no backup can be made. As with a stop, backups would eventually displace the archive of another
+ * JetCluster from the volume.
+ */
+export function backupBlocker(context: ClusterContext): Blocker | undefined {
+  return firstBlocker(context, [archiveImageKnown, noForeignArchive]);
+}
+
+/** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */
+export function volumeFree({ archive }: ClusterContext): Blocker | undefined {
+  return archive?.work ? archiveJobStillExists(archive.work) : undefined;
+}
+
+export function archiveJobStillExists({ name }: ArchiveJobFacts): Blocker {
+  return {
+    check: "ArchiveBusy",
+    observed: `${name} or its pod still exists`,
+    needed: "no other pod on the archive's volume",
+    remedy: "wait: it is being ended; if its node is unreachable, recover the node",
+  };
+}

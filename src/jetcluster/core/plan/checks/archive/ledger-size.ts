@@ -1,8 +1,8 @@
-import { unfinishedJobs } from "../../model/jobs/jobs.ts";
-import { recordedStatements } from "../../model/jobs/sql-statement.ts";
-import type { JobFacts } from "../../model/observation.ts";
-import type { Gate } from "../checks/gates.ts";
-import { isOtherMinorVersion } from "./archive-restore.ts";
+import { unfinishedJobs } from "../../../model/jobs/jobs.ts";
+import { recordedStatements } from "../../../model/jobs/sql-statement.ts";
+import type { JobFacts } from "../../../model/observation.ts";
+import { isOtherMinorVersion } from "../../../model/spec/minor-version.ts";
+import type { Gate } from "../gates.ts";
 
 /** Kubernetes rejects an object with more than 256 KiB of annotations. The other annotations are small. */
 const maxLedgerBytes = 250_000;

@@ -1,7 +1,7 @@
-import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { Millis } from "../../model/observation.ts";
-import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import type { Gate } from "../checks/gates.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import type { Millis } from "../../../model/observation.ts";
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/acceptance.ts";
+import type { Gate } from "../gates.ts";
 
 /** Each attempt suspends the jobs until it gives up on the store, so attempts are further apart than after other failures. */
 const retryMillis: Millis = 300_000;

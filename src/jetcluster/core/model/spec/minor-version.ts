@@ -1,0 +1,9 @@
+import type { Archive } from "../../ledger/archive-schema.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+
+/** Returns `major.minor` of an engine version. Job records are bound to it. */
+export const minorVersion = (version: string): string => version.split(".").slice(0, 2).join(".");
+
+export function isOtherMinorVersion({ engine }: ClusterContext, { version }: Pick<Archive, "version">): boolean {
+  return minorVersion(engine.version) !== minorVersion(version);
+}

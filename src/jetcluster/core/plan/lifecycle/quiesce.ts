@@ -1,0 +1,105 @@
+import { formatAllMembers } from "../../../../lib/format.ts";
+import type { StopOperation } from "../../ledger/operation.ts";
+import { beginStopAbort, enterHalting } from "../../ledger/stop-transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { quiescedState } from "../../model/jobs/stuck-jobs.ts";
+import { observationTime } from "../../model/observation.ts";
+import { isStopWithdrawn } from "../../model/spec/spec-diff.ts";
+import { abortOnSnapshotLoss } from "../archive/abort-save.ts";
+import { awaitArchive, startSaving } from "../archive/archive-save.ts";
+import { readyToSaveQuiesced } from "../checks/archive/absent-pods.ts";
+import { checkJobsQuiesced, checkSaveDeadline, checkSaveJobAlive, saveFailed } from "../checks/archive/save.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { membershipCompleteGates } from "../checks/health.ts";
+import { evictionsBlocked } from "../checks/pods.ts";
+import { areAllMembersQuiesced, noMemberJoined, noMemberLost, noPassiveSplit } from "../checks/quiesced-members.ts";
+import { memberVolumesExist } from "../checks/volumes.ts";
+import { jobsAfterStop } from "../jobs/job-records.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor } from "../step/step.ts";
+
+/**
+ * Quiesces the cluster, relying only on the state that each member reports. The engine's response to a state change
+ * proves nothing: the call waits for the jobs' snapshots without a timeout, and an abandoned call still takes effect
+ * later (observed on real engines).
+ */
+export function quiesce(context: LedgerContext, operation: StopOperation): Step {
+  const { ledger } = context;
+  const size = operation.from;
+  const unwanted = isStopWithdrawn(context);
+  const saves = operation.archive !== undefined;
+  const kept = [noMemberJoined, noMemberLost(operation), noPassiveSplit, memberVolumesExist(size)];
+  const broken = firstBlocker(context, kept);
+  if (unwanted || broken) return abortQuiescedStop(context, broken);
+  const unsaved = saves ? checkSaveJobAlive(context, operation) : undefined;
+  if (unsaved) return abortQuiescedStop(context, unsaved);
+  // Check the deadline before any of the waits below, because clients cannot write to a quiesced cluster.
+  const late = operation.step === "Saving" ? checkSaveDeadline(context, operation) : undefined;
+  if (late) return abortQuiescedStop(context, late);
+  const unmet = firstBlocker(context, [...(saves ? [readyToSaveQuiesced] : membershipCompleteGates), evictionsBlocked]);
+  if (unmet) return waitFor(unmet);
+  if (!areAllMembersQuiesced(context, operation)) {
+    const state = quiescedState(operation);
+    if (operation.step === "Saving" && state === "PASSIVE") return abortQuiescedStop(context, leftPassiveState);
+    const why =
+      state === "PASSIVE" ? "jobs take their last snapshot" : "PASSIVE would wait for a job that cannot be suspended";
+    return planEffect(context, { kind: "ChangeClusterState", to: state }, `making the cluster ${state}: ${why}`);
+  }
+  if (saves) return saveQuiescedCluster(context, operation);
+  const because = operation.because ?? "Suspend";
+  const stop = { size, lossless: true, because, jobs: jobsAfterStop(context) };
+  return planEffect(
+    context,
+    {
+      kind: "Scale",
+      from: size,
+      to: 0,
+      ledger: enterHalting(ledger, stop, observationTime(context)),
+      provided: "PASSIVE",
+    },
+    `every member is PASSIVE: stopping ${formatAllMembers(size)}`,
+  );
+}
+
+/** The copy may mix data from before and after a change. */
+const leftPassiveState: Blocker = {
+  check: "SaveFailed",
+  observed: "the cluster did not stay PASSIVE while it was saved",
+  needed: "a cluster that stays PASSIVE until the archive is verified",
+  remedy: "wait: the stop starts over",
+};
+
+/**
+ * Saves the archive once every member reports the quiesced state. The save Job detects that state itself and begins to
+ * copy.
+ */
+function saveQuiescedCluster(context: LedgerContext, operation: StopOperation): Step {
+  const moving = checkJobsQuiesced(context, operation);
+  if (moving?.check === "JobsUnknown") return waitFor(moving);
+  if (moving) return abortQuiescedStop(context, moving);
+  const lossy = abortOnSnapshotLoss(context, rollbackStep(operation));
+  if (lossy) return lossy;
+  if (operation.step !== "Saving") return startSaving(context, operation);
+  const step = awaitArchive(context, operation);
+  return step === "failed" ? abortQuiescedStop(context, saveFailed(context)) : step;
+}
+
+function abortQuiescedStop(context: LedgerContext, why: Blocker | undefined): Step {
+  const step = rollbackStep(context.ledger.operation ?? {});
+  const { refusal, refusedJob } = (why?.check === "SaveFailed" && context.archive?.work) || {};
+  const next = beginStopAbort(
+    context.ledger,
+    { step, failure: why?.observed, refusal, refusedJob },
+    observationTime(context),
+  );
+  const message = why ? `stop aborted: ${why.observed}` : "stop aborted: the spec no longer requests it";
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/**
+ * Returns the step that undoes the stop. If PASSIVE was never requested, it can neither take effect late nor keep the
+ * master from starting jobs.
+ */
+function rollbackStep(operation: Pick<StopOperation, "busy">): "Reactivating" | "ResumingJobs" {
+  return quiescedState(operation) === "PASSIVE" ? "Reactivating" : "ResumingJobs";
+}

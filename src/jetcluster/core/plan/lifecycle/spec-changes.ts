@@ -1,0 +1,34 @@
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { desiredReplicas } from "../../model/spec/replicas.ts";
+import { needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { refreshQuorums } from "../scaling/refresh-quorum.ts";
+import { scaleDown } from "../scaling/scale-down.ts";
+import { scaleUp } from "../scaling/scale-up.ts";
+import { isRefusedEdit } from "../step/refused-edit.ts";
+import { blocked, type Step } from "../step/step.ts";
+import { changePods } from "./pod-changes.ts";
+
+/** Scales first and updates pods afterward, so that new members get the same template as all others. */
+export function applySpecChanges(context: LedgerContext): Step | undefined {
+  const step = resize(context) ?? changePods(context);
+  if (!step) return refreshQuorums(context);
+  return isRefusedEdit(step) ? (continueDespiteRefusal(context, step) ?? step) : step;
+}
+
+/** A refused edit blocks only itself. A full restart waits too, because the cluster would start at the refused size. */
+function continueDespiteRefusal(context: LedgerContext, refusal: Step): Step | undefined {
+  const isResize = desiredReplicas(context.cluster.spec) !== context.replicas;
+  const rollout = isResize && !needsFullRestart(context) ? changePods(context) : undefined;
+  if (rollout?.kind !== "blocked" || refusal.kind !== "blocked") return rollout ?? refreshQuorums(context);
+  return blocked(
+    ...refusal.by,
+    ...rollout.by.filter(({ check }) => refusal.by.every((other) => other.check !== check)),
+  );
+}
+
+function resize(context: LedgerContext): Step | undefined {
+  const { replicas } = context;
+  const desiredSize = desiredReplicas(context.cluster.spec);
+  if (desiredSize === replicas) return undefined;
+  return desiredSize > replicas ? scaleUp(context, desiredSize) : scaleDown(context, desiredSize);
+}
