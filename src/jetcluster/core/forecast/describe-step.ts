@@ -42,7 +42,8 @@ export function describeStep(
   const { effect } = step;
   const stops = effect.kind === "Scale" && effect.to === 0;
   return {
-    ...{ reason: event.reason, action: event.action },
+    reason: event.reason,
+    action: event.action,
     members: changedPods(before, next),
     jobs: stops ? unfinishedJobs(before).map(displayName) : targetedJobs(effect, before),
     restarts: stops ? [] : restartedJobs(effect, before, next),

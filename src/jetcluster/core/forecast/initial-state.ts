@@ -56,15 +56,25 @@ export function buildInitialObservation(
   const engine = engineCapabilities(spec.version ?? ledger?.version ?? status?.version ?? newestVersion, edition);
   const pods = podFacts(cluster, objects.pods);
   return {
-    ...{ now, cluster, engine, statefulSet, pods, earlierPods: [] },
+    now,
+    cluster,
+    engine,
+    statefulSet,
+    pods,
+    earlierPods: [],
     claims: keepsStateWhenStopped({ cluster }) ? claimFacts(cluster, objects.claims) : [],
     archive: buildArchiveFacts(cluster, objects, ledger),
-    ...{ archiveProgress: undefined, stateSize: undefined },
+    archiveProgress: undefined,
+    stateSize: undefined,
     members: membersFromStatus(cluster, pods),
     jobs: pods.length === 0 ? undefined : jobsFromStatus(cluster, ledger),
     sides: [],
     budget: { maxUnavailable: 0, inForce: true },
-    ...{ deletionSeenAt: undefined, namespaceTerminating: false, refused: [], troubles: [], bindLater: [] },
+    deletionSeenAt: undefined,
+    namespaceTerminating: false,
+    refused: [],
+    troubles: [],
+    bindLater: [],
     namesTaken: objects.namesTaken,
     ...desiredHashes(operator, cluster, engine, objects.configMap?.data),
   };
@@ -81,8 +91,16 @@ function membersFromStatus({ status }: JetCluster, pods: readonly PodFacts[]): M
     .toSorted((a, b) => Number(b.master) - Number(a.master))
     .map(({ uuid, address }) => ({ uuid, address }));
   return joined.map(({ pod, uuid, safe }) => ({
-    ...{ pod: pod.name, podUid: pod.uid, known: true, uuid, view, joinedByOwnWord: true, nodeState: "ACTIVE" },
-    ...{ clusterState: (status?.clusterState ?? "ACTIVE") as ClusterState, safe, migrations: 0 },
+    pod: pod.name,
+    podUid: pod.uid,
+    known: true,
+    uuid,
+    view,
+    joinedByOwnWord: true,
+    nodeState: "ACTIVE",
+    clusterState: (status?.clusterState ?? "ACTIVE") as ClusterState,
+    safe,
+    migrations: 0,
   }));
 }
 
@@ -118,7 +136,11 @@ function jobFromStatus(
   // Earlier operator releases report a requested suspension only through the reason.
   const isByRequest = suspendedBy === "Request" || (suspendedBy === undefined && reason === suspendedOnRequestReason);
   return jobFacts({
-    ...{ id, name, status: status as JobFacts["status"], protected: isProtected, quorum },
+    id,
+    name,
+    status: status as JobFacts["status"],
+    protected: isProtected,
+    quorum,
     autoScaling: !ledger?.jobs?.unscaled?.jobs.includes(id),
     suspension: isByRequest ? "" : reason,
     ...(snapshot && { completeness: { kind, chunks: 0, emitted, stored } }),

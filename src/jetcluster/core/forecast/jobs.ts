@@ -10,15 +10,19 @@ import type { JobFacts, Observation } from "../model/observation.ts";
  */
 export function jobFacts(job: Pick<JobFacts, "id" | "name" | "status"> & Partial<JobFacts>): JobFacts {
   return {
-    ...{ protected: false, quorum: 0, keepsState: true, suspension: undefined, failure: undefined, autoScaling: true },
-    ...{
-      snapshotInterval: undefined,
-      snapshot: undefined,
-      submittedAt: 0,
-      recordedAt: undefined,
-      lastActive: undefined,
-    },
-    ...{ completeness: { kind: "Small", chunks: 0 } as const },
+    protected: false,
+    quorum: 0,
+    keepsState: true,
+    suspension: undefined,
+    failure: undefined,
+    autoScaling: true,
+
+    snapshotInterval: undefined,
+    snapshot: undefined,
+    submittedAt: 0,
+    recordedAt: undefined,
+    lastActive: undefined,
+    completeness: { kind: "Small", chunks: 0 } as const,
     ...job,
   };
 }
@@ -56,7 +60,9 @@ export function jobsFromArchive({ archive, operation }: Ledger, now: number): Jo
   if (operation?.asSnapshots) return [];
   const { jobs = [], live } = archive ?? {};
   const unnamed = Array.from({ length: live && jobs.length === 0 ? live.jobs : 0 }, (_, index) => ({
-    ...{ id: `backup-${index}`, name: `job ${index + 1} of the backup`, quorum: live?.quorum ?? 0 },
+    id: `backup-${index}`,
+    name: `job ${index + 1} of the backup`,
+    quorum: live?.quorum ?? 0,
   }));
   return [...jobs, ...unnamed].map(({ id, name, quorum }) => {
     const isProtected = quorum > 0;

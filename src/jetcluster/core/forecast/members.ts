@@ -11,9 +11,22 @@ export function simulatedPod({ cluster, now, statefulSet }: Observation, ordinal
   const name = `${cluster.metadata.name}-${ordinal}`;
   const uid = `${name}@${now}`;
   return {
-    ...{ name, ordinal, uid, address: uid, ready: true, terminating: false, goneBy: undefined },
-    ...{ node: undefined, nodeLost: false, down: false, createdAt: now, startedAt: now },
-    ...{ templateHash: statefulSet?.templateHash, trouble: undefined, limitedElsewhere: false, ended: undefined },
+    name,
+    ordinal,
+    uid,
+    address: uid,
+    ready: true,
+    terminating: false,
+    goneBy: undefined,
+    node: undefined,
+    nodeLost: false,
+    down: false,
+    createdAt: now,
+    startedAt: now,
+    templateHash: statefulSet?.templateHash,
+    trouble: undefined,
+    limitedElsewhere: false,
+    ended: undefined,
   };
 }
 
@@ -37,8 +50,16 @@ export function withMembers(
     const own = byAddress.get(pod.address ?? "");
     if (!own) return [];
     return {
-      ...{ pod: pod.name, podUid: pod.uid, known: true as const, uuid: own.uuid, view, joinedByOwnWord: true },
-      ...{ nodeState: "ACTIVE", clusterState, safe: true, migrations: 0 },
+      pod: pod.name,
+      podUid: pod.uid,
+      known: true as const,
+      uuid: own.uuid,
+      view,
+      joinedByOwnWord: true,
+      nodeState: "ACTIVE",
+      clusterState,
+      safe: true,
+      migrations: 0,
     };
   });
   return { ...observation, pods, members };

@@ -163,14 +163,15 @@ function withClaims(observation: Observation, size: number): Observation {
     (ordinal) => !observation.claims.some((claim) => claim.ordinal === ordinal),
   );
   const fresh = missing.map((ordinal) => ({
-    ...{
-      name: `data-${name}-${ordinal}`,
-      uid: `data-${ordinal}@${observation.now}`,
-      ordinal,
-      bound: true,
-      restored: false,
-    },
-    ...{ deleting: false, requested: undefined, stamp: undefined, tied: false },
+    name: `data-${name}-${ordinal}`,
+    uid: `data-${ordinal}@${observation.now}`,
+    ordinal,
+    bound: true,
+    restored: false,
+    deleting: false,
+    requested: undefined,
+    stamp: undefined,
+    tied: false,
   }));
   return { ...observation, claims: [...observation.claims, ...fresh] };
 }
@@ -207,8 +208,14 @@ function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Obs
   if (does === "save" && ledger.operation?.step !== "Saving")
     return withArchiveJob(observation, { ...work, phase: "Ready" });
   const saved = {
-    ...{ generation: (ledger.archive?.generation ?? 0) + 1, nonce, digest: nonce, clusterId: ledger.clusterId ?? "" },
-    ...{ version: ledger.version, entries: 0, bytes: 0, jobs: ledger.operation?.archived?.length ?? 0 },
+    generation: (ledger.archive?.generation ?? 0) + 1,
+    nonce,
+    digest: nonce,
+    clusterId: ledger.clusterId ?? "",
+    version: ledger.version,
+    entries: 0,
+    bytes: 0,
+    jobs: ledger.operation?.archived?.length ?? 0,
     // For a backup, assume that all jobs are resumed.
     rested: [],
   };

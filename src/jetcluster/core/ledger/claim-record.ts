@@ -43,7 +43,11 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
   const suspended = suspendedJobs(ledger);
   const waiting = jobs?.waiting.filter(({ by }) => by === "Stop") ?? [];
   return {
-    ...{ uid, epoch, clusterName, version, quorumBase },
+    uid,
+    epoch,
+    clusterName,
+    version,
+    quorumBase,
     ...(formedSize !== undefined && { formedSize }),
     ...(saved && { archive: saved, ...(clusterId !== undefined && !stateLost && { clusterId }) }),
     ...(lost && { unsaved: lost, ...(clusterId !== undefined && { clusterId }) }),

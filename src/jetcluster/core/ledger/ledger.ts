@@ -7,7 +7,7 @@ import { finishedOperationSchema, type LedgerOperation, operationSchema } from "
 /**
  * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
  * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
- * to. Its transitions are in src/jetcluster/core/ledger/transitions.ts and src/jetcluster/core/ledger/stop-transitions.ts.
+ * to. Its transitions are in transitions.ts, stop-transitions.ts and start-transitions.ts.
  */
 export const ledgerVersion = 1;
 

@@ -27,7 +27,9 @@ export function withoutLegacyOperation({ operation, ...ledger }: WrittenLedger):
 function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: MembershipChange): OperationRecord {
   const { since, at, replicas, to, suspended, lossAccepted, rollout } = changing;
   const commonFields = {
-    ...{ replicas, startedAt: at, begunAt: since },
+    replicas,
+    startedAt: at,
+    begunAt: since,
     ...(suspended && { jobs: suspended }),
     ...(lossAccepted !== undefined && to >= lossAccepted && { lossAccepted: true }),
   };
@@ -50,7 +52,10 @@ function fromLegacyOperation(record: OperationRecord): MembershipChange {
   const isOver = step === "RefreshingQuorum" || step === "ResumingJobs";
   const left = isOver ? replicas : to;
   return {
-    ...{ since: begunAt ?? startedAt, at: startedAt, replicas, to: left },
+    since: begunAt ?? startedAt,
+    at: startedAt,
+    replicas,
+    to: left,
     ...(jobs?.length && { suspended: jobs }),
     ...(lossAccepted && { lossAccepted: left }),
     ...((retemplated || (kind === "Roll" && !isOver)) && { rollout: true }),

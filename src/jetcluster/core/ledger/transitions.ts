@@ -7,8 +7,8 @@ import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } fr
 
 /**
  * The valid transitions of the ledger, in the order of a cluster's lifecycle. Those for stopping and restarting are in
- * src/jetcluster/core/ledger/stop-transitions.ts. Each function returns a new ledger with the next epoch, and the caller decides
- * when to apply it. Times are in ISO 8601.
+ * stop-transitions.ts and start-transitions.ts. Each function returns a new ledger with the next epoch, and the caller
+ * decides when to apply it. Times are in ISO 8601.
  */
 
 /**

@@ -274,7 +274,13 @@ function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive"
   const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
   return {
     archive: {
-      ...{ generation, digest, verifiedAt, version, entries, bytes, jobs: live?.jobs ?? jobs.length },
+      generation,
+      digest,
+      verifiedAt,
+      version,
+      entries,
+      bytes,
+      jobs: live?.jobs ?? jobs.length,
       ...(live && { copiedSince: at }),
       ...(location !== undefined && { location }),
       ...(storedBytes !== undefined && { storedBytes }),

@@ -12,12 +12,23 @@ const nonce = "0123456789abcdef";
 export const archiveMode = { losslessRestart: { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } } };
 
 export const claim: NonNullable<ArchiveFacts["claim"]> = {
-  ...{ name: "orders-archive", uid: "c1", bound: true, deleting: false, requested: "1Gi", tied: false },
+  name: "orders-archive",
+  uid: "c1",
+  bound: true,
+  deleting: false,
+  requested: "1Gi",
+  tied: false,
   stamp: undefined,
 };
 
 export const savedArchive: Archive = {
-  ...{ generation: 4, nonce, digest: "d1", at, version: "5.7.0", entries: 10, bytes: 100 },
+  generation: 4,
+  nonce,
+  digest: "d1",
+  at,
+  version: "5.7.0",
+  entries: 10,
+  bytes: 100,
   jobs: [{ id: "r", name: "payments", ran: true, quorum: 2 }],
 };
 
@@ -25,8 +36,15 @@ function factsWithJob(does: "save" | "restore", more: Partial<ArchiveJobFacts>):
   return {
     claim,
     work: {
-      ...{ name: "orders-archive", uid: "j1", run: `${does}/${nonce}`, phase: "Ready", deleting: false },
-      ...{ address: "10.0.0.9", endedAt: undefined, trouble: undefined, result: undefined },
+      name: "orders-archive",
+      uid: "j1",
+      run: `${does}/${nonce}`,
+      phase: "Ready",
+      deleting: false,
+      address: "10.0.0.9",
+      endedAt: undefined,
+      trouble: undefined,
+      result: undefined,
       ...more,
     },
   };
@@ -37,12 +55,13 @@ const passive = Object.fromEntries([0, 1, 2].map((ordinal) => [ordinal, { cluste
 
 /** A cluster that is PASSIVE while the archive Job saves its state. */
 export const savingCase: Case = {
-  ...{ size: 3, ledger: enterStep(preparing, "Saving", at), spec: { ...archiveMode, suspend: true } },
-  ...{
-    member: passive,
-    archive: factsWithJob("save", {}),
-    metadata: { finalizers: ["jet-operator.io/graceful-stop"] },
-  },
+  size: 3,
+  ledger: enterStep(preparing, "Saving", at),
+  spec: { ...archiveMode, suspend: true },
+
+  member: passive,
+  archive: factsWithJob("save", {}),
+  metadata: { finalizers: ["jet-operator.io/graceful-stop"] },
 };
 
 const stopped = finishStop(
@@ -58,15 +77,18 @@ const restoredIdentity = { members: [0, 1, 2].map(uuidAt), clusterId: "cluster-i
 
 /** A cluster whose new members have joined, while the archive Job restores the state into them. */
 export const loadingCase = (work: Partial<ArchiveJobFacts> = {}): Case => ({
-  ...{
-    size: 3,
-    ledger: enterLoading(beginRestore(stopped, 3, { archive: savedArchive }, at), restoredIdentity, at),
-    spec: archiveMode,
-  },
-  ...{ archive: factsWithJob("restore", work), metadata: { finalizers: ["jet-operator.io/graceful-stop"] } },
+  size: 3,
+  ledger: enterLoading(beginRestore(stopped, 3, { archive: savedArchive }, at), restoredIdentity, at),
+  spec: archiveMode,
+  archive: factsWithJob("restore", work),
+  metadata: { finalizers: ["jet-operator.io/graceful-stop"] },
 });
 
 export const progress: ArchiveProgress = {
-  ...{ step: "copying", entries: 1_000, entriesTotal: 4_000, bytes: 2_000_000, bytesPerSecond: 500_000 },
+  step: "copying",
+  entries: 1_000,
+  entriesTotal: 4_000,
+  bytes: 2_000_000,
+  bytesPerSecond: 500_000,
   millisLeft: 12_100,
 };

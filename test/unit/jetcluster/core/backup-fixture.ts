@@ -12,16 +12,31 @@ import { type Case, formedLedger, observe } from "./observation-fixture.ts";
 export const at = "2026-01-01T11:00:00.000Z";
 
 export const result: ArchiveResult = {
-  ...{ generation: 9, nonce: "fedcba9876543210", digest: "d9", clusterId: "cluster-id", version: "5.7.0" },
-  ...{ entries: 20, bytes: 200, jobs: 1, since: at, quorum: 2 },
+  generation: 9,
+  nonce: "fedcba9876543210",
+  digest: "d9",
+  clusterId: "cluster-id",
+  version: "5.7.0",
+  entries: 20,
+  bytes: 200,
+  jobs: 1,
+  since: at,
+  quorum: 2,
 };
 
 /** Returns archive facts with one successful backup Job for each result. */
 export function succeededBackups(...results: readonly Partial<ArchiveResult>[]): ArchiveFacts {
   const backupJobs = results.map(
     (more, index): ArchiveJobFacts => ({
-      ...{ name: `orders-backup-${index}`, uid: `b${index}`, run: undefined, phase: "Succeeded", deleting: false },
-      ...{ address: undefined, endedAt: undefined, trouble: undefined, result: { ...result, ...more } },
+      name: `orders-backup-${index}`,
+      uid: `b${index}`,
+      run: undefined,
+      phase: "Succeeded",
+      deleting: false,
+      address: undefined,
+      endedAt: undefined,
+      trouble: undefined,
+      result: { ...result, ...more },
     }),
   );
   return { claim, work: undefined, backups: backupJobs };
@@ -32,13 +47,11 @@ const olderArchive = { ...savedArchive, at: "2026-01-01T09:00:00.000Z" };
 export const runningLedger = formedLedger(3, { archive: olderArchive });
 
 export const backedUpCase = (more: Case = {}): Case => ({
-  ...{
-    size: 3,
-    ledger: runningLedger,
-    archive: succeededBackups({}),
-    metadata: { finalizers: ["jet-operator.io/graceful-stop"] },
-  },
-  ...{ spec: { ...archiveMode, backup: { schedule: "0 * * * *" }, replicas: 3 } },
+  size: 3,
+  ledger: runningLedger,
+  archive: succeededBackups({}),
+  metadata: { finalizers: ["jet-operator.io/graceful-stop"] },
+  spec: { ...archiveMode, backup: { schedule: "0 * * * *" }, replicas: 3 },
   ...more,
 });
 

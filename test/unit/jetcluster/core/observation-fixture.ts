@@ -94,7 +94,8 @@ export function observe(scenario: Case = {}): Observation {
         ...scenario.metadata,
       },
       spec: jetClusterSpec.parse({
-        ...{ replicas: scenario.size ?? 3, losslessRestart: { mode: "Disabled" } },
+        replicas: scenario.size ?? 3,
+        losslessRestart: { mode: "Disabled" },
         ...scenario.spec,
       }),
       ...(scenario.status && { status: scenario.status }),
@@ -103,7 +104,10 @@ export function observe(scenario: Case = {}): Observation {
     statefulSet: scenario.size === undefined ? undefined : buildStatefulSet(scenario.size, scenario),
     pods,
     earlierPods: Object.entries(scenario.earlierPods ?? {}).map(([ordinal, given]) => ({
-      ...{ name: `orders-${ordinal}`, ordinal: Number(ordinal), goneBy: now + 30_000, nodeLost: false },
+      name: `orders-${ordinal}`,
+      ordinal: Number(ordinal),
+      goneBy: now + 30_000,
+      nodeLost: false,
       ...given,
     })),
     archive: scenario.archive,

@@ -202,7 +202,12 @@ export function toArchiveRecord(
 ): Archive {
   const { generation, nonce, digest, version, entries, bytes, storedBytes, olderStoredBytes, millis, location } = saved;
   return {
-    ...{ generation, nonce, digest, version, entries, bytes },
+    generation,
+    nonce,
+    digest,
+    version,
+    entries,
+    bytes,
     ...(savedWith.running && { savedWith: savedWith.running }),
     ...(storedBytes !== undefined && { storedBytes }),
     ...(olderStoredBytes && { olderStoredBytes }),

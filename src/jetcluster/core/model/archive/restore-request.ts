@@ -38,7 +38,9 @@ export function parseRestoreValue(value: string | undefined): RestoreRequest | u
   return {
     source: source === "bucket" ? "bucket" : "volume",
     kind: kind === "backup" ? "backup" : "archive",
-    ...{ number: Number(number), nonce, digest },
+    number: Number(number),
+    nonce,
+    digest,
   };
 }
 

@@ -58,7 +58,8 @@ export function recoverState(observation: Observation): RecoveredState | undefin
   const size = known || freshSize || newest?.formedSize || base;
   if (!size) return undefined;
   return {
-    ...{ size, ofPredecessor },
+    size,
+    ofPredecessor,
     quorumBase: Math.max(size, base ?? 0, freshSize > 0 ? 0 : (newest?.quorumBase ?? 0)),
     epoch: newest?.epoch ?? 0,
     version: newest?.version ?? status?.version ?? observation.engine.version,

@@ -71,7 +71,9 @@ const restoreTask = (
 ): ArchiveAttempt => ({
   does: "restore",
   size: to,
-  ...{ generation, nonce, digest },
+  generation,
+  nonce,
+  digest,
   ...(mostQuorum !== undefined && { mostQuorum }),
   ...(asSnapshots && { asSnapshots }),
   ...(skipsUnrestorable && { skipsUnrestorable }),

@@ -88,7 +88,7 @@ function checkNodesReachable(pods: readonly PreviousPod[], context: ClusterConte
 
 /** A replacement pod may still join, so wait for it before removing another member. */
 export const noMemberJoining: Gate = (context) => {
-  const starting = expectedPodSlots(context).filter((seat) => seat.phase === "Starting" && seat.membership === "None");
+  const starting = expectedPodSlots(context).filter((slot) => slot.phase === "Starting" && slot.membership === "None");
   if (starting.length === 0) return undefined;
   const { name } = context.cluster.metadata;
   return {

@@ -33,7 +33,7 @@ export function noMemberLost({ archive }: StopOperation): Gate<LedgerContext> {
     const { members = [] } = context.ledger;
     const seen = context.views.views.flatMap((view) => view.members.map(({ uuid }) => uuid));
     const complete = archive !== undefined && members.every((uuid) => seen.includes(uuid));
-    const missed = context.podSlots.filter((seat) => !complete || !isExcludedFromSave(seat, context));
+    const missed = context.podSlots.filter((slot) => !complete || !isExcludedFromSave(slot, context));
     const lost = missed.flatMap(({ pod, membership }) => (pod && membership === "None" ? [pod.name] : []));
     if (lost.length === 0) return undefined;
     return {
@@ -61,7 +61,7 @@ export const noPassiveSplit: Gate = (context) => {
 export function areAllMembersQuiesced(context: ClusterContext, operation: StopOperation): boolean {
   const saves = operation.archive !== undefined;
   const absent = context.podSlots
-    .filter((seat) => saves && isExcludedFromSave(seat, context))
+    .filter((slot) => saves && isExcludedFromSave(slot, context))
     .map(({ pod }) => pod?.uid);
   const members = context.members.filter(({ podUid }) => !absent.includes(podUid));
   return members.length > 0 && members.every((m) => m.known && m.clusterState === quiescedState(operation));

@@ -12,8 +12,13 @@ const jobs = [
   { id: "b", name: "fixed", autoScaling: false },
 ];
 const claim = {
-  ...{ name: "orders-archive", uid: "claim", bound: true, deleting: false },
-  ...{ requested: "1Gi", stamp: undefined, tied: false },
+  name: "orders-archive",
+  uid: "claim",
+  bound: true,
+  deleting: false,
+  requested: "1Gi",
+  stamp: undefined,
+  tied: false,
 };
 const archived = { losslessRestart: { mode: "Archive", archive: { storage: { size: "1Gi" } } } } as const;
 const jobRecords = { waiting: [], vanished: [], unscaled: { members: ["uuid-0"], jobs: ["b"] } };
@@ -77,7 +82,9 @@ describe("an edit that can be applied", () => {
   test.each(edits)("%s", (_, scenario, steps) => {
     const found = forecastEdit(scenario);
     expect({ ends: found.ends, obstacles: found.obstacles, steps: found.steps.map(summarize) }).toEqual({
-      ...{ ends: "Done", obstacles: [], steps },
+      ends: "Done",
+      obstacles: [],
+      steps,
     });
   });
 
@@ -92,8 +99,14 @@ describe("an edit that can be applied", () => {
     const stop = forecastEdit({ spec: { ...archived, suspend: true } });
     expect(stop.clientsOut).toBe(true);
     const archive = {
-      ...{ generation: 1, nonce: "n", digest: "d", at: new Date(now).toISOString(), version: "5.7.0" },
-      ...{ entries: 9, bytes: 9, jobs: [{ id: "a", name: "count", ran: true, quorum: 2 }] },
+      generation: 1,
+      nonce: "n",
+      digest: "d",
+      at: new Date(now).toISOString(),
+      version: "5.7.0",
+      entries: 9,
+      bytes: 9,
+      jobs: [{ id: "a", name: "count", ran: true, quorum: 2 }],
     };
     const stopped = { lossless: true, at: archive.at };
     const start = forecastEdit({
@@ -171,7 +184,9 @@ describe("an edit that is refused", () => {
   test.each(refusals)("%s", (_, scenario, check) => {
     const { ends, steps, obstacles } = forecastEdit(scenario);
     expect({ ends, steps, checks: obstacles.map((each) => each.check) }).toEqual({
-      ...{ ends: "Blocked", steps: [], checks: [check] },
+      ends: "Blocked",
+      steps: [],
+      checks: [check],
     });
     expect(obstacles[0]?.command).toMatch(/^kubectl /);
   });
@@ -230,7 +245,9 @@ describe("an unhealthy cluster", () => {
 
   test("is waited for if it never returns its job list", () => {
     expect(forecastEdit({ specHash: "other", jobs: "no answer" })).toMatchObject({
-      ...{ ends: "Waits", steps: [], obstacles: [{ check: "JobsUnknown" }] },
+      ends: "Waits",
+      steps: [],
+      obstacles: [{ check: "JobsUnknown" }],
     });
   });
 });

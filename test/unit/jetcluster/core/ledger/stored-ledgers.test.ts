@@ -50,7 +50,10 @@ function observeStored({ mode, replicas, ledger: read }: StoredLedger) {
   const ids = new Set([...suspendedJobs(ledger), ...(memory?.waiting ?? [])].map(({ id }) => id));
   const jobs = isEmpty ? [] : [...ids].map((id) => ({ id, status: "SUSPENDED" as const }));
   return observe({
-    ...{ size: replicas, ledger, jobs, metadata: { finalizers: [finalizer] } },
+    size: replicas,
+    ledger,
+    jobs,
+    metadata: { finalizers: [finalizer] },
     spec: { ...(mode === "Archive" ? archiveMode : { losslessRestart: { mode } }), replicas: 3 },
     ...(mode === "Archive" && { archive: { claim, work: undefined } }),
     ...(mode === "HotRestart" && { claims: [0, 1, 2, 3, 4].map((ordinal) => ({ ordinal, bound: true })) }),

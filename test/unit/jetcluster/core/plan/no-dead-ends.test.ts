@@ -32,7 +32,7 @@ const deleted = { metadata: { finalizers: [finalizer], deletionTimestamp: new Da
 const archive = { archive: { claim, work: undefined } };
 const five = { ...archiveMode, replicas: 5 };
 const old = { templateHash: "old" };
-const badImage: Partial<PodFacts> = { ...{ ready: false, address: undefined, down: true }, trouble: "ErrImagePull" };
+const badImage: Partial<PodFacts> = { ready: false, address: undefined, down: true, trouble: "ErrImagePull" };
 const noImage = { 0: badImage, 1: badImage, 2: badImage };
 const job = { id: "r", refresh: false };
 const suspended = [{ id: "r", status: "SUSPENDED" as const, suspension: "" }];
@@ -61,19 +61,23 @@ const withoutClass = { ...claim, bound: false, withoutClass: true };
 const starting = { ...savingCase.archive!.work!, phase: "Starting" as const };
 /** One of three members was lost with its node. The other two form one view. */
 const twoLeft: Case = {
-  ...{ size: 3, spec: archiveMode, ...withFinalizer, ...archive, islands: [[0, 1]] },
-  ...{ member: { 2: "NoAnswer" }, pod: { 2: { ready: false, nodeLost: true } }, jobs: suspended },
+  size: 3,
+  spec: archiveMode,
+  ...withFinalizer,
+  ...archive,
+  islands: [[0, 1]],
+  member: { 2: "NoAnswer" },
+  pod: { 2: { ready: false, nodeLost: true } },
+  jobs: suspended,
 };
 const noMigration = { clusterState: "NO_MIGRATION" } as const;
 const minority = { splitBrain: { minority: "SuspendJobs" as const } };
 const split: Case = {
-  ...{
-    size: 5,
-    islands: [
-      [0, 1, 2],
-      [3, 4],
-    ],
-  },
+  size: 5,
+  islands: [
+    [0, 1, 2],
+    [3, 4],
+  ],
   sides: [{ of: [3, 4], jobs: [{ id: "u", status: "RUNNING", protected: false }] }],
 };
 
@@ -136,8 +140,13 @@ test.each<[string, Case, string]>([
   [
     "the jobs resume without waiting for a template that the API server may always reject",
     {
-      ...{ size: 5, ledger: enterStep(rollingSuspended, "ResumingJobs", at), spec: five, ...deleted, ...archive },
-      ...{ jobs: suspended, statefulSet: { specHash: "other" } },
+      size: 5,
+      ledger: enterStep(rollingSuspended, "ResumingJobs", at),
+      spec: five,
+      ...deleted,
+      ...archive,
+      jobs: suspended,
+      statefulSet: { specHash: "other" },
     },
     "ResumeJob r",
   ],
@@ -190,7 +199,9 @@ test.each<[string, Case, string]>([
   [
     "a PASSIVE set by the user is reported even if a starting member waits for it to end",
     {
-      ...{ size: 3, islands: [[0, 1]], pod: { 2: { ready: false } } },
+      size: 3,
+      islands: [[0, 1]],
+      pod: { 2: { ready: false } },
       member: { 0: { clusterState: "PASSIVE" }, 1: { clusterState: "PASSIVE" }, 2: "NoAnswer" },
     },
     "blocked ForeignClusterState",
@@ -198,8 +209,12 @@ test.each<[string, Case, string]>([
   [
     "after a manual scale-down, a corrected spec still reaches a pod that cannot run",
     {
-      ...{ size: 2, ledger: formedLedger(3), islands: [[0]], statefulSet: { specHash: "other" } },
-      ...{ member: { 1: "NoAnswer" }, pod: { 1: { ...badImage, createdAt: now - 300_000 } } },
+      size: 2,
+      ledger: formedLedger(3),
+      islands: [[0]],
+      statefulSet: { specHash: "other" },
+      member: { 1: "NoAnswer" },
+      pod: { 1: { ...badImage, createdAt: now - 300_000 } },
     },
     "WriteTemplate Roll/Replacing Q3",
   ],
@@ -229,7 +244,8 @@ test.each<[string, Case, string]>([
 
 /** Returns a cluster without its StatefulSet, whose ledger survives only in the record on the archive PVC. */
 const withoutStatefulSet = (ledger: Ledger, more: Case = {}): Case => ({
-  ...{ spec: archiveMode, archive: { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined } },
+  spec: archiveMode,
+  archive: { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined },
   status: { replicas: 3, quorum: { base: 3, needed: 2, live: 3 } },
   ...more,
 });

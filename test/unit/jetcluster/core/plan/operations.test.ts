@@ -82,7 +82,8 @@ const quiescing = beginStop(formedLedger(3), 3, "Suspend", at);
 const reactivating = enterStep(quiescing, "Reactivating", at);
 /** Returns a job whose snapshot has made no progress for this many seconds. */
 const stalledJob = (seconds: number) => ({
-  ...{ id: "b", status: "COMPLETING" as const },
+  id: "b",
+  status: "COMPLETING" as const,
   moving: { forMillis: seconds * 1_000, idleMillis: seconds * 1_000 },
 });
 const halting = enterHalting(quiescing, { size: 3, lossless: true, because: "Suspend" }, at);
@@ -273,7 +274,8 @@ const cases: Record<string, [string, Case, string][]> = {
       "removes a member if Kubernetes never tried to create the other pod, because the first was rejected",
       {
         ...pastThree,
-        ...{ spec: { replicas: 3, backupCount: 2 }, pods: [0, 1, 2, 5] },
+        spec: { replicas: 3, backupCount: 2 },
+        pods: [0, 1, 2, 5],
         troubles: [{ ...failedCreate, object: "Pod/orders-3" }],
       },
       "Scale 6→5 Shrink/Leaving Q6",
@@ -525,12 +527,12 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "continues although a shared setting was changed meanwhile",
-      { size: 3, ledger: rolling, ...{ specHash: "other", restartHash: "other" }, pod: outdated(0, 1) },
+      { size: 3, ledger: rolling, specHash: "other", restartHash: "other", pod: outdated(0, 1) },
       "DeletePod orders-1",
     ],
     [
       "reports when it cannot finish",
-      { size: 3, ledger: rolling, ...{ specHash: "other", restartHash: "other" }, ...hanging },
+      { size: 3, ledger: rolling, specHash: "other", restartHash: "other", ...hanging },
       "blocked RestartWaits",
     ],
     [
@@ -562,7 +564,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "writes no new template while a part of the cluster is unreachable",
       {
-        ...{ size: 5, spec: { replicas: 5, backupCount: 3 }, ledger: rollingFive, specHash: "other" },
+        size: 5,
+        spec: { replicas: 5, backupCount: 3 },
+        ledger: rollingFive,
+        specHash: "other",
         ...behindAPartition(0, 1, 2),
       },
       "blocked NodeUnreachable",
@@ -586,7 +591,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "reverted before any pod was updated: no more jobs are suspended, and suspended ones resume",
       {
-        ...{ size: 3, ledger: rollSuspending, specHash: "other", templateHash: "template" },
+        size: 3,
+        ledger: rollSuspending,
+        specHash: "other",
+        templateHash: "template",
         jobs: [{ id: "p", status: "STARTING" }],
       },
       "WriteTemplate Roll/SuspendingJobs Q3",
@@ -867,8 +875,12 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "reports an unreachable node that hosted one of the pods",
       {
-        ...{ size: 0, pods: [1], pod: { 1: { ready: false, terminating: true, nodeLost: true } } },
-        ...{ spec: { ...hotRestart, suspend: true }, ...withFinalizerAndPvcs, ledger: halting },
+        size: 0,
+        pods: [1],
+        pod: { 1: { ready: false, terminating: true, nodeLost: true } },
+        spec: { ...hotRestart, suspend: true },
+        ...withFinalizerAndPvcs,
+        ledger: halting,
       },
       "blocked NodeUnreachable",
     ],
@@ -1014,8 +1026,14 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "stops again for a new template if a quota prevents its last pod from being created",
       {
-        ...{ size: 3, spec: hotRestart, specHash: "other", ...withFinalizerAndPvcs, ledger: starting, member: passive },
-        ...{ pods: [0, 1], troubles: [{ ...failedCreate, object: "Pod/orders-2" }] },
+        size: 3,
+        spec: hotRestart,
+        specHash: "other",
+        ...withFinalizerAndPvcs,
+        ledger: starting,
+        member: passive,
+        pods: [0, 1],
+        troubles: [{ ...failedCreate, object: "Pod/orders-2" }],
       },
       "Scale 3→0 Stop/Halting Q3",
     ],

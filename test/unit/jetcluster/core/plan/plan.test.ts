@@ -180,8 +180,12 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "removes pods that have not joined when the cluster splits, because both sides could reach a majority",
       {
-        ...{ size: 5, ledger: scalingUp, spec: { replicas: 5 }, jobs: "the sides differ" },
-        ...{ ...neverJoined(3, 4), islands: [[0, 1], [2]] },
+        size: 5,
+        ledger: scalingUp,
+        spec: { replicas: 5 },
+        jobs: "the sides differ",
+        ...neverJoined(3, 4),
+        islands: [[0, 1], [2]],
       },
       "Scale 5→4 Grow Q5",
     ],

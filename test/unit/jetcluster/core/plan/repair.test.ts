@@ -66,7 +66,12 @@ const earlier = { 0: { templateHash: "before" } };
 const suspended = { replicas: 3, suspend: true, ...archive };
 const preparing = beginArchiveStop(formedLedger(3), { size: 3, because: "Suspend", nonce: "n" }, at);
 const stopping = (step: "Preparing" | "SuspendingJobs" | "ResumingJobs" | "Reactivating"): Case => ({
-  ...{ size: 3, pod: { 2: crashing }, islands: [[0, 1]], member: refused, ...corrected, ...withFinalizerAndPvcs },
+  size: 3,
+  pod: { 2: crashing },
+  islands: [[0, 1]],
+  member: refused,
+  ...corrected,
+  ...withFinalizerAndPvcs,
   spec: { replicas: 3, ...archive },
   ledger:
     step === "Preparing"
@@ -98,7 +103,11 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "with a single crash-looping member in a rolling update",
       {
-        ...{ size: 1, pod: { 0: crashing }, member: silent, jobs, ...corrected },
+        size: 1,
+        pod: { 0: crashing },
+        member: silent,
+        jobs,
+        ...corrected,
         ledger: beginLegacyRollout(formedLedger(1), { size: 1, version: "5.7.0", jobs: [] }, at),
       },
       "WriteTemplate Roll/Replacing Q1",
@@ -106,7 +115,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "because a quota prevents their creation",
       {
-        ...{ size: 3, pods: [], jobs, ...corrected },
+        size: 3,
+        pods: [],
+        jobs,
+        ...corrected,
         troubles: [0, 1, 2].map((ordinal) => ({ object: `Pod/orders-${ordinal}`, says: "exceeded quota" })),
       },
       "WriteTemplate Roll/Replacing Q3",
@@ -146,7 +158,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "also while the next pod is starting",
       {
-        ...{ size: 3, jobs, ledger: rolling, member: { 2: "NoAnswer: refused" } },
+        size: 3,
+        jobs,
+        ledger: rolling,
+        member: { 2: "NoAnswer: refused" },
         pod: { 0: before, 1: before, 2: { ready: false } },
       },
       "DeletePod orders-1",
@@ -202,7 +217,9 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "in steady state, because a quota prevents its creation",
       {
-        ...{ size: 3, pods: [0, 1], ...corrected },
+        size: 3,
+        pods: [0, 1],
+        ...corrected,
         troubles: [{ object: "Pod/orders-2", says: "exceeded quota" }],
       },
       "WriteTemplate Roll/Replacing Q3",
@@ -237,7 +254,11 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "before a stop that needs all of them",
       {
-        ...{ size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ...withFinalizerAndPvcs },
+        size: 3,
+        pod: { 2: bad },
+        islands: [[0, 1]],
+        ...corrected,
+        ...withFinalizerAndPvcs,
         spec: { replicas: 3, suspend: true, ...hotRestart },
       },
       "WriteTemplate Roll/Replacing Q3",
@@ -250,7 +271,12 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "after the ledger was lost",
       {
-        ...{ size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ...withFinalizerAndPvcs, ledger: recovered },
+        size: 3,
+        pod: { 2: bad },
+        islands: [[0, 1]],
+        ...corrected,
+        ...withFinalizerAndPvcs,
+        ledger: recovered,
         spec: { replicas: 3, ...archive },
       },
       "WriteTemplate Roll/Replacing Q3",
@@ -258,8 +284,14 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "after the ledger was lost, while a PASSIVE may still come",
       {
-        ...{ size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ...withFinalizerAndPvcs, ledger: recovered },
-        ...{ spec: { replicas: 3, ...archive }, jobs: [{ status: "COMPLETING" as const }] },
+        size: 3,
+        pod: { 2: bad },
+        islands: [[0, 1]],
+        ...corrected,
+        ...withFinalizerAndPvcs,
+        ledger: recovered,
+        spec: { replicas: 3, ...archive },
+        jobs: [{ status: "COMPLETING" as const }],
       },
       "wait PodsNotReady",
     ],
@@ -271,14 +303,12 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "in a start whose other members are already active",
       {
-        ...{
-          size: 3,
-          pod: { 2: bad },
-          islands: [[0, 1]],
-          ...corrected,
-          ...withFinalizerAndPvcs,
-          ledger: beginStart(stopped, 3, at),
-        },
+        size: 3,
+        pod: { 2: bad },
+        islands: [[0, 1]],
+        ...corrected,
+        ...withFinalizerAndPvcs,
+        ledger: beginStart(stopped, 3, at),
         spec: { replicas: 3, ...hotRestart },
       },
       "WriteTemplate Roll/Replacing Q3",
@@ -293,7 +323,11 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "is also repaired during a quorum refresh, which the rolling update continues",
       {
-        ...{ size: 3, pod: { 1: bad }, islands: [[0, 2]], ...corrected, spec: { replicas: 3 } },
+        size: 3,
+        pod: { 1: bad },
+        islands: [[0, 2]],
+        ...corrected,
+        spec: { replicas: 3 },
         ledger: enterStep(withOperationRecord(shrinking, { replicas: 3 }), "RefreshingQuorum", at),
       },
       "WriteTemplate Shrink/Leaving Q5",
@@ -308,7 +342,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "the pod is also removed while jobs are suspended for the rolling update, because it holds no data",
       {
-        ...{ size: 5, spec: { replicas: 3 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
+        size: 5,
+        spec: { replicas: 3 },
+        pod: { 4: bad },
+        islands: [[0, 1, 2, 3]],
         ledger: beginLegacyRollout(
           formedLedger(5),
           { size: 5, version: "5.7.0", jobs: [{ id: "p", refresh: false }] },

@@ -95,7 +95,11 @@ describe("while an archive is", () => {
   ])("saved for a long time, it %s", (_, scenario, status) => {
     const since = new Date(now - waitDeadlineMillis - 1_000).toISOString();
     const blockedBy = ["Archiving", "ArchiveNotReady", "Restoring"].map((check) => ({
-      ...{ check, observed: "", needed: "", remedy: "", since },
+      check,
+      observed: "",
+      needed: "",
+      remedy: "",
+      since,
     }));
     const found = statusAt({ ...scenario, status: { blockedBy } }).conditions?.find(({ type }) => type === "Stalled");
     expect(found?.status).toBe(status);
@@ -121,11 +125,15 @@ function withUnresponsiveJob(scenario: Case): Case {
 describe("LosslessReady of a cluster in Archive mode", () => {
   const measured: typeof savedArchive = { ...savedArchive, bytes: 2e9, storedBytes: 1e9, millis: 20_000 };
   const holds = (bytes: number, ...lacking: string[]): NonNullable<Case["stateSize"]> => ({
-    ...{ known: true, bytes, users: true },
+    known: true,
+    bytes,
+    users: true,
     lacking: lacking.map((name) => ({ name, reason: "it has a MapStore" })),
   });
   const idleCluster = (more: Case = {}): Case => ({
-    ...{ size: 3, spec: archiveMode, archive: { claim: { ...claim, capacity: "10G" }, work: undefined } },
+    size: 3,
+    spec: archiveMode,
+    archive: { claim: { ...claim, capacity: "10G" }, work: undefined },
     ...more,
   });
   const refusedVolume = {

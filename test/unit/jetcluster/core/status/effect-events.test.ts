@@ -22,7 +22,13 @@ const withLastOperation = (
   result: "Succeeded" | "Abandoned" = "Succeeded",
 ) => formedLedger(3, { lastOperation: { kind, result, finishedAt: at } });
 const archive = {
-  ...{ generation: 1, nonce: "a", digest: "b", at, version: "5.7.0", entries: 0, bytes: 0 },
+  generation: 1,
+  nonce: "a",
+  digest: "b",
+  at,
+  version: "5.7.0",
+  entries: 0,
+  bytes: 0,
   jobs: [],
 };
 const task = { nonce: "a", size: 3, members: [], clusterName: "orders", mapStores: {} };

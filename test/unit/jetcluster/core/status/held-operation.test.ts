@@ -74,7 +74,8 @@ test("names a waiting operation, unless it is waiting for its own work", () => {
   });
   const ledger = beginLegacyScaleUp(formedLedger(3), { from: 3, to: 5 }, at);
   expect(messageParts({ size: 5, pod: { 4: { ready: false } }, ledger })).toEqual({
-    ...{ before: naming(/\b5\b/), after: "" },
+    before: naming(/\b5\b/),
+    after: "",
     waitingFor: naming(/^PodsNotReady: orders-4: /),
   });
   expect(messageParts({ ...savingCase, archiveProgress: { known: true, progress } })).toMatchObject({

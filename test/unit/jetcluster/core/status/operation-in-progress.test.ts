@@ -96,7 +96,9 @@ test.each<[string, Case]>([
 test("reports the quota that blocks an operation, not that its last step is being recorded", () => {
   const { archive, ...rest } = savingCase;
   const scenario: Case = {
-    ...{ ...rest, ledger: enterStep(savingCase.ledger as never, "Preparing", at), member: {} },
+    ...rest,
+    ledger: enterStep(savingCase.ledger as never, "Preparing", at),
+    member: {},
     archive: {
       ...archive!,
       work: { ...archive!.work!, phase: "Starting", pod: undefined, address: undefined } as never,

@@ -10,7 +10,11 @@ function status(
   operation?: string,
 ): JetClusterStatus {
   const condition = (type: string, [value, reason]: ConditionState) => ({
-    ...{ type, status: value, reason, message: `${reason}.`, lastTransitionTime: "2026-01-01T12:00:00Z" },
+    type,
+    status: value,
+    reason,
+    message: `${reason}.`,
+    lastTransitionTime: "2026-01-01T12:00:00Z",
   });
   return {
     conditions: [condition("Ready", ready), condition("Stalled", stalled)],

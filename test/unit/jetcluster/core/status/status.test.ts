@@ -52,7 +52,8 @@ const volume = {
 const onOneNode: Case = { size: 3, pod: Object.fromEntries([0, 1, 2].map((each) => [each, { node: "10.0.0.9" }])) };
 const limited = { resources: { limits: { memory: "1Gi" } } };
 const killedOnce: Case = {
-  ...{ size: 3, spec: limited },
+  size: 3,
+  spec: limited,
   pod: { 1: { ended: { reason: "OOMKilled", exitCode: 137, lastWords: undefined, recovered: true } } },
 };
 const larger: Case = { size: 3, spec: { replicas: 5 } };

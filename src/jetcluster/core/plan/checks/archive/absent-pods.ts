@@ -18,9 +18,9 @@ import { isOnUnreachableNode, surplusPodsGone } from "../pods.ts";
  * unresponsive node, if earlier members survive and no more members were lost than there are partition backups. Only a
  * deletion skips such a pod, because nothing would be saved after its deadline.
  */
-export function isExcludedFromSave(seat: PodSlot, context: ClusterContext): boolean {
-  if (cannotJoin(seat)) return true;
-  const { pod, membership } = seat;
+export function isExcludedFromSave(slot: PodSlot, context: ClusterContext): boolean {
+  if (cannotJoin(slot)) return true;
+  const { pod, membership } = slot;
   if (!pod || !hasLedger(context) || stopPolicy(context).waitsForUnreachableNodes) return false;
   const hasSurvivors = currentIdentity(context).members.some((uuid) => context.ledger.members?.includes(uuid));
   if (!hasSurvivors || tooManyMissing(context) !== undefined) return false;
@@ -47,7 +47,7 @@ export const readyToSaveQuiesced: Gate = (context) =>
 function checkIgnoringAbsentPods(context: ClusterContext, all: readonly Gate[], others: readonly Gate[]) {
   const blocker = firstBlocker(context, all);
   const { replicas } = context;
-  const absent = expectedPodSlots(context).filter((seat) => isExcludedFromSave(seat, context));
+  const absent = expectedPodSlots(context).filter((slot) => isExcludedFromSave(slot, context));
   const base = context.ledger?.quorumBase;
   const viewSize = undividedView(context.views)?.members.length ?? 0;
   if (!blocker || absent.length === 0 || base === undefined || viewSize < majorityOf(base)) return blocker;

@@ -26,8 +26,13 @@ describe("the backup CronJob", () => {
     const [does, ...args] = buildCronJob({ keep: 12, bytesPerSecond: "20Mi" }).args;
     expect(does).toBe("backup");
     expect(parseTask("backup", args)).toMatchObject({
-      ...{ does: "backup", directory: "/archive", keep: 12, bytesPerSecond: 20 * 2 ** 20, clusterId: "id-1" },
-      ...{ noted: source.noted, membersOf: { name: "orders-members", port: 5701 } },
+      does: "backup",
+      directory: "/archive",
+      keep: 12,
+      bytesPerSecond: 20 * 2 ** 20,
+      clusterId: "id-1",
+      noted: source.noted,
+      membersOf: { name: "orders-members", port: 5701 },
       owner: { namespace: "shop", name: "orders" },
     });
   });
@@ -49,7 +54,9 @@ describe("the backup CronJob", () => {
     expect(copy?.volumeMounts?.map(({ name }) => name)).not.toContain("credentials");
     expect(send?.volumeMounts?.map(({ name }) => name)).toContain("credentials");
     expect(parseStorageTask(send?.args ?? [])).toMatchObject({
-      ...{ does: "upload", directory: "/archive/backups", retention: { keep: 3 } },
+      does: "upload",
+      directory: "/archive/backups",
+      retention: { keep: 3 },
       location: { bucket: "backups", prefix: "shop/orders/" },
       access: { endpoint: "https://store", credentials: "/etc/jet-operator/credentials" },
     });

@@ -14,11 +14,9 @@ test("podTemplate overrides the defaults, and dedicated spec fields override pod
     podTemplate: {
       metadata: { labels: { team: "template", "app.kubernetes.io/name": "template" } },
       spec: {
-        ...{
-          serviceAccountName: "template",
-          priorityClassName: "template",
-          nodeSelector: { pool: "template", disk: "ssd" },
-        },
+        serviceAccountName: "template",
+        priorityClassName: "template",
+        nodeSelector: { pool: "template", disk: "ssd" },
         securityContext: { runAsUser: 3, fsGroup: 3 },
       },
     },
@@ -26,7 +24,9 @@ test("podTemplate overrides the defaults, and dedicated spec fields override pod
   expect(podTemplate(desiredContext({ spec }))).toMatchObject({
     metadata: { labels: { team: "field", "app.kubernetes.io/name": "hazelcast-jet" } },
     spec: {
-      ...{ serviceAccountName: "template", priorityClassName: "field", nodeSelector: { pool: "field", disk: "ssd" } },
+      serviceAccountName: "template",
+      priorityClassName: "field",
+      nodeSelector: { pool: "field", disk: "ssd" },
       securityContext: { runAsUser: 2, fsGroup: 3, runAsNonRoot: true },
     },
   });

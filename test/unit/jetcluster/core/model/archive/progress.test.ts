@@ -4,7 +4,11 @@ import { formatDuration, formatSize } from "../../../../../../src/lib/format.ts"
 import { naming } from "../../../../../naming.ts";
 
 const progress = {
-  ...{ step: "copying", entries: 12_000, entriesTotal: 48_000, bytes: 12_400_000, bytesPerSecond: 3_100_000 },
+  step: "copying",
+  entries: 12_000,
+  entriesTotal: 48_000,
+  bytes: 12_400_000,
+  bytesPerSecond: 3_100_000,
   millisLeft: 12_000,
 };
 

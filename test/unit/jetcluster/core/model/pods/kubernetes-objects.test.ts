@@ -12,7 +12,12 @@ test.each<[string, Record<string, object>, boolean]>([
   ["runs beside one that does not", { mesh: crashing, engine: running }, false],
 ])("decides from the engine container alone whether a member is down: it %s", (_, states, expected) => {
   const containerStatuses = Object.entries(states).map(([name, state]) => ({
-    ...{ name, state, image: "", imageID: "", ready: false, restartCount: 3 },
+    name,
+    state,
+    image: "",
+    imageID: "",
+    ready: false,
+    restartCount: 3,
   }));
   const pod = { metadata: { name: "orders-0" }, status: { phase: "Running", containerStatuses } };
   expect(podFacts(observe().cluster, [pod])).toMatchObject([{ name: "orders-0", down: expected }]);

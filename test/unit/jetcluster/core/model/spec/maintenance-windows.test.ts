@@ -10,7 +10,10 @@ const berlin = "Europe/Berlin";
 /** Returns "open", "never", or the name and opening time of the next window. */
 function windowAt(time: string, ...windows: Partial<Windows[number]>[]): string | undefined {
   const maintenanceWindows = windows.map((window, index) => ({
-    ...{ name: `w${index}`, schedule: "0 2 * * *", durationSeconds: 7_200, timeZone: "UTC" },
+    name: `w${index}`,
+    schedule: "0 2 * * *",
+    durationSeconds: 7_200,
+    timeZone: "UTC",
     ...window,
   }));
   const next = nextWindow({ ...observe({ spec: { maintenanceWindows } }), now: Date.parse(time) });

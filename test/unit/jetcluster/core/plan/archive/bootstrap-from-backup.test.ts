@@ -11,20 +11,30 @@ import { type Case, clusterUid, formedLedger, now, observe } from "../../observa
 /** The spec of a new JetCluster that starts from the backup of another one. */
 const spec = { ...archiveMode, replicas: 5, restoreFrom: { s3: { bucket: "backups", prefix: "shop/old" } } };
 const result = {
-  ...{ generation: 7, nonce: "fedcba9876543210", digest: "d7", clusterId: "old", version: "5.6.0" },
-  ...{ entries: 20, bytes: 200, jobs: 2, quorum: 3, since: "2026-01-01T06:00:00.000Z" },
+  generation: 7,
+  nonce: "fedcba9876543210",
+  digest: "d7",
+  clusterId: "old",
+  version: "5.6.0",
+  entries: 20,
+  bytes: 200,
+  jobs: 2,
+  quorum: 3,
+  since: "2026-01-01T06:00:00.000Z",
   location: "s3://backups/shop/old/generation-7-fedcba9876543210",
 };
 const fetching = (more: Partial<ArchiveJobFacts>): ArchiveFacts => ({
   claim,
   work: {
-    ...{
-      name: "orders-archive",
-      uid: "j1",
-      run: `fetch/${attemptNonce({ uid: clusterUid, epoch: 0 })}`,
-      phase: "Starting",
-    },
-    ...{ deleting: false, address: undefined, endedAt: undefined, trouble: undefined, result: undefined },
+    name: "orders-archive",
+    uid: "j1",
+    run: `fetch/${attemptNonce({ uid: clusterUid, epoch: 0 })}`,
+    phase: "Starting",
+    deleting: false,
+    address: undefined,
+    endedAt: undefined,
+    trouble: undefined,
+    result: undefined,
     ...more,
   },
 });

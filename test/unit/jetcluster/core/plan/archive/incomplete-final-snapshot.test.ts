@@ -48,8 +48,12 @@ const begun = (because: "Suspend" | "Remove", accepted?: string): Ledger =>
   );
 const suspending = begun("Suspend");
 const stopping = (ledger: Ledger, job: Partial<JobFacts>, more: Case = {}): Case => ({
-  ...{ size: 3, ledger, spec: { ...archiveMode, suspend: true }, metadata: { finalizers: [finalizer] } },
-  ...{ archive: volume, jobs: [{ id: "r", name: "payments", ...job }] },
+  size: 3,
+  ledger,
+  spec: { ...archiveMode, suspend: true },
+  metadata: { finalizers: [finalizer] },
+  archive: volume,
+  jobs: [{ id: "r", name: "payments", ...job }],
   ...more,
 });
 const suspended = (completeness: Completeness, ledger = suspending, more: Case = {}): Case =>
@@ -146,7 +150,9 @@ test("resumes the job, and reports what was lost and how to allow the next stop"
   const observation = observe(stopping(over, { completeness: complete }));
   const { lastOperation, blockedBy } = buildStatus(assess(observation, plan(observation)));
   expect(lastOperation).toEqual({
-    ...{ kind: "Stop", result: "Abandoned", finishedAt: expect.any(String) },
+    kind: "Stop",
+    result: "Abandoned",
+    finishedAt: expect.any(String),
     message: naming("payments (r)", "17,016", "20,003"),
   });
   expect(blockedBy).toMatchObject([{ check: "SnapshotIncomplete", remedy: naming(/lose-data$/) }]);

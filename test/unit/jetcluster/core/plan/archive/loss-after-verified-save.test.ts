@@ -39,7 +39,11 @@ const verified = (more: Partial<typeof result> = {}): ArchiveFacts => ({
   work: { ...savingCase.archive!.work!, run: "save/n", phase: "Succeeded", result: { ...result, ...more } },
 });
 const stopCase = (ledger: Ledger, archive: ArchiveFacts = verified()): Case => ({
-  ...{ size: 3, ledger, archive, spec: { ...archiveMode, suspend: true }, metadata: savingCase.metadata! },
+  size: 3,
+  ledger,
+  archive,
+  spec: { ...archiveMode, suspend: true },
+  metadata: savingCase.metadata!,
 });
 const withOperation = (more: Partial<StopOperation>): Ledger => ({
   ...aborted,
@@ -68,7 +72,8 @@ test("records the archive before it deletes the Job, and offers it after the tot
 
 const unschedulable = { pods: [0, 1, 2], pod: { 2: { ready: false, address: undefined, trouble: "Unschedulable" } } };
 const accepting = (action: string) => ({
-  ...{ ...savingCase.metadata!, generation: 7 },
+  ...savingCase.metadata!,
+  generation: 7,
   annotations: { [annotation.accept]: `${clusterUid}/7/${action}` },
 });
 /** The Job finished some minutes ago. The members do not return, so the rest of the abort cannot proceed. */

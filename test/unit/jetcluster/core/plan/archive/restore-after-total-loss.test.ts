@@ -15,7 +15,13 @@ import { summarizeStep } from "../summarize-step.ts";
 const at = "2026-01-01T11:00:00.000Z";
 const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } };
 const saved: Archive = {
-  ...{ generation: 4, nonce: "0123456789abcdef", digest: "d1", at, version: "5.7.0", entries: 10, bytes: 100 },
+  generation: 4,
+  nonce: "0123456789abcdef",
+  digest: "d1",
+  at,
+  version: "5.7.0",
+  entries: 10,
+  bytes: 100,
   jobs: [
     { id: "r", name: "payments", ran: true, quorum: 2 },
     { id: "s", name: "paused", ran: false, quorum: 0 },
@@ -28,7 +34,12 @@ const listed = [
 ];
 const volume: ArchiveFacts = {
   claim: {
-    ...{ name: "orders-archive", uid: "c1", bound: true, deleting: false, requested: "1Gi", tied: false },
+    name: "orders-archive",
+    uid: "c1",
+    bound: true,
+    deleting: false,
+    requested: "1Gi",
+    tied: false,
     stamp: undefined,
   },
   work: undefined,
@@ -48,7 +59,10 @@ const accepting = (action: string) => ({
   annotations: { [annotation.accept]: `${clusterUid}/7/${action}` },
 });
 const lost = (more: Case = {}): Case => ({
-  ...{ size: 3, ledger: lostWith(saved), archive: volume, spec: { losslessRestart, replicas: 3 } },
+  size: 3,
+  ledger: lostWith(saved),
+  archive: volume,
+  spec: { losslessRestart, replicas: 3 },
   metadata: { finalizers: [finalizer], generation: 7 },
   ...more,
 });
@@ -66,7 +80,9 @@ const rows: [string, Case, string][] = [
   [
     "first applies a corrected spec to a pod that cannot run",
     accepted({
-      ...{ specHash: "new", templateHash: "new", islands: [[0, 1]] },
+      specHash: "new",
+      templateHash: "new",
+      islands: [[0, 1]],
       ledger: { ...lostWith(saved), members: [0, 1].map(uuidAt) },
       pod: { 2: { ready: false, address: undefined, trouble: "ImagePullBackOff" } },
     }),
@@ -157,7 +173,10 @@ test("the write that begins the restore consumes the acceptance and clears the l
   expect(next).toMatchObject({ accepted: `${clusterUid}/7/restore-archive`, archive: saved });
   expect(next?.stateLost).toBeUndefined();
   expect(restoredAfter(accepted())?.operation).toMatchObject({
-    ...{ kind: "Start", to: 3, replicas: 3, archive: saved.nonce },
+    kind: "Start",
+    to: 3,
+    replicas: 3,
+    archive: saved.nonce,
     jobs: [{ id: "r", refresh: false }],
   });
 });
@@ -166,7 +185,8 @@ test("the start consumes the lower-job-quorum acceptance", () => {
   const fewer = accepted({ ledger: lostWith(highQuorumArchive), metadata: accepting("lower-job-quorum") });
   expect(ledgerAfter(fewer)?.accepted).toBeUndefined();
   expect(restoredAfter(fewer)).toMatchObject({
-    ...{ accepted: `${clusterUid}/7/lower-job-quorum`, operation: { archive: highQuorumArchive.nonce, mostQuorum: 2 } },
+    accepted: `${clusterUid}/7/lower-job-quorum`,
+    operation: { archive: highQuorumArchive.nonce, mostQuorum: 2 },
   });
 });
 

@@ -28,8 +28,14 @@ function restored(archive: Archive, reported: Partial<ArchiveResult> | undefined
   );
   const started = beginRestore({ ...stopped, archive }, 3, { archive }, at);
   const work: ArchiveJobFacts = {
-    ...{ name: "orders-archive", uid: "j1", run: `restore/${savedArchive.nonce}`, phase: "Succeeded", deleting: false },
-    ...{ address: undefined, endedAt: undefined, trouble: undefined },
+    name: "orders-archive",
+    uid: "j1",
+    run: `restore/${savedArchive.nonce}`,
+    phase: "Succeeded",
+    deleting: false,
+    address: undefined,
+    endedAt: undefined,
+    trouble: undefined,
     result: reported && { ...result, jobs: 2, ...reported },
   };
   const ledger = enterLoading(started, { members, clusterId: "cluster-id" }, at);

@@ -29,7 +29,13 @@ const shortDeadline = { storage: { size: "1Gi" }, deadlineSeconds: 600 };
 const stopRequested = { spec: { ...archiveMode, suspend: true } };
 const startRequested = { spec: { ...archiveMode, replicas: 3 } };
 const saved: Archive = {
-  ...{ generation: 4, nonce, digest: "d1", at, version: "5.7.0", entries: 10, bytes: 100 },
+  generation: 4,
+  nonce,
+  digest: "d1",
+  at,
+  version: "5.7.0",
+  entries: 10,
+  bytes: 100,
   jobs: [
     { id: "r", name: "payments", ran: true, quorum: 2 },
     { id: "s", name: "paused", ran: false, quorum: 0 },
@@ -44,33 +50,48 @@ const listed = [
 const unreadableJob = { id: "r", name: "payments", status: "SUSPENDED" as const, protected: true, quorum: undefined };
 
 const claim: NonNullable<ArchiveFacts["claim"]> = {
-  ...{ name: "orders-archive", uid: "c1", bound: true, deleting: false, requested: "1Gi", tied: false },
+  name: "orders-archive",
+  uid: "c1",
+  bound: true,
+  deleting: false,
+  requested: "1Gi",
+  tied: false,
   stamp: undefined,
 };
 const stamp = {
-  ...{ uid: clusterUid, epoch: 9, clusterName: "orders", version: "5.7.0", quorumBase: 3, formedSize: 3 },
+  uid: clusterUid,
+  epoch: 9,
+  clusterName: "orders",
+  version: "5.7.0",
+  quorumBase: 3,
+  formedSize: 3,
   archive: saved,
 };
 const volume: ArchiveFacts = { claim, work: undefined };
 const withArchiveJob = (work: Partial<ArchiveJobFacts>, does: "save" | "restore" = "save"): ArchiveFacts => ({
   claim,
   work: {
-    ...{ name: "orders-archive", uid: "j1", run: `${does}/${nonce}`, phase: "Ready", deleting: false },
-    ...{ address: undefined, endedAt: undefined, trouble: undefined, result: undefined },
+    name: "orders-archive",
+    uid: "j1",
+    run: `${does}/${nonce}`,
+    phase: "Ready",
+    deleting: false,
+    address: undefined,
+    endedAt: undefined,
+    trouble: undefined,
+    result: undefined,
     ...work,
   },
 });
 const result = {
-  ...{
-    generation: 4,
-    nonce,
-    digest: "d1",
-    clusterId: "cluster-id",
-    version: "5.7.0",
-    entries: 10,
-    bytes: 100,
-    jobs: 2,
-  },
+  generation: 4,
+  nonce,
+  digest: "d1",
+  clusterId: "cluster-id",
+  version: "5.7.0",
+  entries: 10,
+  bytes: 100,
+  jobs: 2,
 };
 const lowering = { generation: 7, annotations: { [annotation.accept]: `${clusterUid}/7/lower-job-quorum` } };
 const withFinalizer = { metadata: { finalizers: [finalizer] } };
@@ -187,7 +208,8 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "waits for a job that cannot be suspended yet",
       stopping(enterStep(suspending, "SuspendingJobs", justNow), {
-        ...{ archive: withArchiveJob({}), jobs: [{ id: "x", status: "STARTING" }] },
+        archive: withArchiveJob({}),
+        jobs: [{ id: "x", status: "STARTING" }],
       }),
       "wait JobsNotSuspended",
     ],
@@ -209,7 +231,8 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "waits for as long as the snapshot of a job takes",
       stopping(enterStep(suspending, "SuspendingJobs", longAgo), {
-        ...{ archive: withArchiveJob({}), jobs: [{ id: "r", status: "COMPLETING", submittedAt: now - 301_000 }] },
+        archive: withArchiveJob({}),
+        jobs: [{ id: "r", status: "COMPLETING", submittedAt: now - 301_000 }],
       }),
       "wait JobMoving",
     ],
@@ -277,7 +300,9 @@ const cases: Record<string, [string, Case, string][]> = {
           losslessRestart: { ...archiveMode.losslessRestart, archive: shortDeadline },
           suspend: true,
         },
-        ...{ archive: withArchiveJob({}), member: passive, jobs: listed },
+        archive: withArchiveJob({}),
+        member: passive,
+        jobs: listed,
       }),
       "WriteLedger Stop/Reactivating Q3",
     ],
@@ -290,7 +315,8 @@ const cases: Record<string, [string, Case, string][]> = {
       "rejects the archive of another cluster",
       stopping(saving, {
         archive: withArchiveJob({ phase: "Succeeded", result: { ...result, clusterId: "other" } }),
-        ...{ member: passive, jobs: listed },
+        member: passive,
+        jobs: listed,
       }),
       "WriteLedger Stop/Reactivating Q3",
     ],
@@ -312,7 +338,8 @@ const cases: Record<string, [string, Case, string][]> = {
       "rejects the archive of another attempt",
       stopping(saving, {
         archive: withArchiveJob({ phase: "Succeeded", result: { ...result, nonce: "other" } }),
-        ...{ member: passive, jobs: listed },
+        member: passive,
+        jobs: listed,
       }),
       "WriteLedger Stop/Reactivating Q3",
     ],
@@ -466,7 +493,8 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "stops again for a new template if a pod cannot mount a volume",
       starting(joining, {
-        ...{ specHash: "other", pod: { 2: { ready: false, address: undefined } } },
+        specHash: "other",
+        pod: { 2: { ready: false, address: undefined } },
         troubles: [{ object: "Pod/orders-2", uid: "pod-2", says: 'FailedMount: secret "tls" not found' }],
       }),
       "Scale 3→0 Stop/Halting Q3",
@@ -546,11 +574,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "finishes its stop before the finalizer is removed",
       {
-        ...{
-          size: 0,
-          ledger: enterHalting(saving, { size: 3, lossless: true, because: "Remove", archive: saved }, at),
-        },
-        ...{ ...startRequested, archive: volume },
+        size: 0,
+        ledger: enterHalting(saving, { size: 3, lossless: true, because: "Remove", archive: saved }, at),
+        ...startRequested,
+        archive: volume,
         metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() },
       },
       "WriteLedger stopped Q3",
@@ -558,7 +585,10 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "keeps the finalizer until the PVC records the stop",
       {
-        ...{ size: 0, ledger: stopped, ...startRequested, archive: volume },
+        size: 0,
+        ledger: stopped,
+        ...startRequested,
+        archive: volume,
         metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() },
       },
       "wait StampMissing",
@@ -733,7 +763,7 @@ test("a ledger with the most jobs that a stop allows fits the annotation limit o
 });
 
 test("a job that the user suspended just before the stop stays suspended after the start", () => {
-  const job = { ...{ id: "s", name: "paused", status: "SUSPENDED" as const, suspension: "", autoScaling: false } };
+  const job = { id: "s", name: "paused", status: "SUSPENDED" as const, suspension: "", autoScaling: false };
   const snapshot = { id: 7, startedAt: now - 90_000, endedAt: now - 30_100 };
   const suspendedByUser = { ...job, snapshot, recordedAt: now - 30_000 };
   const unscaled = { members: [0, 1, 2].map(uuidAt), jobs: ["s"] };

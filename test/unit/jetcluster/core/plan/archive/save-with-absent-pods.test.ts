@@ -24,27 +24,47 @@ const saving: Ledger = enterStep(quiescing, "Saving", at);
 const metadata = { finalizers: [finalizer] };
 
 const withUnschedulablePod: Case = {
-  ...{ size: 3, islands: [[0, 2]], spec: { ...archiveMode, suspend: true }, metadata },
+  size: 3,
+  islands: [[0, 2]],
+  spec: { ...archiveMode, suspend: true },
+  metadata,
   pod: { 1: { ready: false, address: undefined, createdAt: now - 3_600_000 } },
 };
 /** The member on the lost node may still be running, so only a deletion proceeds without it. */
 const onLostNode: Case = {
-  ...{ size: 3, islands: [[0, 2]], spec: archiveMode },
+  size: 3,
+  islands: [[0, 2]],
+  spec: archiveMode,
   metadata: { ...metadata, deletionTimestamp: new Date(now - 10_000).toISOString() },
-  ...{ pod: { 1: { ready: false, nodeLost: true } }, member: { 1: "NoAnswer" } },
+  pod: { 1: { ready: false, nodeLost: true } },
+  member: { 1: "NoAnswer" },
 };
 const absent = { "that has no room": withUnschedulablePod, "on a node that does not report": onLostNode };
 
 const withArchiveJob = (more: Partial<ArchiveJobFacts>): NonNullable<Case["archive"]> => ({
   claim,
   work: {
-    ...{ name: "orders-archive", uid: "j1", run: `save/${nonce}`, phase: "Ready", deleting: false },
-    ...{ address: "10.0.0.9", endedAt: undefined, trouble: undefined, result: undefined },
+    name: "orders-archive",
+    uid: "j1",
+    run: `save/${nonce}`,
+    phase: "Ready",
+    deleting: false,
+    address: "10.0.0.9",
+    endedAt: undefined,
+    trouble: undefined,
+    result: undefined,
     ...more,
   },
 });
 const result = {
-  ...{ generation: 1, nonce, digest: "d", clusterId: "cluster-id", version: "5.7.0", entries: 1, bytes: 1, jobs: 1 },
+  generation: 1,
+  nonce,
+  digest: "d",
+  clusterId: "cluster-id",
+  version: "5.7.0",
+  entries: 1,
+  bytes: 1,
+  jobs: 1,
 };
 const stateLost = { at, jobs: [] };
 const recordedPartialLoss = ({ ledger }: Case) =>
@@ -106,7 +126,7 @@ test.each<[string, Case, string]>([
   ],
   [
     "a full restart does not begin without the pod, because it would never finish",
-    { ...withUnschedulablePod, spec: archiveMode, ...{ specHash: "other", restartHash: "other" }, ledger: ready },
+    { ...withUnschedulablePod, spec: archiveMode, specHash: "other", restartHash: "other", ledger: ready },
     "wait PodsNotReady",
   ],
   [
@@ -125,7 +145,8 @@ test.each<[string, Case, string]>([
     "a deletion after a total loss keeps the earlier archive and does not overwrite it",
     {
       ...withUnschedulablePod,
-      ...{ spec: archiveMode, metadata: onLostNode.metadata! },
+      spec: archiveMode,
+      metadata: onLostNode.metadata!,
       ledger: withArchive({ stateLost }),
     },
     "Scale 3→0 Stop/Halting Q3",
@@ -143,8 +164,12 @@ test.each<[string, Case, string]>([
   [
     "a pod scheduled just before PASSIVE replaced no member: the stop is aborted without a loss",
     {
-      ...{ ...withUnschedulablePod, islands: [[0, 1, 2]], pod: {}, ledger: { ...saving, archive: savedArchive } },
-      ...{ member: { ...passive, 1: { clusterState: "PASSIVE" } }, jobs: suspended },
+      ...withUnschedulablePod,
+      islands: [[0, 1, 2]],
+      pod: {},
+      ledger: { ...saving, archive: savedArchive },
+      member: { ...passive, 1: { clusterState: "PASSIVE" } },
+      jobs: suspended,
     },
     "WriteLedger Stop/Reactivating Q3",
   ],

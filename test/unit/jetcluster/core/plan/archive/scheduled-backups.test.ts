@@ -18,12 +18,27 @@ import { type Case, clusterUid, formedLedger, observe, uuidAt } from "../../obse
 /** Tests the backups that the CronJob makes of a running cluster. */
 const at = "2026-01-01T11:00:00.000Z";
 const result: ArchiveResult = {
-  ...{ generation: 9, nonce: "fedcba9876543210", digest: "d9", clusterId: "cluster-id", version: "5.7.0" },
-  ...{ entries: 20, bytes: 200, jobs: 1, since: at, quorum: 2 },
+  generation: 9,
+  nonce: "fedcba9876543210",
+  digest: "d9",
+  clusterId: "cluster-id",
+  version: "5.7.0",
+  entries: 20,
+  bytes: 200,
+  jobs: 1,
+  since: at,
+  quorum: 2,
 };
 const backup = (more: Partial<ArchiveJobFacts> = {}): ArchiveJobFacts => ({
-  ...{ name: "orders-backup-1", uid: "b1", run: undefined, phase: "Succeeded", deleting: false, address: undefined },
-  ...{ endedAt: undefined, trouble: undefined, result },
+  name: "orders-backup-1",
+  uid: "b1",
+  run: undefined,
+  phase: "Succeeded",
+  deleting: false,
+  address: undefined,
+  endedAt: undefined,
+  trouble: undefined,
+  result,
   ...more,
 });
 const volume = (...backups: ArchiveJobFacts[]): ArchiveFacts => ({ claim, work: undefined, backups });
@@ -35,7 +50,11 @@ const after = { members: [0, 1, 2].map(uuidAt), clusterId: "cluster-id", jobs: [
 const lost = recordTotalLoss({ ...running, clusterId: "before" }, after, at);
 
 const cluster = (more: Case = {}): Case => ({
-  ...{ size: 3, ledger: running, archive: volume(backup()), spec, metadata },
+  size: 3,
+  ledger: running,
+  archive: volume(backup()),
+  spec,
+  metadata,
   ...more,
 });
 

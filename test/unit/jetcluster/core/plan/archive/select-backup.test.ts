@@ -48,8 +48,16 @@ function plannedTask(scenario: Case): ArchiveTask {
 function withJob(state: Partial<ArchiveJobFacts>, more: Case = {}, value?: string): Case {
   const { does, nonce } = plannedTask(requested());
   const work: ArchiveJobFacts = {
-    ...{ name: "orders-archive", uid: "j1", run: archiveRunId(does, nonce), phase: "Starting", deleting: false },
-    ...{ address: undefined, endedAt: now, trouble: undefined, result: undefined, ...state },
+    name: "orders-archive",
+    uid: "j1",
+    run: archiveRunId(does, nonce),
+    phase: "Starting",
+    deleting: false,
+    address: undefined,
+    endedAt: now,
+    trouble: undefined,
+    result: undefined,
+    ...state,
   };
   return requested({ archive: { claim, work }, ...more }, value);
 }
@@ -69,7 +77,9 @@ test("verifies a backup on the volume, and waits for the Job", () => {
 
 test("downloads a backup from the bucket of spec.backup.to", () => {
   expect(parseStorageTask(jobArguments(requested({}, valueFor({ source: "bucket" }))))).toMatchObject({
-    ...{ does: "download", directory: "/archive/backups", name: `9-${request.nonce}` },
+    does: "download",
+    directory: "/archive/backups",
+    name: `9-${request.nonce}`,
     location: { bucket: "backups", prefix: "shop/orders/" },
   });
 });

@@ -45,8 +45,12 @@ function withArchiveJob(ledger: Ledger, more: Partial<ArchiveJobFacts> = {}): Ar
 }
 
 const stopping = (ledger: Ledger, more: Case = {}): Case => ({
-  ...{ size: 3, ledger, spec: { ...archiveMode, suspend: true }, metadata: { finalizers: [finalizer] } },
-  ...{ archive: withArchiveJob(ledger), jobs },
+  size: 3,
+  ledger,
+  spec: { ...archiveMode, suspend: true },
+  metadata: { finalizers: [finalizer] },
+  archive: withArchiveJob(ledger),
+  jobs,
   ...more,
 });
 
@@ -63,8 +67,14 @@ const noMigration = Object.fromEntries(
   [0, 1, 2].map((ordinal) => [ordinal, { clusterState: "NO_MIGRATION" as const }]),
 );
 const result = {
-  ...{ generation: 4, nonce: saving.operation?.archive ?? "", digest: "d1", clusterId: "cluster-id" },
-  ...{ version: "5.7.0", entries: 10, bytes: 100, jobs: 2 },
+  generation: 4,
+  nonce: saving.operation?.archive ?? "",
+  digest: "d1",
+  clusterId: "cluster-id",
+  version: "5.7.0",
+  entries: 10,
+  bytes: 100,
+  jobs: 2,
 };
 const done = { archive: withArchiveJob(saving, { phase: "Succeeded", result }), member: noMigration };
 
@@ -187,7 +197,8 @@ describe("a job that was already terminating before the stop tried to suspend it
   const rejectedInMode = (mode: string) => ({
     refused: [
       {
-        ...{ object: "Engine/orders", effect: "SuspendJob" },
+        object: "Engine/orders",
+        effect: "SuspendJob",
         says: `suspend job b: Refused: IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: ${mode}`,
       },
     ],
@@ -260,7 +271,7 @@ test("reports how long a member with a stuck job takes to terminate", () => {
 test("a deletion that times out while such a member terminates reports that the state was saved", () => {
   const { ledger } = next(stopping(saving, done));
   const archive = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };
-  const step = plan(observe(stopping(ledger, { ...deleted(601), ...{ size: 0, pods: [1], archive } })));
+  const step = plan(observe(stopping(ledger, { ...deleted(601), size: 0, pods: [1], archive })));
   expect(step).toMatchObject({ effect: { kind: "RemoveFinalizer" }, says: naming(/\b4\b/) });
 });
 

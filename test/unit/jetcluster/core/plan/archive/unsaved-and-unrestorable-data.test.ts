@@ -71,8 +71,11 @@ describe("a stop that found unwritten entries of a write-behind store", () => {
     spec: { ...archiveMode, suspend: true },
     ledger: formedLedger(3, {
       lastOperation: {
-        ...{ kind: "Stop", result: "Abandoned", finishedAt: new Date(finishedAt).toISOString() },
-        ...{ refusal: "UnwrittenEntries", message: "UnwrittenEntries: map queued has 100 entries" },
+        kind: "Stop",
+        result: "Abandoned",
+        finishedAt: new Date(finishedAt).toISOString(),
+        refusal: "UnwrittenEntries",
+        message: "UnwrittenEntries: map queued has 100 entries",
       },
     }),
   });
@@ -128,7 +131,11 @@ test("a stopped cluster starts with the template of a newer operator", () => {
 describe("an upgrade with SQL objects", () => {
   const size = { known: true, bytes: 0, lacking: [], users: false, notKept: [], sqlObjects: 2 } as const;
   const from = (version: string, more: Case = {}): Case => ({
-    ...{ ...running, ledger: formedLedger(3, { version }), specHash: "other", restartHash: "other", stateSize: size },
+    ...running,
+    ledger: formedLedger(3, { version }),
+    specHash: "other",
+    restartHash: "other",
+    stateSize: size,
     ...more,
   });
 

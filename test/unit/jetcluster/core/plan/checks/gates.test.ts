@@ -143,7 +143,8 @@ describe("the steady-state and partition safety gates", () => {
   const noPod: Case = { size: 3, pods: [0, 1] };
   const pending = (trouble: string): Case => ({ size: 3, pod: { 2: { ready: false, address: undefined, trouble } } });
   const unmounted = (says: string): Case => ({
-    ...{ size: 3, pod: { 2: { ready: false, address: undefined } } },
+    size: 3,
+    pod: { 2: { ready: false, address: undefined } },
     troubles: [{ object: "Pod/orders-2", uid: "pod-2", says }],
   });
   const insufficientMemory =

@@ -59,7 +59,9 @@ test.each([
   "does not stop any member to switch to IPv6 while %s lacks IPv6",
   (lacking, ipFamilies, serviceFamilies) => {
     const observation = observe({
-      ...{ size: 3, specHash: "edited", restartHash: "edited" },
+      size: 3,
+      specHash: "edited",
+      restartHash: "edited",
       spec: { network: { ipFamily: "IPv6" } },
       statefulSet: { ipFamily: "IPv4" },
       pod: { 1: { ipFamilies } },

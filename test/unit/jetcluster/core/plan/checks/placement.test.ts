@@ -120,7 +120,9 @@ describe("external addresses", () => {
   };
   const services = (...hosts: (string | undefined)[]): MemberService[] =>
     hosts.map((host, ordinal) => ({
-      ...{ name: `orders-${ordinal}-external`, ordinal, type: "LoadBalancer" },
+      name: `orders-${ordinal}-external`,
+      ordinal,
+      type: "LoadBalancer",
       reachedAt: host === undefined ? undefined : { host, port: 5701 },
     }));
   const pod = placed(["a", "b", "c"].map((host) => ({ uses: ["public-address"], "public-address": `${host}:5701` })));

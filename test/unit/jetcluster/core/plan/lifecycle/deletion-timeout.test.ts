@@ -15,11 +15,15 @@ import { summarizeStep } from "../summarize-step.ts";
 const secondsAgo = (count: number) => new Date(now - count * 1_000).toISOString();
 const jobs = [{ id: "r", name: "payments" }];
 const timedOutDeletion: Case = {
-  ...{ size: 3, spec: archiveMode, jobs, deletionSeenAt: now - 601_000 },
+  size: 3,
+  spec: archiveMode,
+  jobs,
+  deletionSeenAt: now - 601_000,
   metadata: { finalizers: [finalizer], deletionTimestamp: secondsAgo(601) },
 };
 const deletionCase = (ledger: Ledger, hasRecord: boolean): Case => ({
-  ...{ ...timedOutDeletion, ledger },
+  ...timedOutDeletion,
+  ledger,
   archive: { claim: { ...claim, stamp: hasRecord ? toClaimRecord(ledger, "orders") : undefined }, work: undefined },
 });
 

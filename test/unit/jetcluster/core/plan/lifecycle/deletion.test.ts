@@ -69,7 +69,8 @@ test.each<[string, Case, string]>([
   [
     "neither changes nor waits for another cluster's PVC",
     {
-      ...{ spec: { ...archiveMode, ...deletePvcs }, ...deletedBefore(1) },
+      spec: { ...archiveMode, ...deletePvcs },
+      ...deletedBefore(1),
       archive: { claim: { ...claim, stamp: { ...stamp, uid: "other" } }, work: undefined },
     },
     "RemoveFinalizer",

@@ -28,12 +28,19 @@ const at = "2026-01-01T11:00:00.000Z";
 const volume = { claim, work: undefined };
 const jobs = [{ id: "r", name: "payments" }];
 const accepting = (action: string, generation = 7) => ({
-  ...{ finalizers: [finalizer], generation },
+  finalizers: [finalizer],
+  generation,
   annotations: { [annotation.accept]: `${clusterUid}/${generation}/${action}` },
 });
 const upgrading: Case = {
-  ...{ size: 3, spec: { ...archiveMode, replicas: 3 }, archive: volume, version: "5.8.0", jobs },
-  ...{ specHash: "other", restartHash: "other", metadata: accepting("submit-again") },
+  size: 3,
+  spec: { ...archiveMode, replicas: 3 },
+  archive: volume,
+  version: "5.8.0",
+  jobs,
+  specHash: "other",
+  restartHash: "other",
+  metadata: accepting("submit-again"),
 };
 const stoppedWith = (ledger: Ledger, archive = savedArchive) =>
   finishStop(enterHalting(ledger, { size: 3, lossless: true, because: "Restart", archive }, at), at);

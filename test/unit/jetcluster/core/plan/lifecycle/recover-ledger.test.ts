@@ -244,7 +244,8 @@ describe("a cluster that has lost its ledger keeps its archive", () => {
     const ledgers = [ledgerAfter({ ...scenario, ...gone })];
     for (const ledger of ledgers) if (ledger.operation) ledgers.push(ledgerAfter({ ...scenario, size: 3, ledger }));
     expect(ledgerAfter({ ...scenario, size: 3, ledger: ledgers.at(-1)! })).toMatchObject({
-      ...{ clusterId: "cluster-id", archive: savedArchive },
+      clusterId: "cluster-id",
+      archive: savedArchive,
       stateLost: { jobs: ["r"] },
     });
   });

@@ -90,7 +90,8 @@ test("the remedy names the jobs that another minor version would lose, and the v
 });
 
 const stoppedWith = (stopped: { id: string; name: string }[]): Case => ({
-  ...{ ...hotRestartCluster, size: 0 },
+  ...hotRestartCluster,
+  size: 0,
   ledger: finishStop(
     enterHalting(
       formedLedger(3),
@@ -139,8 +140,11 @@ const savedBy = (serializer: string) => ({ "serialization.global-serializer.clas
 const inArchive = (savedWith: Record<string, string> | undefined, wanted: Record<string, string>): Case => {
   const archive = savedWith ? { ...savedArchive, savedWith } : savedArchive;
   return {
-    ...{ size: 0, spec: { ...archiveMode, replicas: 3 }, metadata: { finalizers: [finalizer] } },
-    ...{ archive: { claim, work: undefined }, savedWith: { running: savedCompressed, wanted } },
+    size: 0,
+    spec: { ...archiveMode, replicas: 3 },
+    metadata: { finalizers: [finalizer] },
+    archive: { claim, work: undefined },
+    savedWith: { running: savedCompressed, wanted },
     ledger: finishStop(enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at),
   };
 };

@@ -16,7 +16,9 @@ import { summarizeStep } from "../summarize-step.ts";
 const at = "2026-01-01T11:00:00.000Z";
 const acceptance = `${clusterUid}/1/lose-data`;
 const scenario: Case = {
-  ...{ size: 3, spec: archiveMode, archive: { claim, work: undefined } },
+  size: 3,
+  spec: archiveMode,
+  archive: { claim, work: undefined },
   metadata: { finalizers: [finalizer], annotations: { [annotation.accept]: acceptance } },
 };
 const halted = enterHalting(

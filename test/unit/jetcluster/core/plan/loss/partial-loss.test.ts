@@ -45,8 +45,11 @@ const damaged = [
   { id: "r", name: "payments", status: "SUSPENDED" as const, suspension: "State for job 'x' is damaged" },
 ];
 const withLoss = (loss: Partial<Ledger>, more: Case = {}): Case => ({
-  ...{ size: 3, ledger: formedLedger(3, { archive: savedArchive, ...loss }), archive: { claim, work: undefined } },
-  ...{ spec: archiveMode, metadata: { finalizers: [finalizer], generation: 7 } },
+  size: 3,
+  ledger: formedLedger(3, { archive: savedArchive, ...loss }),
+  archive: { claim, work: undefined },
+  spec: archiveMode,
+  metadata: { finalizers: [finalizer], generation: 7 },
   ...more,
 });
 const stopRequested = { spec: { ...archiveMode, replicas: 3, suspend: true } };
@@ -55,8 +58,15 @@ const checking = (work: Partial<ArchiveJobFacts>): Case => ({
   archive: {
     claim,
     work: {
-      ...{ name: "orders-archive", uid: "j1", run: `check/${savedArchive.nonce}`, phase: "Succeeded", deleting: false },
-      ...{ address: undefined, endedAt: now, trouble: undefined, result: undefined },
+      name: "orders-archive",
+      uid: "j1",
+      run: `check/${savedArchive.nonce}`,
+      phase: "Succeeded",
+      deleting: false,
+      address: undefined,
+      endedAt: now,
+      trouble: undefined,
+      result: undefined,
       ...work,
     },
   },
@@ -479,8 +489,11 @@ test.each<[string, Partial<Ledger>, Case, "Any" | undefined]>([
     "the last attempt was refused for it",
     {
       lastOperation: {
-        ...{ kind: "Stop", result: "Abandoned", finishedAt: before },
-        ...{ message: "snapshot 7 of job payments is not whole", refusal: "SnapshotIncomplete" },
+        kind: "Stop",
+        result: "Abandoned",
+        finishedAt: before,
+        message: "snapshot 7 of job payments is not whole",
+        refusal: "SnapshotIncomplete",
       },
     },
     deleted,
@@ -526,7 +539,8 @@ describe("status", () => {
     );
     for (const { conditions } of [first, again]) {
       expect(conditions?.find(({ type }) => type === "Stalled")).toMatchObject({
-        ...{ status: "True", reason: "RestoreFailed" },
+        status: "True",
+        reason: "RestoreFailed",
         message: expect.stringContaining("damaged at byte 7"),
       });
     }

@@ -11,13 +11,11 @@ import { type Case, formedLedger, now, observe, uuidAt } from "../../observation
 
 const at = new Date(now - 300_000).toISOString();
 const unschedulable: Partial<PodFacts> = {
-  ...{
-    address: undefined,
-    startedAt: undefined,
-    ready: false,
-    trouble: "Unschedulable: 0/3 nodes are available",
-    createdAt: now - 600_000,
-  },
+  address: undefined,
+  startedAt: undefined,
+  ready: false,
+  trouble: "Unschedulable: 0/3 nodes are available",
+  createdAt: now - 600_000,
 };
 const archived = { spec: archiveMode, archive: { claim, work: undefined }, metadata: { finalizers: [finalizer] } };
 const deleted = { metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 10_000).toISOString() } };

@@ -15,7 +15,10 @@ import { type Case, formedLedger, now, observe } from "../../observation-fixture
 const archive = { claim: { ...claim, capacity: "10G" }, work: undefined };
 const cache = { kind: "cache", name: "sessions", amount: 1_200 };
 const holding = (...notKept: (typeof cache)[]): NonNullable<Case["stateSize"]> => ({
-  ...{ known: true, bytes: 1e6, users: true, lacking: [] },
+  known: true,
+  bytes: 1e6,
+  users: true,
+  lacking: [],
   notKept,
 });
 const jobs = [
@@ -87,7 +90,9 @@ describe("AllStateKept", () => {
     [
       "the spec has event journals",
       {
-        ...{ ...whole, stateSize: holding(), jobs: [] },
+        ...whole,
+        stateSize: holding(),
+        jobs: [],
         spec: { ...archiveMode, config: { hazelcast: { map: { a: { "event-journal": { enabled: true } }, b: {} } } } },
       },
       "False StateNotKept",
