@@ -1,5 +1,5 @@
 import type { Ledger, MembershipChange, WrittenLedger } from "./ledger.ts";
-import { isOperation, type OperationRecord } from "./operation.ts";
+import { isLegacyKind, isOperation, type OperationRecord } from "./operation.ts";
 
 /**
  * Returns the running operation, or the equivalent record of a membership change. The first release (f63df2d) treats a
@@ -21,7 +21,10 @@ export function withLegacyOperation(ledger: Ledger): WrittenLedger {
 /** Removes the legacy record. If an earlier release wrote only the record, `changing` is derived from it. */
 export function withoutLegacyOperation({ operation, ...ledger }: WrittenLedger): Ledger {
   if (!operation || ledger.changing) return ledger;
-  return isOperation(operation) ? { ...ledger, operation } : { ...ledger, changing: fromLegacyOperation(operation) };
+  if (isLegacyKind(operation.kind)) return { ...ledger, changing: fromLegacyOperation(operation) };
+  // `readLedger` reports such a record as damaged before it gets here.
+  if (!isOperation(operation)) throw new Error(`${operation.step} is not a step of ${operation.kind}`);
+  return { ...ledger, operation };
 }
 
 function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: MembershipChange): OperationRecord {

@@ -176,6 +176,6 @@ export function isOperation(record: OperationRecord): record is LedgerOperation 
   return stepsByKind[record.kind].some((step) => step === record.step);
 }
 
-function isLegacyKind(kind: OperationKind): kind is "Grow" | "Shrink" | "Roll" {
+export function isLegacyKind(kind: OperationKind): kind is "Grow" | "Shrink" | "Roll" {
   return kind === "Grow" || kind === "Shrink" || kind === "Roll";
 }

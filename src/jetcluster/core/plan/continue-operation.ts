@@ -23,7 +23,7 @@ export function continueOperation(context: LedgerContext): Step | undefined {
 /** Returns a step that need not wait for the current operation to finish. */
 function preemptOperation(context: LedgerContext): Step | undefined {
   const { operation } = context.ledger;
-  if (stopsImmediately(context)) return stop(context, stopPolicy(context).reason);
+  if (stopsImmediately(context)) return stop(context, stopPolicy(context).because);
   const verified = operation?.kind === "Stop" ? recordVerifiedArchive(context, operation) : undefined;
   if (verified) return verified;
   const restore = mayRestoreDuringOperation(context) ? restoreAfterPartialLoss(context) : undefined;

@@ -8,7 +8,7 @@ import type { ClusterContext } from "../cluster-context.ts";
 
 export interface StopPolicy {
   /** The reason that the ledger records for a requested stop. */
-  readonly reason: "Suspend" | "Remove";
+  readonly because: "Suspend" | "Remove";
   /** A stop that keeps no state needs the user's lose-data acceptance. */
   readonly asksBeforeLosingState: boolean;
   /** Snapshots must be complete and undamaged, unless the user accepts the loss. */
@@ -38,7 +38,7 @@ export interface StopPolicy {
 export function stopPolicy(context: ClusterContext): StopPolicy {
   const hasNoDeadline = !context.deleting;
   return {
-    reason: hasNoDeadline ? "Suspend" : "Remove",
+    because: hasNoDeadline ? "Suspend" : "Remove",
     asksBeforeLosingState: hasNoDeadline,
     requiresCompleteSnapshots: hasNoDeadline,
     requiresWrittenEntries: hasNoDeadline,

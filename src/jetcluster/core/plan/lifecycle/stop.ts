@@ -31,7 +31,7 @@ import { stopLosingState } from "./stop-losing-state.ts";
 
 export function stopIfRequested(context: LedgerContext): Step | undefined {
   if (!isStopRequested(context)) return undefined;
-  const step = stop(context, stopPolicy(context).reason);
+  const step = stop(context, stopPolicy(context).because);
   return isRefusedEdit(step) && !hasLoss(context, "Total") ? (resumeNextWaitingJob(context) ?? step) : step;
 }
 

@@ -51,8 +51,8 @@ const cases: readonly [what: string, effect: Effect, before: Ledger | undefined,
   ["a growth is taken back", ledgerWrite(withLastOperation("Grow", "Abandoned")), withOperation("Grow"), undefined],
   [
     "a stop that could not save",
-    ledgerWrite(withOperation("Stop", { archive: "a", failure: "full" })),
-    withOperation("Stop", { archive: "a" }),
+    ledgerWrite(withOperation("Stop", { step: "ResumingJobs", archive: "a", failure: "full" })),
+    withOperation("Stop", { step: "Preparing", archive: "a" }),
     "BackupFailed",
   ],
   [
@@ -86,8 +86,8 @@ test.each(cases)("%s", (_, effect, before, reason) => {
 });
 
 test("reports a failure, or something that an effect leaves behind, as a Warning", () => {
-  const failed = ledgerWrite(withOperation("Stop", { archive: "a", failure: "full" }));
-  expect(eventFor(failed, withOperation("Stop", { archive: "a" }))?.type).toBe("Warning");
+  const failed = ledgerWrite(withOperation("Stop", { step: "ResumingJobs", archive: "a", failure: "full" }));
+  expect(eventFor(failed, withOperation("Stop", { step: "Preparing", archive: "a" }))?.type).toBe("Warning");
   expect(eventFor(ledgerWrite(ledger), ledger, { warning: "JobLeftBehind" })).toEqual({
     type: "Warning",
     reason: "JobLeftBehind",

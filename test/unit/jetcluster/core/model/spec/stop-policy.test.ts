@@ -12,14 +12,14 @@ const deletedSecondsAgo = (seconds: number): Case => ({
 });
 
 test("a suspension waives nothing", () => {
-  const { reason, ...requirements } = policyOf({ spec: { suspend: true } });
-  expect(reason).toBe("Suspend");
+  const { because, ...requirements } = policyOf({ spec: { suspend: true } });
+  expect(because).toBe("Suspend");
   expect(Object.values(requirements)).not.toContain(false);
 });
 
 test("a deletion waives everything but the jobs' timeout at once", () => {
-  const { reason, waitsFullJobTimeout, ...requirements } = policyOf(deletedSecondsAgo(300));
-  expect([reason, waitsFullJobTimeout]).toEqual(["Remove", true]);
+  const { because, waitsFullJobTimeout, ...requirements } = policyOf(deletedSecondsAgo(300));
+  expect([because, waitsFullJobTimeout]).toEqual(["Remove", true]);
   expect(Object.values(requirements)).not.toContain(true);
 });
 
