@@ -1,7 +1,9 @@
+import { checkWording } from "./check/wording.ts";
 import { command, runStages, StageFailed } from "./stages.ts";
 
 const stages = [
   { name: "format and lint", run: () => command(["biome", "ci", "."]) },
+  { name: "wording", run: async () => checkWording() },
   { name: "types", run: () => command(["tsc", "--noEmit", "-p", "."]) },
   {
     name: "the installed programs use only what Node 20 has",
