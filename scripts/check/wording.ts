@@ -2,7 +2,12 @@ import { globSync, readFileSync } from "node:fs";
 import { StageFailed } from "../stages.ts";
 import { findRejectedPhrases } from "./glossary.ts";
 
-const checkedFiles = ["{src,scripts,test}/**/*.{ts,mjs,java}", "{charts,examples}/**/*.{yaml,tpl,txt}", "docs/*.md", "*.md"];
+const checkedFiles = [
+  "{src,scripts,test}/**/*.{ts,mjs,java}",
+  "{charts,examples}/**/*.{yaml,tpl,txt}",
+  "docs/*.md",
+  "*.md",
+];
 
 /** The fixtures are frozen output of earlier releases, and the glossary and its test have to spell out the phrases. */
 const exemptFiles = ["**/node_modules", "test/fixtures", "**/check/glossary*.ts"];

@@ -4,6 +4,7 @@ import { type Clock, systemClock } from "../clock.ts";
 import { type KubeList, type Resource, resourcePath } from "../objects.ts";
 import { createConnection } from "./connection.ts";
 import { buildQueryString, type Query } from "./query.ts";
+import { serializeRequestBody } from "./request-body.ts";
 import { sendJson, type TransportDependencies } from "./transport.ts";
 import { watchEvents } from "./watch.ts";
 
@@ -172,7 +173,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient & { clo
     // A new object is posted to the collection. Every other write goes to the object's own path.
     const isNew = method === "POST" && subresource === undefined;
     const path = resourcePath(resource, namespace, isNew ? undefined : name, subresource) + buildQueryString(rest);
-    const request = { method, path, resource: resource.plural, contentType, body: JSON.stringify(body) };
+    const request = { method, path, resource: resource.plural, contentType, body: serializeRequestBody(body) };
     return sendJson<T>(parts, request, call);
   };
   return {

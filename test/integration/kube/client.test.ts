@@ -127,6 +127,13 @@ describe("the client on a real API server", () => {
     expect(back.data).toEqual({ shared: "ours", foreign: "1" });
   });
 
+  test("server-side apply stores text with control characters, and replaces half of a surrogate pair", async () => {
+    const text = "a\u0000\u001b\u007f\u0085\u009b \u2028 \u2029\ufeff\ufffe\uffff🚀\\ud800z";
+    const data = { text, truncated: "🚀".slice(0, 1) };
+    const stored = await client.apply<ConfigMap>(configMap("text"), body("text", data), { fieldManager, force: true });
+    expect(stored.data).toEqual({ text, truncated: "\ufffd" });
+  });
+
   test("an apply with a UID that differs from the live object's fails with Conflict", async () => {
     await client.create(configMap("f"), body("f", {}), { fieldManager });
     const other = { ...body("f", {}), metadata: { name: "f", namespace, uid: "00000000-0000-0000-0000-000000000000" } };
