@@ -5,6 +5,7 @@ import { ApiError, apiError, GoneError, IdleStreamError, type Status, TransportE
 import { apiVersionOf, type KubeObject, type Resource } from "../objects.ts";
 import { createBackoff } from "./backoff.ts";
 import { isVersionAtLeast } from "./expectations.ts";
+import { shareEqualParts } from "./structure-sharing.ts";
 
 /** Receives the objects that a reflector sees. Its methods must not throw. */
 export interface ReflectorSink {
@@ -134,10 +135,17 @@ async function listAll(options: ReflectorOptions, signal: AbortSignal): Promise<
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
+ * The last two objects of each reflector, for structure sharing. Two are kept because Services and policies alternate
+ * between two shapes.
+ */
+const lastReceived = new WeakMap<ReflectorOptions, readonly KubeObject[]>();
+
+/**
  * Prepares a received object for the cache by mutating it. Managed fields are removed because they would take most of
  * the cache's memory.
  */
-function prepareForCache(object: KubeObject, { resource, drop }: ReflectorOptions): KubeObject {
+function prepareForCache(object: KubeObject, options: ReflectorOptions): KubeObject {
+  const { resource, drop } = options;
   // List items have no kind of their own, unlike the objects in watch events.
   object.apiVersion ??= apiVersionOf(resource);
   object.kind ??= resource.kind;
@@ -146,6 +154,9 @@ function prepareForCache(object: KubeObject, { resource, drop }: ReflectorOption
   Object.assign(object, { metadata });
   if (object.metadata.annotations?.[lastApplied] !== undefined) delete object.metadata.annotations[lastApplied];
   drop?.(object);
+  const recentObjects = lastReceived.get(options) ?? [];
+  for (const other of recentObjects) shareEqualParts(object, other);
+  lastReceived.set(options, [...recentObjects.slice(-1), object]);
   return object;
 }
 
