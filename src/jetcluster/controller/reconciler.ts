@@ -52,8 +52,10 @@ async function planAndApply(
 ): Promise<ClusterReconcileResult> {
   const { state, observation } = reconcile;
   const step = (deps.plan ?? plan)(observation);
-  reconcile.log.planned(step);
-  const status = buildStatus(assess(observation, step));
+  const assessment = assess(observation, step);
+  // The assessed step includes rejected writes, which are often the reason why nothing happens.
+  reconcile.log.planned(assessment.step);
+  const status = buildStatus(assessment);
   deps.onObserved(state.key, { observation, status });
   if (isRemovingFinalizer(reconcile, step)) {
     await attemptEffect(deps, reconcile, step);
