@@ -5,7 +5,8 @@ import { createJobControl, type JobControl } from "../../test/integration/archiv
 import { clusterName, startCluster } from "../../test/integration/engine/members.ts";
 import { engineVersion } from "./archive-figures.ts";
 import { readProcessUsage, runMeasured } from "./measured-process.ts";
-import type { PlainTask } from "./plain-client.ts";
+
+import type { PlainTask } from "./plain-task.ts";
 
 export const network = "10.77.0";
 const map = "bench";

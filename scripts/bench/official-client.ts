@@ -2,7 +2,8 @@ import { Client } from "hazelcast-client";
 import Long from "long";
 import { inParallel } from "../../src/archive/async/parallel.ts";
 import { entryBytes } from "./entries.ts";
-import type { PlainTask } from "./plain-client.ts";
+
+import type { PlainTask } from "./plain-task.ts";
 
 /** Size of the keys and values in one client call. The client splits the call among the members. */
 const batchBytes = 4_000_000;

@@ -1,6 +1,7 @@
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 import type { ReflectorObserver } from "../kube/cache/reflector.ts";
-import type { RequestObserver } from "../kube/client/client.ts";
+
+import type { RequestObserver } from "../kube/client/transport.ts";
 import type { ControllerObserver } from "../kube/queue/controller.ts";
 import { createLeaderMetrics, createReflectorMetrics, createRequestMetrics } from "./client-metrics.ts";
 import { type ControllerMetricsOptions, createControllerMetrics } from "./controller-metrics.ts";

@@ -6,7 +6,8 @@ import { changeState } from "./model/change-state.ts";
 import { runClientRound } from "./model/clients.ts";
 import { currentMaster, isBecomingPassive } from "./model/island.ts";
 import type { UserAction } from "./person.ts";
-import { clusterName, type World } from "./world.ts";
+import { clusterName } from "./stored-cluster.ts";
+import type { World } from "./world.ts";
 
 type Timing = Partial<Pick<UserAction, "when" | "pause">>;
 

@@ -3,7 +3,8 @@ import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { startJob } from "./model/cron-job-controller.ts";
 import type { UserAction } from "./person.ts";
-import { clusterName, type World } from "./world.ts";
+import { clusterName } from "./stored-cluster.ts";
+import type { World } from "./world.ts";
 
 type Timing = Partial<Pick<UserAction, "when" | "pause">>;
 

@@ -1,7 +1,8 @@
 import { annotation } from "../../src/api/jetcluster/names.ts";
 import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { exportedSnapshotMapName } from "./model/other-line.ts";
-import { clusterName, type World } from "./world.ts";
+import { clusterName } from "./stored-cluster.ts";
+import type { World } from "./world.ts";
 
 export const upgradeAcceptedCounter = "person: accepts to submit jobs again";
 export const jobResubmittedCounter = "person: submits a job again";

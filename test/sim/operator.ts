@@ -23,7 +23,8 @@ import type { Informer } from "../../src/kube/cache/informer.ts";
 import type { KubeClient } from "../../src/kube/client/client.ts";
 import { systemClock } from "../../src/kube/clock.ts";
 import { ApiError, NotLeaderError, TransportError } from "../../src/kube/errors.ts";
-import type { EventRecord } from "../../src/kube/events/recorder.ts";
+
+import type { EventRecord } from "../../src/kube/events/event-series.ts";
 import { type KubeObject, type Resource, resources } from "../../src/kube/objects.ts";
 import { type ApiServer, namespace } from "./model/api-server.ts";
 import { OperatorCrash } from "./model/client.ts";

@@ -12,7 +12,8 @@ import { beginSuspension } from "./model/engine-jobs.ts";
 import { orphan } from "./model/garbage-collector.ts";
 import { isBecomingPassive } from "./model/island.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
-import { clusterName, type World } from "./world.ts";
+import { clusterName } from "./stored-cluster.ts";
+import type { World } from "./world.ts";
 
 /** An action of the simulated user, and the condition to wait for before it. The wait lasts at most ten minutes. */
 export interface UserAction {

@@ -7,7 +7,8 @@ import { resources } from "../../src/kube/objects.ts";
 import type { FaultKind } from "./faults.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { healNetwork, splitNetwork } from "./model/divide.ts";
-import { clusterName, isRemovingMembers, type World } from "./world.ts";
+import { clusterName } from "./stored-cluster.ts";
+import { isRemovingMembers, type World } from "./world.ts";
 
 /** Faults that are injected repeatedly at random times while the storm lasts. */
 const recurringFaults: Partial<Record<FaultKind, (world: World) => void>> = {

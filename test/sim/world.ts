@@ -1,13 +1,12 @@
 import type { JetCluster, JetClusterSpec, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
 import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
-import { readLedger, type WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
-import { currentOperation, withLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { currentOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { plan as realPlan } from "../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { KubeClient } from "../../src/kube/client/client.ts";
-import type { EventRecord } from "../../src/kube/events/recorder.ts";
+import type { EventRecord } from "../../src/kube/events/event-series.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { Counters } from "./counters.ts";
 import { type Faults, randomWriteOutcomes } from "./faults.ts";
@@ -39,9 +38,8 @@ import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import { Timeline } from "./model/timeline.ts";
 import { bindVolumes } from "./model/volumes.ts";
 import { OperatorProcess, type Planner } from "./operator.ts";
-import { RecordedJobFacts } from "./told.ts";
-
-export const clusterName = "c";
+import { RecordedJobFacts } from "./recorded-job-facts.ts";
+import { clusterName, storedLedger } from "./stored-cluster.ts";
 
 export interface WorldOptions {
   readonly seed: number;
@@ -437,20 +435,6 @@ function isChildWrite({ verb, subresource, ref }: WriteCall): boolean {
   return verb === "apply" && subresource === undefined && ref.resource !== resources.persistentVolumeClaims;
 }
 
-/**
- * Returns the ledger of a stored StatefulSet, parsed once for each object. It includes the record of the current
- * operation, so that all operator releases are checked in the same way.
- */
-export function storedLedger(statefulSet: StoredObject | undefined): WrittenLedger | undefined {
-  if (!statefulSet) return undefined;
-  const known = parsedLedgers.get(statefulSet);
-  if (known) return known.ledger;
-  const reading = readLedger(statefulSet.metadata.annotations?.[annotation.ledger]);
-  const ledger = reading.kind === "ledger" ? withLegacyOperation(reading.ledger) : undefined;
-  parsedLedgers.set(statefulSet, { ledger });
-  return ledger;
-}
-
 const memberRemovalSteps: readonly (string | undefined)[] = ["Withdrawing", "Leaving", "Replacing"];
 
 /** True if the operator has allowed a member to leave and cannot poll again before that member terminates. */
@@ -459,8 +443,6 @@ export function isRemovingMembers({ truth }: World, ledger: WrittenLedger | unde
   const onlyResumesJobs = kind === "Shrink" && jobs !== undefined && to === replicas && truth.settled();
   return memberRemovalSteps.includes(step) && !onlyResumesJobs;
 }
-
-const parsedLedgers = new WeakMap<StoredObject, { readonly ledger: WrittenLedger | undefined }>();
 
 function counterNames(step: Step): string[] {
   if (step.kind === "wait") return [`wait: ${step.for.check}`];

@@ -13,7 +13,8 @@ import type { ArchivedMap, Manifest } from "../format/manifest.ts";
 import { describeSnapshotDamage, lastSnapshotMap } from "../save/saved-jobs.ts";
 import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
 import { readArchivedEntries } from "./job-checks.ts";
-import { type LoadOptions, loadMap } from "./load-map.ts";
+import { loadMap } from "./load-map.ts";
+import type { LoadOptions } from "./load-options.ts";
 
 interface ExportedSnapshot {
   /** The name to specify when submitting a job from this snapshot. */

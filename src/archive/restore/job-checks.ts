@@ -11,7 +11,8 @@ import { decodeExecutionRecords, decodeJobIds } from "../cluster/job-records.ts"
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { readMapFile } from "../format/block-reader.ts";
 import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
-import type { LoadOptions } from "./load-map.ts";
+
+import type { LoadOptions } from "./load-options.ts";
 
 const emptyClusterRemedy = "restore into a cluster that no job has been submitted to";
 const restoreAgainRemedy =

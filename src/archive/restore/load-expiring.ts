@@ -3,7 +3,8 @@ import type { ClusterMaps } from "../../engine/maps/client.ts";
 import { readMapFile } from "../format/block-reader.ts";
 import { decodeExpiring } from "../format/expiry-format.ts";
 import type { ArchivedStructure } from "../format/manifest.ts";
-import type { LoadOptions } from "./load-map.ts";
+
+import type { LoadOptions } from "./load-options.ts";
 
 /**
  * Writes the expiring entries of a map, each with the time that remained when the cluster stopped. Repeating the

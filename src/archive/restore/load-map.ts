@@ -4,25 +4,12 @@ import type { ClusterMaps, RawEntries } from "../../engine/maps/client.ts";
 import { createConfigLookup } from "../../hazelcast/structure-config.ts";
 import { inParallel } from "../async/parallel.ts";
 import { needsProxyOnRestore } from "../cluster/contents.ts";
-import type { ProgressMeter } from "../cluster/progress.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { readMapFile } from "../format/block-reader.ts";
 import { ContentChecksum } from "../format/content-checksum.ts";
 import { type ArchivedMap, expiringKind } from "../format/manifest.ts";
-import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
 import { loadExpiring } from "./load-expiring.ts";
-
-export interface LoadOptions {
-  readonly generation: VerifiedGeneration;
-  /** The number of files that are read concurrently, and of partitions that are read back concurrently. */
-  readonly streams: number;
-  readonly signal: AbortSignal;
-  readonly meter: ProgressMeter;
-  /** An upper limit for the quorum of each job, which the user has accepted. */
-  readonly mostQuorum?: number | undefined;
-  /** Converts serialized user data to the form that this cluster would write. Undefined if no conversion is needed. */
-  readonly renew?: ((data: Buffer) => Buffer) | undefined;
-}
+import type { LoadOptions } from "./load-options.ts";
 
 export interface LoadTarget {
   /** The name of the map to write to. */

@@ -6,7 +6,8 @@ import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { readMapFile } from "../format/block-reader.ts";
 import { ContentChecksum } from "../format/content-checksum.ts";
 import type { ArchivedStructure } from "../format/manifest.ts";
-import type { LoadOptions } from "./load-map.ts";
+
+import type { LoadOptions } from "./load-options.ts";
 
 /**
  * Recreates one data structure and verifies its content. Leftovers of an earlier restore are cleared first, so

@@ -19,7 +19,8 @@ import {
 import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
 import { loadSnapshots, snapshotsToExport, summarizeExportedSnapshots } from "./exported-snapshots.ts";
 import { requireNoJobs, requireOnlyArchivedJobs, waitForRestoredJobs } from "./job-checks.ts";
-import { type LoadOptions, loadMap } from "./load-map.ts";
+import { loadMap } from "./load-map.ts";
+import type { LoadOptions } from "./load-options.ts";
 import { loadStructure } from "./load-structure.ts";
 import { requireAllRestored, tryToRestore, type Unrestorable } from "./unrestorable.ts";
 

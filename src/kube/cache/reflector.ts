@@ -1,4 +1,5 @@
-import type { KubeClient, WatchEvent } from "../client/client.ts";
+import type { KubeClient } from "../client/client.ts";
+import type { WatchEvent } from "../client/watch.ts";
 import { type Clock, sleep, systemClock } from "../clock.ts";
 import { createDeadline } from "../deadline.ts";
 import { ApiError, apiError, GoneError, IdleStreamError, type Status, TransportError } from "../errors.ts";

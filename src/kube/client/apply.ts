@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { type KubeObject, keyOf } from "../objects.ts";
-import type { CallOptions, KubeClient, ObjectRef } from "./client.ts";
+import type { KubeClient, ObjectRef } from "./client.ts";
 import { type FullyOwnedPaths, ownedFieldsDiffer } from "./owned-fields.ts";
+import type { CallOptions } from "./transport.ts";
 
 interface ApplyRequest {
   readonly ref: ObjectRef;

@@ -5,7 +5,9 @@ import { type KubeList, type Resource, resourcePath } from "../objects.ts";
 import { createConnection } from "./connection.ts";
 import { buildQueryString, type Query } from "./query.ts";
 import { serializeRequestBody } from "./request-body.ts";
+import type { CallOptions, RequestObserver } from "./transport.ts";
 import { sendJson, type TransportDependencies } from "./transport.ts";
+import type { WatchEvent, WatchOptions, WatchQuery } from "./watch.ts";
 import { watchEvents } from "./watch.ts";
 
 /** Identifies one object. */
@@ -13,16 +15,6 @@ export interface ObjectRef {
   readonly resource: Resource;
   readonly namespace?: string | undefined;
   readonly name: string;
-}
-
-export interface CallOptions {
-  readonly signal?: AbortSignal | undefined;
-  /** The timeout for the whole call, including retries. */
-  readonly timeoutMillis?: number | undefined;
-  /** Checked immediately before each attempt is sent. If it returns false, the call throws NotLeaderError. */
-  readonly mayWrite?: (() => boolean) | undefined;
-  /** Bypasses the `maxInFlight` limit, for requests that must not queue behind hanging ones. */
-  readonly urgent?: boolean | undefined;
 }
 
 interface ListQuery {
@@ -34,29 +26,6 @@ interface ListQuery {
   readonly resourceVersion?: string | undefined;
   readonly limit?: number | undefined;
   readonly continue?: string | undefined;
-}
-
-export interface WatchQuery {
-  readonly namespace?: string | undefined;
-  readonly labelSelector?: string | undefined;
-  readonly fieldSelector?: string | undefined;
-  readonly resourceVersion: string;
-  /** The server ends the watch after this time. */
-  readonly timeoutSeconds: number;
-}
-
-export interface WatchOptions {
-  readonly signal?: AbortSignal | undefined;
-  /** The connection is considered dead after this long without data. The server sends a bookmark about every 60 s. */
-  readonly silenceMillis: number;
-  /** Called once the server has accepted the watch. */
-  readonly onOpened?: (() => void) | undefined;
-}
-
-/** One event of a watch. For `ERROR`, the object is a Status. */
-export interface WatchEvent<T> {
-  readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
-  readonly object: T;
 }
 
 export type JsonPatchOperation =
@@ -116,17 +85,6 @@ export interface KubeClient {
    * @throws the same errors as the other methods, and TransportError for a dead connection.
    */
   stream<T>(resource: Resource, query: WatchQuery, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
-}
-
-/** Notified of every request that got a response or failed, for the `rest_client_*` metrics. */
-export interface RequestObserver {
-  requestFinished(request: {
-    readonly method: string;
-    readonly resource: string;
-    /** The HTTP status code, or `<error>`. */
-    readonly code: string;
-    readonly durationMillis: number;
-  }): void;
 }
 
 export interface KubeClientOptions {

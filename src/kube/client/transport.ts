@@ -4,7 +4,7 @@ import type { Semaphore } from "../../lib/semaphore.ts";
 import { type Clock, sleep } from "../clock.ts";
 import { createDeadline, type Deadline } from "../deadline.ts";
 import { ApiError, apiError, IdleStreamError, NotLeaderError, type Status, TransportError } from "../errors.ts";
-import type { CallOptions, RequestObserver } from "./client.ts";
+
 import type { Connection } from "./connection.ts";
 import { readText, sendRequest } from "./http-request.ts";
 
@@ -185,4 +185,25 @@ function parseRetryAfter(headers: IncomingMessage["headers"]): number | undefine
   const value = headers["retry-after"];
   const seconds = typeof value === "string" ? Number(value) : Number.NaN;
   return Number.isFinite(seconds) && seconds >= 0 ? seconds * 1_000 : undefined;
+}
+
+export interface CallOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The timeout for the whole call, including retries. */
+  readonly timeoutMillis?: number | undefined;
+  /** Checked immediately before each attempt is sent. If it returns false, the call throws NotLeaderError. */
+  readonly mayWrite?: (() => boolean) | undefined;
+  /** Bypasses the `maxInFlight` limit, for requests that must not queue behind hanging ones. */
+  readonly urgent?: boolean | undefined;
+}
+
+/** Notified of every request that got a response or failed, for the `rest_client_*` metrics. */
+export interface RequestObserver {
+  requestFinished(request: {
+    readonly method: string;
+    readonly resource: string;
+    /** The HTTP status code, or `<error>`. */
+    readonly code: string;
+    readonly durationMillis: number;
+  }): void;
 }

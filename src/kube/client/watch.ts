@@ -2,7 +2,7 @@ import type { Readable } from "node:stream";
 import { createDeadline } from "../deadline.ts";
 import { TransportError } from "../errors.ts";
 import { type Resource, resourcePath } from "../objects.ts";
-import type { WatchEvent, WatchOptions, WatchQuery } from "./client.ts";
+
 import { buildQueryString } from "./query.ts";
 import { splitStreamLines } from "./split-lines.ts";
 import { openStream, type TransportDependencies } from "./transport.ts";
@@ -43,4 +43,27 @@ export async function* watchEvents<T>(
     signal.removeEventListener("abort", abort);
     body.destroy();
   }
+}
+
+export interface WatchQuery {
+  readonly namespace?: string | undefined;
+  readonly labelSelector?: string | undefined;
+  readonly fieldSelector?: string | undefined;
+  readonly resourceVersion: string;
+  /** The server ends the watch after this time. */
+  readonly timeoutSeconds: number;
+}
+
+export interface WatchOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The connection is considered dead after this long without data. The server sends a bookmark about every 60 s. */
+  readonly silenceMillis: number;
+  /** Called once the server has accepted the watch. */
+  readonly onOpened?: (() => void) | undefined;
+}
+
+/** One event of a watch. For `ERROR`, the object is a Status. */
+export interface WatchEvent<T> {
+  readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
+  readonly object: T;
 }

@@ -1,4 +1,5 @@
-import type { CallOptions, KubeClient } from "./client.ts";
+import type { KubeClient } from "./client.ts";
+import type { CallOptions } from "./transport.ts";
 
 /**
  * Wraps a client so that writes are sent only while `mayWrite` returns true. It is checked immediately before each

@@ -1,5 +1,5 @@
 import type { Clock } from "../clock.ts";
-import type { EventRecord } from "./recorder.ts";
+import type { KubeObject } from "../objects.ts";
 
 /** What to do with an event: drop it, create a new Event, or increment the count of an existing one. */
 export type SeriesDecision =
@@ -104,4 +104,14 @@ function setWithEviction<V>(map: Map<string, V>, key: string, value: V): void {
   if (map.size <= maxTrackedEntries) return;
   const [oldest] = map.keys();
   if (oldest !== undefined) map.delete(oldest);
+}
+
+export interface EventRecord {
+  readonly involved: KubeObject;
+  readonly type: "Normal" | "Warning";
+  /** A machine-readable reason in CamelCase. */
+  readonly reason: string;
+  /** The action that was taken, in the program's own terms. */
+  readonly action?: string;
+  readonly message: string;
 }

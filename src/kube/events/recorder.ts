@@ -2,17 +2,8 @@ import type { KubeClient } from "../client/client.ts";
 import { type Clock, sleep, systemClock } from "../clock.ts";
 import { NotFoundError, TransportError } from "../errors.ts";
 import { type KubeObject, resources } from "../objects.ts";
+import type { EventRecord } from "./event-series.ts";
 import { createEventSeries, type SeriesDecision } from "./event-series.ts";
-
-export interface EventRecord {
-  readonly involved: KubeObject;
-  readonly type: "Normal" | "Warning";
-  /** A machine-readable reason in CamelCase. */
-  readonly reason: string;
-  /** The action that was taken, in the program's own terms. */
-  readonly action?: string;
-  readonly message: string;
-}
 
 /** Records Kubernetes events for an object. Events are best effort, so recording never blocks and never throws. */
 export interface EventRecorder {

@@ -1,4 +1,5 @@
-import type { CallOptions, KubeClient, ObjectRef } from "../client/client.ts";
+import type { KubeClient, ObjectRef } from "../client/client.ts";
+import type { CallOptions } from "../client/transport.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import { AlreadyExistsError, ConflictError, NotFoundError } from "../errors.ts";
 import { resources } from "../objects.ts";

@@ -3,7 +3,8 @@ import { resources } from "../../../src/kube/objects.ts";
 import { splitNetwork } from "../model/divide.ts";
 import type { Random } from "../model/random.ts";
 import { deletePod, loseRecord, setState, submit, suspendJob, wipeStatus } from "../person.ts";
-import { clusterName, type World } from "../world.ts";
+import { clusterName } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 
 /** An event that may make a condition wrong, and of which the operator is not notified. */
 export interface Situation {

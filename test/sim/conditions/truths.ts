@@ -4,7 +4,8 @@ import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { isInCluster } from "../model/member.ts";
 import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
-import { clusterName, type World } from "../world.ts";
+import { clusterName } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 
 /** Checks a condition's healthy value against the actual state of the models. */
 export interface ConditionCheck {

@@ -10,7 +10,8 @@ import type { Job } from "../model/jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap } from "../model/maps.ts";
 import { asExportedSnapshots, haveSameMinorVersion, podEngineVersion } from "../model/other-line.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { clusterName, storedLedger, type World } from "../world.ts";
+import { clusterName, storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import { stateInBackup } from "./backup-truth.ts";
 import { byOperator } from "./invariant.ts";
 

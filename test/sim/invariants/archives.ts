@@ -2,7 +2,8 @@ import { resources } from "../../../src/kube/objects.ts";
 import { executionRecordsIn } from "../model/archive-program.ts";
 import { executionRecordsMap } from "../model/maps.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { storedLedger } from "../world.ts";
+
+import { storedLedger } from "../stored-cluster.ts";
 import { newlyRecordedArchive, opensGate, scalesToZero } from "./archive-truth.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 

@@ -7,7 +7,8 @@ import { executionRecordsIn } from "../model/archive-program.ts";
 import type { StoredGeneration } from "../model/archive-volume.ts";
 import type { Job } from "../model/jobs.ts";
 import { executionRecordsMap } from "../model/maps.ts";
-import { storedLedger, type World } from "../world.ts";
+import { storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import type { SavedState } from "./archive-truth.ts";
 import { byOperator } from "./invariant.ts";
 

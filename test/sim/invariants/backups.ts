@@ -1,5 +1,6 @@
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { storedLedger, type World } from "../world.ts";
+import { storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**

@@ -1,5 +1,6 @@
 import { resources } from "../../../src/kube/objects.ts";
-import { storedLedger } from "../world.ts";
+
+import { storedLedger } from "../stored-cluster.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** Two writers that start from the same ledger cannot both succeed. */

@@ -1,6 +1,7 @@
 import { resources } from "../../../src/kube/objects.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { storedLedger } from "../world.ts";
+
+import { storedLedger } from "../stored-cluster.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 export const finishOnlyWhenComplete: Invariant = {

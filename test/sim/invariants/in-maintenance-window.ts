@@ -1,7 +1,8 @@
 import { operationStartTime } from "../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit } from "../model/api-server.ts";
-import { storedLedger, type World } from "../world.ts";
+import { storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 import { isSettledMember, podsRemovedBy } from "./taken.ts";
 

@@ -1,5 +1,6 @@
 import { resources } from "../../../src/kube/objects.ts";
-import { storedLedger } from "../world.ts";
+
+import { storedLedger } from "../stored-cluster.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** This rule for the quorum base Q prevents two sides of a split from both counting as a majority. */

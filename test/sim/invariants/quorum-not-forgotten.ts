@@ -1,5 +1,6 @@
 import { resources } from "../../../src/kube/objects.ts";
-import { storedLedger } from "../world.ts";
+
+import { storedLedger } from "../stored-cluster.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** The ledger of a new StatefulSet, or a rebuilt ledger, counts at least the members that are still alive. */

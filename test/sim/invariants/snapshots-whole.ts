@@ -3,7 +3,8 @@ import { resources } from "../../../src/kube/objects.ts";
 import type { Commit } from "../model/api-server.ts";
 import { losesEntries } from "../model/jobs.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { storedLedger, type World } from "../world.ts";
+import { storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 import { isSettledMember, podsRemovedBy } from "./taken.ts";
 

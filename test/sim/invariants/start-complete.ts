@@ -1,6 +1,7 @@
 import { resources } from "../../../src/kube/objects.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { clusterName, storedLedger } from "../world.ts";
+
+import { clusterName, storedLedger } from "../stored-cluster.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** The maximum cache lag. The operator cannot see that a PVC was deleted just now. */

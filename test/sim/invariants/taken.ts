@@ -1,7 +1,8 @@
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
-import { storedLedger, type World } from "../world.ts";
+import { storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import { byOperator } from "./invariant.ts";
 
 /**

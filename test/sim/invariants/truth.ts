@@ -6,7 +6,8 @@ import { isBecomingPassive } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { isAlive, isInCluster, type Member } from "../model/member.ts";
 import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
-import { clusterName, storedLedger, type World } from "../world.ts";
+import { clusterName, storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 
 /**
  * How old the operator's observation may be when its write arrives, in milliseconds. Responses are cached for a second,

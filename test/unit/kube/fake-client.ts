@@ -1,4 +1,5 @@
-import type { KubeClient, WatchEvent, WatchQuery } from "../../../src/kube/client/client.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
+import type { WatchEvent, WatchQuery } from "../../../src/kube/client/watch.ts";
 import type { KubeList, KubeObject } from "../../../src/kube/objects.ts";
 
 const unused = () => Promise.reject(new Error("not expected in this test"));

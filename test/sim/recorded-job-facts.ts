@@ -3,7 +3,8 @@ import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../src/kube/objects.ts";
 import type { Commit } from "./model/api-server.ts";
-import { storedLedger } from "./world.ts";
+
+import { storedLedger } from "./stored-cluster.ts";
 
 /** Tracks which facts about jobs were recorded in the status or the ledger and are still available to the operator. */
 export class RecordedJobFacts {

@@ -1,0 +1,14 @@
+import type { ProgressMeter } from "../cluster/progress.ts";
+import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
+
+export interface LoadOptions {
+  readonly generation: VerifiedGeneration;
+  /** The number of files that are read concurrently, and of partitions that are read back concurrently. */
+  readonly streams: number;
+  readonly signal: AbortSignal;
+  readonly meter: ProgressMeter;
+  /** An upper limit for the quorum of each job, which the user has accepted. */
+  readonly mostQuorum?: number | undefined;
+  /** Converts serialized user data to the form that this cluster would write. Undefined if no conversion is needed. */
+  readonly renew?: ((data: Buffer) => Buffer) | undefined;
+}

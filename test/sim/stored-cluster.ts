@@ -1,0 +1,22 @@
+import { annotation } from "../../src/api/jetcluster/names.ts";
+import { readLedger, type WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { withLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import type { StoredObject } from "./model/api-server.ts";
+
+export const clusterName = "c";
+
+/**
+ * Returns the ledger of a stored StatefulSet, parsed once for each object. It includes the record of the current
+ * operation, so that all operator releases are checked in the same way.
+ */
+export function storedLedger(statefulSet: StoredObject | undefined): WrittenLedger | undefined {
+  if (!statefulSet) return undefined;
+  const known = parsedLedgers.get(statefulSet);
+  if (known) return known.ledger;
+  const reading = readLedger(statefulSet.metadata.annotations?.[annotation.ledger]);
+  const ledger = reading.kind === "ledger" ? withLegacyOperation(reading.ledger) : undefined;
+  parsedLedgers.set(statefulSet, { ledger });
+  return ledger;
+}
+
+const parsedLedgers = new WeakMap<StoredObject, { readonly ledger: WrittenLedger | undefined }>();
