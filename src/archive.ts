@@ -9,7 +9,7 @@ const output = {
 };
 
 /** The kubelet copies this file into the pod's status as the termination message. */
-const lastWords = "/dev/termination-log";
+const terminationMessagePath = "/dev/termination-log";
 
 /**
  * The object storage program, which is next to this one whether bundled or not. It is loaded on demand because its
@@ -33,10 +33,14 @@ async function main(argv: readonly string[]): Promise<number> {
     process.once(name, () => shutdown.abort(new Error(`interrupted by ${name} before completion`)));
   }
   const { signal } = shutdown;
-  if (isJobCommand(first)) return runArchiveJob(first, rest, { output, signal, lastWords });
+  if (isJobCommand(first)) return runArchiveJob(first, rest, { output, signal, terminationMessagePath });
   const storage = (await import(storageProgramUrl.href)) as typeof import("./archive/object-storage/command.ts");
   // Users also run this command outside a pod, where the termination log does not exist.
-  return storage.runStorageCommand(argv, { output, signal, lastWords: existsSync(lastWords) ? lastWords : undefined });
+  return storage.runStorageCommand(argv, {
+    output,
+    signal,
+    terminationMessagePath: existsSync(terminationMessagePath) ? terminationMessagePath : undefined,
+  });
 }
 
 process.exitCode = await main(process.argv.slice(2));

@@ -32,7 +32,7 @@ export interface Round {
 
 /** The measurements for saving or restoring values of one size. */
 export interface ArchiveResults {
-  readonly does: "save" | "restore";
+  readonly kind: "save" | "restore";
   readonly valueBytes: number;
   /** Total size of keys and values in the largest archive. */
   readonly bytes: number;
@@ -78,7 +78,7 @@ export function median(values: readonly number[]): number {
 /** Returns a message for each target that the results miss. */
 export function missedTargets(results: ArchiveResults): string[] {
   const { toFile, toClient } = throughputRatios(results);
-  const what = `${results.does} of values of ${results.valueBytes} B`;
+  const what = `${results.kind} of values of ${results.valueBytes} B`;
   const [least = 0, most = 0] = [results.peaks[0], Math.max(...results.peaks)];
   const megabytes = results.peaks.map((peak) => Math.round(peak / 1e6)).join(", ");
   const missed: string[] = [];

@@ -36,7 +36,7 @@ async function restore(
   const { hosts: members } = cluster;
   const { generation, nonce, digest } = saved;
   const about = { clusterName, size: members.length, members, mapStores: {} };
-  const job = { does: "restore", nonce, ...about, generation, digest } as const;
+  const job = { kind: "restore", nonce, ...about, generation, digest } as const;
   return runArchiveJob(job, { program: directory, volume });
 }
 
@@ -54,7 +54,7 @@ async function measureRounds(
   for (let round = 0; round < task.rounds; round++) {
     await cluster.rest();
     const fileMillis = await readPlainFile(plain);
-    const write = { does: "write", streams: streamCounts.restore, valueBytes, first: 0, end } as const;
+    const write = { kind: "write", streams: streamCounts.restore, valueBytes, first: 0, end } as const;
     await cluster.clear();
     const clientMillis = await cluster.plainClient({ ...write, by: "official" });
     await cluster.clear();
@@ -63,5 +63,5 @@ async function measureRounds(
     done.push({ jobMillis: restored.millis, jobCpuMillis: restored.cpuMillis, fileMillis, clientMillis, rawMillis });
     peakBytes = Math.max(peakBytes, restored.peakBytes);
   }
-  return { does: "restore", valueBytes, bytes, rounds: done, peaks: [...peaks.slice(0, -1), peakBytes] };
+  return { kind: "restore", valueBytes, bytes, rounds: done, peaks: [...peaks.slice(0, -1), peakBytes] };
 }

@@ -32,7 +32,7 @@ export async function measureSaves(task: BenchTask, report: (figures: ArchiveRes
     for (const fraction of sizeFractions) {
       const end = Math.round((fraction * bytes) / entryBytes({ valueBytes }));
       await cluster.changeState("ACTIVE");
-      await cluster.plainClient({ does: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
+      await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
       await cluster.changeState("PASSIVE");
       first = end;
       const volume = join(task.directory, `volume-${valueBytes}-${end}`);
@@ -52,7 +52,7 @@ async function save(cluster: BenchCluster, { directory }: BenchTask, volume: str
   await cluster.rest();
   const nonce = randomBytes(8).toString("hex");
   const { hosts: members } = cluster;
-  const job = { does: "save", nonce, clusterName, size: members.length, members, mapStores: {} } as const;
+  const job = { kind: "save", nonce, clusterName, size: members.length, members, mapStores: {} } as const;
   return runArchiveJob(job, { program: directory, volume });
 }
 
@@ -71,7 +71,7 @@ async function measureRounds(
   for (let round = 0; round < task.rounds; round++) {
     await cluster.rest();
     const fileMillis = await writePlainFile(join(task.directory, "plain"), bytes);
-    const read = { does: "read", streams: streamCounts.save, valueBytes, first: 0, end } as const;
+    const read = { kind: "read", streams: streamCounts.save, valueBytes, first: 0, end } as const;
     // The official client first creates the map's proxy, which a PASSIVE cluster rejects.
     await cluster.changeState("ACTIVE");
     const clientMillis = await cluster.plainClient({ ...read, by: "official" });
@@ -82,5 +82,5 @@ async function measureRounds(
     peaks.push(Math.max(saved.peakBytes, peaks.pop() ?? 0));
     last = { valueBytes, volume, saved };
   }
-  return { figures: { does: "save", valueBytes, bytes, rounds: done, peaks }, last };
+  return { figures: { kind: "save", valueBytes, bytes, rounds: done, peaks }, last };
 }

@@ -18,11 +18,11 @@ export const tableHead = `${columns.map(([name, width]) => name.padStart(width))
 
 /** Formats one table row. Throughput counts the bytes of keys and values. */
 export function tableLine(results: ArchiveResults): string {
-  const { does, valueBytes, bytes, rounds, peaks } = results;
+  const { kind, valueBytes, bytes, rounds, peaks } = results;
   const speed = (millis: readonly number[]) => String(Math.round(bytes / 1e3 / median(millis)));
   const ratios = throughputRatios(results);
   const cells = [
-    does,
+    kind,
     `${valueBytes} B`,
     String(Math.round(bytes / 1e6)),
     speed(rounds.map(({ jobMillis }) => jobMillis)),

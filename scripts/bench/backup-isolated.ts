@@ -29,7 +29,7 @@ async function backUp({ hosts: members }: BenchCluster, backup: LiveBackupOption
   rmSync(volume, { recursive: true, force: true });
   mkdirSync(volume);
   const nonce = randomBytes(8).toString("hex");
-  const save = { does: "save", nonce, clusterName, size: members.length, members, mapStores: {} } as const;
+  const save = { kind: "save", nonce, clusterName, size: members.length, members, mapStores: {} } as const;
   return await runArchiveJob(save, { program: task.directory, volume }, backup);
 }
 
@@ -37,7 +37,7 @@ async function backUp({ hosts: members }: BenchCluster, backup: LiveBackupOption
 async function fill(cluster: BenchCluster, from: number, to: number): Promise<void> {
   const entries = (megabytes: number) => Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
   const [first, end] = [entries(from), entries(to)];
-  await cluster.plainClient({ does: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
+  await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
 }
 
 interface ThroughputSample {

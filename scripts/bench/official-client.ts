@@ -26,7 +26,7 @@ export async function runOfficialClient(task: PlainTask): Promise<number> {
     const batches = keyBatches(task);
     const began = performance.now();
     const steps = batches.map((keys) => async () => {
-      if (task.does === "write") return map.putAll(keys.map((key) => [key, value]));
+      if (task.kind === "write") return map.putAll(keys.map((key) => [key, value]));
       const found = await map.getAll([...keys]);
       if (found.length !== keys.length) throw new Error(`${found.length} entries, not ${keys.length}`);
     });

@@ -34,11 +34,11 @@ async function write(maps: ClusterMaps, { map, streams, first, end }: PlainTask,
 async function runRawClient(task: PlainTask): Promise<number> {
   const members = task.members.map((host) => ({ host, port: 5701 }));
   const maps = await openClusterMaps({ clusterName: task.clusterName, members, signal });
-  if (task.does === "write") await maps.createProxy(task.map);
-  const count = task.does === "write" ? task.streams : 0;
+  if (task.kind === "write") await maps.createProxy(task.map);
+  const count = task.kind === "write" ? task.streams : 0;
   const sources = Array.from({ length: count }, () => batchSource({ valueBytes: task.valueBytes }));
   const began = performance.now();
-  const entries = await (task.does === "read" ? read(maps, task) : write(maps, task, sources));
+  const entries = await (task.kind === "read" ? read(maps, task) : write(maps, task, sources));
   const millis = performance.now() - began;
   maps.close();
   if (entries !== task.end - task.first) throw new Error(`${entries} entries, not ${task.end - task.first}`);

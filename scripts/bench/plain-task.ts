@@ -3,7 +3,7 @@
  * argument.
  */
 export interface PlainTask {
-  readonly does: "read" | "write";
+  readonly kind: "read" | "write";
   /**
    * `official` uses the official client as an application would. `raw` uses the Job's own reader and writer and does
    * not inspect the bytes.

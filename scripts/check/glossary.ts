@@ -22,7 +22,7 @@ const glossary: readonly (readonly [pattern: string, instead: string])[] = [
 ];
 
 /** Released names that contain a rejected phrase. Programs read them, so they cannot change. */
-const releasedNames = /\bJobWentOn\b/g;
+const releasedNames = /\b(JobWentOn|store-patience-millis|storePatienceMillis)\b/g;
 
 const patterns = glossary.map(([pattern, instead]) => ({ pattern: new RegExp(`\\b(?:${pattern})\\b`), instead }));
 

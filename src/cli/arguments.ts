@@ -36,8 +36,8 @@ export function commandOptions({ options, accepts }: Command): Options {
 export interface ParsedArguments {
   /** Undefined if no command was given, with or without `--help`. */
   readonly command: Command | undefined;
-  readonly words: readonly string[];
-  readonly given: Readonly<Record<string, string | true | undefined>>;
+  readonly positionals: readonly string[];
+  readonly optionValues: Readonly<Record<string, string | true | undefined>>;
 }
 
 /**
@@ -47,12 +47,13 @@ export interface ParsedArguments {
 export function parseArguments(argv: readonly string[], commands: readonly Command[]): ParsedArguments {
   const positionals = tokenize(argv, globalOptions).filter((token) => token.kind === "positional");
   const [first] = positionals;
-  if (!first) return { command: undefined, words: [], given: parseTokens(argv, globalOptions).given };
+  if (!first)
+    return { command: undefined, positionals: [], optionValues: parseTokens(argv, globalOptions).optionValues };
   const subcommands = findSubcommands(first.value, commands);
   const last = subcommands.length > 0 ? positionals[1] : first;
   if (!last) {
-    const { given } = parseTokens(argv, globalOptions);
-    if (given["help"]) return { command: undefined, words: [], given };
+    const { optionValues } = parseTokens(argv, globalOptions);
+    if (optionValues["help"]) return { command: undefined, positionals: [], optionValues };
     throw new UsageError(`${first.value}: missing subcommand; valid commands: ${commandNames(subcommands)}`);
   }
   const name = last === first ? first.value : `${first.value} ${last.value}`;
@@ -62,14 +63,14 @@ export function parseArguments(argv: readonly string[], commands: readonly Comma
       `unknown command "${name}"; valid commands: ${commandNames(last === first ? commands : subcommands)}`,
     );
   }
-  const before = parseTokens(argv.slice(0, last.index), commandOptions(command)).given;
-  const { given, words } = parseTokens(argv.slice(last.index + 1), commandOptions(command));
-  const duplicate = Object.keys(before).find((each) => given[each] !== undefined);
+  const before = parseTokens(argv.slice(0, last.index), commandOptions(command)).optionValues;
+  const { optionValues, positionals: words } = parseTokens(argv.slice(last.index + 1), commandOptions(command));
+  const duplicate = Object.keys(before).find((each) => optionValues[each] !== undefined);
   if (duplicate !== undefined) throw new UsageError(`flag --${duplicate} may only be given once`);
-  const all = { ...before, ...given };
+  const all = { ...before, ...optionValues };
   // Show the help even if the positional arguments are invalid.
   if (all["help"] !== true) checkPositionals(command, words);
-  return { command, words, given: all };
+  return { command, positionals: words, optionValues: all };
 }
 
 /** Returns the two-word commands whose first word is `group`, such as `backup list`. */
@@ -86,19 +87,19 @@ function tokenize(argv: readonly string[], options: Options) {
   return parseArgs({ args: [...argv], options: known, strict: false, allowPositionals: true, tokens: true }).tokens;
 }
 
-function parseTokens(argv: readonly string[], options: Options): Pick<ParsedArguments, "words" | "given"> {
+function parseTokens(argv: readonly string[], options: Options): Pick<ParsedArguments, "positionals" | "optionValues"> {
   const words: string[] = [];
-  const given: Record<string, string | true> = {};
+  const optionValues: Record<string, string | true> = {};
   for (const token of tokenize(argv, options)) {
     if (token.kind === "positional") words.push(token.value);
     if (token.kind !== "option") continue;
     const { name, rawName } = token;
     const option = Object.hasOwn(options, name) ? options[name] : undefined;
     if (!option) throw new UsageError(`unknown flag ${rawName}; valid flags: ${formatOptionNames(options)}`);
-    if (given[name] !== undefined) throw new UsageError(`flag ${rawName} may only be given once`);
-    given[name] = parseOptionValue(option, token);
+    if (optionValues[name] !== undefined) throw new UsageError(`flag ${rawName} may only be given once`);
+    optionValues[name] = parseOptionValue(option, token);
   }
-  return { words, given };
+  return { positionals: words, optionValues };
 }
 
 interface OptionToken {
@@ -128,7 +129,7 @@ function formatOptionNames(options: Options): string {
     .join("; ");
 }
 
-function checkPositionals({ name, words: wanted }: Command, words: readonly string[]): void {
+function checkPositionals({ name, positionals: wanted }: Command, words: readonly string[]): void {
   const missing = wanted.find((word, index) => word.required && words[index] === undefined);
   if (missing) throw new UsageError(`${name}: ${missing.name} is missing`);
   const extra = wanted.at(-1)?.many ? undefined : words[wanted.length];
@@ -162,14 +163,15 @@ export function checkClusterName(name: string): void {
 }
 
 /** @throws UsageError */
-export function checkNamespace(flag: string, given: string | undefined): void {
-  if (given === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(given)) return;
-  throw new UsageError(`invalid --${flag} "${given}": a namespace has at most 63 characters (a-z, 0-9 and "-")`);
+export function checkNamespace(flag: string, optionValues: string | undefined): void {
+  if (optionValues === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(optionValues)) return;
+  throw new UsageError(`invalid --${flag} "${optionValues}": a namespace has at most 63 characters (a-z, 0-9 and "-")`);
 }
 
 /** @throws UsageError */
-export function checkOutput(given: string | undefined): void {
-  if (given !== undefined && given !== "json") throw new UsageError(`invalid --output "${given}": expected json`);
+export function checkOutput(optionValues: string | undefined): void {
+  if (optionValues !== undefined && optionValues !== "json")
+    throw new UsageError(`invalid --output "${optionValues}": expected json`);
 }
 
 /** @throws UsageError */

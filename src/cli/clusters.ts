@@ -37,7 +37,7 @@ async function describeExistingClusters(client: Session["client"], namespace: st
  */
 export async function selectClusters(
   session: Session,
-  { words: [word], allNamespaces }: { readonly words: readonly string[]; readonly allNamespaces: boolean },
+  { positionals: [word], allNamespaces }: { readonly positionals: readonly string[]; readonly allNamespaces: boolean },
 ): Promise<JetCluster[]> {
   if (word !== undefined) return [await readCluster(session, word)];
   const where = allNamespaces ? {} : { namespace: session.namespace };
@@ -52,7 +52,7 @@ export function apiErrorMessage(error: unknown): string | undefined {
   if (!(error instanceof ApiError)) return undefined;
   // A 404 response without a Status object means that the API server does not serve this path.
   if (error.status === 404 && error.reason === "") return missingResourceMessage(error.request);
-  return `the API server rejected the request: ${error.said === "" ? error.message : error.said}`;
+  return `the API server rejected the request: ${error.serverMessage === "" ? error.message : error.serverMessage}`;
 }
 
 /** @param request the method and path of a request for a resource that the API server does not serve */

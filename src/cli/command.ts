@@ -29,8 +29,8 @@ export interface Positional {
 
 /** One invocation of a command, validated as far as is possible without the API server. */
 export interface Invocation<O extends Options = Options> {
-  readonly words: readonly string[];
-  readonly given: OptionValues<O>;
+  readonly positionals: readonly string[];
+  readonly optionValues: OptionValues<O>;
   readonly allNamespaces: boolean;
   /** True for `-o json`. */
   readonly json: boolean;
@@ -50,7 +50,7 @@ export interface Command<O extends Options = Options> {
   readonly description: string;
   /** Additional lines of help text. */
   readonly details?: string;
-  readonly words: readonly Positional[];
+  readonly positionals: readonly Positional[];
   readonly options: O;
   readonly examples: readonly string[];
   /** Which of the shared options the command accepts. */

@@ -8,7 +8,7 @@ export interface EditResult {
   readonly cluster: JetCluster;
   readonly changed: boolean;
   /** Describes what was written, or why no write was needed. */
-  readonly says: string;
+  readonly message: string;
   /** Additional information for the user, such as how to follow the progress. */
   readonly notes: readonly string[];
 }
@@ -21,10 +21,10 @@ export async function printEditResult(
   { terminal, json }: Pick<Invocation, "terminal" | "json">,
   outcome: EditResult,
 ): Promise<number> {
-  const { cluster, changed, says, notes } = outcome;
+  const { cluster, changed, message, notes } = outcome;
   const { namespace, name, generation } = cluster.metadata;
   if (json) await terminal.print(formatJson({ namespace, name, generation, changed, notes }));
-  else await terminal.print(`${namespacedName(cluster)}: ${says}\n`);
+  else await terminal.print(`${namespacedName(cluster)}: ${message}\n`);
   if (!json) for (const note of notes) terminal.printError(`${printableText(note)}\n`);
   return 0;
 }

@@ -23,17 +23,17 @@ ${exitCodes.map(([code, meaning]) => `  ${code}  ${meaning}\n`).join("")}`;
 }
 
 export function formatCommandHelp(command: Command): string {
-  const { name, description, details, words, examples } = command;
+  const { name, description, details, positionals, examples } = command;
   const options = Object.entries(commandOptions(command)).map(
     ([long, option]) => [formatFlag(long, option), option.description] as const,
   );
   const width = Math.max(...options.map(([flag]) => flag.length));
-  return `Usage: ${["kubectl jet", name, ...words.map(formatPositional), "[options]"].join(" ")}
+  return `Usage: ${["kubectl jet", name, ...positionals.map(formatPositional), "[options]"].join(" ")}
 
 ${description[0]?.toUpperCase()}${description.slice(1)}.
 ${details === undefined ? "" : `\n${details}\n`}
 Options:
-${options.map(([flag, says]) => `  ${flag.padEnd(width)}  ${says}\n`).join("")}
+${options.map(([flag, message]) => `  ${flag.padEnd(width)}  ${message}\n`).join("")}
 Examples:
 ${examples.map((example) => `  ${example}\n`).join("")}`;
 }

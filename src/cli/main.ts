@@ -59,21 +59,21 @@ async function runCommand(
     return 0;
   }
   const parsed = parseArguments(argv, commands);
-  const { command, given, words } = parsed;
-  if (given["help"]) {
+  const { command, optionValues, positionals } = parsed;
+  if (optionValues["help"]) {
     await terminal.print(command ? formatCommandHelp(command) : formatOverviewHelp(commands));
     return 0;
   }
   if (!command) throw new UsageError(`missing command; valid commands: ${commands.map(({ name }) => name).join(", ")}`);
   const target = parseTarget(parsed);
-  const [allNamespaces, json] = [given["all-namespaces"] === true, given["output"] === "json"];
-  rejectNameWithAllNamespaces(command, words, allNamespaces);
-  return command.run({ words, given, allNamespaces, json, terminal, now, connect: () => connect(target) });
+  const [allNamespaces, json] = [optionValues["all-namespaces"] === true, optionValues["output"] === "json"];
+  rejectNameWithAllNamespaces(command, positionals, allNamespaces);
+  return command.run({ positionals, optionValues, allNamespaces, json, terminal, now, connect: () => connect(target) });
 }
 
 /** @throws UsageError */
-function parseTarget({ given }: ParsedArguments): Target {
-  const text = (name: string) => (typeof given[name] === "string" ? given[name] : undefined);
+function parseTarget({ optionValues }: ParsedArguments): Target {
+  const text = (name: string) => (typeof optionValues[name] === "string" ? optionValues[name] : undefined);
   checkNamespace("namespace", text("namespace"));
   checkOutput(text("output"));
   return { namespace: text("namespace"), context: text("context"), kubeconfig: text("kubeconfig") };

@@ -30,12 +30,12 @@ export interface CompletionSources {
  * failure yields no candidates, because an error message would end up in the user's command line.
  */
 export async function completeArguments(
-  words: readonly string[],
+  positionals: readonly string[],
   commands: readonly Command[],
   sources: CompletionSources,
 ): Promise<Completion> {
-  const typed = words.at(-1) ?? "";
-  const found = await findChoices(words.slice(0, -1), typed, commands, sources).catch(() => ({ choices: [] }));
+  const typed = positionals.at(-1) ?? "";
+  const found = await findChoices(positionals.slice(0, -1), typed, commands, sources).catch(() => ({ choices: [] }));
   return { ...found, choices: found.choices.filter((choice) => choiceValue(choice).startsWith(typed)) };
 }
 
@@ -63,17 +63,20 @@ async function findChoices(
   const options = known ? commandOptions(known) : {};
   const pendingOption = optionAwaitingValue(before, options);
   // Drop a trailing option that still lacks its value, so that the rest can be parsed.
-  const { given, words } = parseLeniently(pendingOption === undefined ? before : before.slice(0, -1), commands);
+  const { optionValues, positionals } = parseLeniently(
+    pendingOption === undefined ? before : before.slice(0, -1),
+    commands,
+  );
   const target = {
-    namespace: given["namespace"],
-    context: given["context"],
-    kubeconfig: given["kubeconfig"],
+    namespace: optionValues["namespace"],
+    context: optionValues["context"],
+    kubeconfig: optionValues["kubeconfig"],
   } as Target;
   if (pendingOption !== undefined) return { ...(await completeOptionValue(pendingOption, target, sources)) };
   if (typed.startsWith("-"))
     return { choices: Object.entries(options).map(([name, { description }]) => [`--${name}`, description]) };
   if (!known) return { choices: commandChoices(commands) };
-  return completePositional(known, words, typed, sources, target);
+  return completePositional(known, positionals, typed, sources, target);
 }
 
 function commandChoices(commands: readonly Command[]): Completion["choices"] {
@@ -124,21 +127,21 @@ async function completeOptionValue(option: string, target: Target, sources: Comp
 const completionTimeout = { timeoutMillis: 2_000 };
 
 async function completePositional(
-  { name, words: wanted }: Command,
-  words: readonly string[],
+  { name, positionals: wanted }: Command,
+  positionals: readonly string[],
   typed: string,
   sources: CompletionSources,
   target: Target,
 ): Promise<Completion> {
-  const positional = wanted[words.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
+  const positional = wanted[positionals.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
   // Listing backups takes a pod, which is too slow for completion.
   if (!positional || positional.name === "ID") return { choices: [] };
   if (positional.name === "FILE") return { choices: [], files: true };
   if (positional.name === "ACTION") return { choices: Object.entries(actionDescriptions) };
   const session = sources.connect(target);
   if (name === "logs" && positional.name === "POD") {
-    const pods = await listClusterPods(session, session.namespace, parseClusterName(words[0] ?? ""));
-    return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !words.includes(pod)) };
+    const pods = await listClusterPods(session, session.namespace, parseClusterName(positionals[0] ?? ""));
+    return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !positionals.includes(pod)) };
   }
   const { items } = await session.client.list<JetCluster>(
     jetClusterResource,

@@ -27,21 +27,21 @@ export class ApiError extends Error {
   readonly reason: string;
   readonly details: Status["details"];
   /** The server's message, truncated to 1,000 characters. */
-  readonly said: string;
+  readonly serverMessage: string;
   /** The retry delay that the server requested. */
   readonly retryAfterMillis: number | undefined;
 
   constructor(request: string, status: number, body: Status, options: ErrorOptions = {}) {
     const reason = body.reason ?? "";
     const message = (body.message ?? "").slice(0, messageLimit);
-    const said = [reason, message].filter((text) => text !== "").join(": ");
-    super(`${request}: ${status}${said === "" ? "" : ` ${said}`}`, { cause: options.cause });
+    const serverMessage = [reason, message].filter((text) => text !== "").join(": ");
+    super(`${request}: ${status}${serverMessage === "" ? "" : ` ${serverMessage}`}`, { cause: options.cause });
     this.name = new.target.name;
     this.request = request;
     this.status = status;
     this.reason = reason;
     this.details = body.details;
-    this.said = message;
+    this.serverMessage = message;
     this.retryAfterMillis = options.retryAfterMillis;
   }
 
@@ -77,7 +77,7 @@ export class TooManyRequestsError extends ApiError {}
 export function isWriteRejection(error: unknown): error is ApiError {
   if (!(error instanceof ApiError) || error instanceof ConflictError) return false;
   if (error instanceof InvalidError) return error.details?.kind !== undefined;
-  if (error.status === 500) return rejectionMessagesOn500.some((part) => error.said.includes(part));
+  if (error.status === 500) return rejectionMessagesOn500.some((part) => error.serverMessage.includes(part));
   return [400, 403, 413].includes(error.status);
 }
 
@@ -96,8 +96,10 @@ export class TransportError extends Error {
 
   constructor(request: string, cause: unknown) {
     const code = findErrorCode(cause);
-    const said = cause instanceof Error ? cause.message : String(cause);
-    super(`${request}: ${code === "" || said.includes(code) ? said : `${code} ${said}`}`, { cause });
+    const serverMessage = cause instanceof Error ? cause.message : String(cause);
+    super(`${request}: ${code === "" || serverMessage.includes(code) ? serverMessage : `${code} ${serverMessage}`}`, {
+      cause,
+    });
     this.name = "TransportError";
     this.code = code;
     this.notSent = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "EHOSTUNREACH", "ENETUNREACH"].includes(code);

@@ -54,7 +54,7 @@ export function createWorkqueueMetrics(
       added: () => adds.inc({ name }),
       depth: (keys) => depth.set({ name }, keys),
       waited: (seconds) => waited.observe({ name }, seconds),
-      worked: (seconds) => worked.observe({ name }, seconds),
+      recordWorkDuration: (seconds) => worked.observe({ name }, seconds),
       retried: () => retries.inc({ name }),
     };
   };

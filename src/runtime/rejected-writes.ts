@@ -126,7 +126,7 @@ const rejectionsIn = (records: readonly RejectionRecord[]) => records.map(({ rej
 /** @returns undefined if the error is not a rejection. */
 function rejectionMessage(target: WriteTarget, error: unknown): string | undefined {
   if (error instanceof WriteRejectedError) return error.message;
-  return isWriteRejection(error) || isNameConflict(target, error) ? error.said || error.message : undefined;
+  return isWriteRejection(error) || isNameConflict(target, error) ? error.serverMessage || error.message : undefined;
 }
 
 /**

@@ -60,7 +60,7 @@ export async function waitFor<T>(waiting: ComponentWait, probe: () => Promise<T 
       what,
       async () => {
         const ended = components.find((name) => !processes.running(name));
-        if (ended) throw new PermanentFailure(`${what}: ${ended} ended:\n${processes.lastWords(ended)}`);
+        if (ended) throw new PermanentFailure(`${what}: ${ended} ended:\n${processes.terminationMessage(ended)}`);
         return probe();
       },
       { timeoutMillis: waitTimeoutMillis, everyMillis: 100 },

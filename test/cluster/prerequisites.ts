@@ -17,7 +17,7 @@ export interface Machine {
   readonly root: boolean;
   has(program: string): Promise<boolean>;
   /** Returns the command's output, or an empty string if it fails. */
-  says(argv: readonly string[]): Promise<string>;
+  message(argv: readonly string[]): Promise<string>;
 }
 
 const thisMachine: Machine = {
@@ -26,7 +26,7 @@ const thisMachine: Machine = {
   has: (program) => succeeds(["sh", "-c", `command -v ${program}`]),
   // Run inside a Go module, so that Go reports the toolchain that it would build with. An older Go may download the
   // toolchain that a module requires.
-  says: (argv) => run(argv, { cwd: join(import.meta.dirname, "go/coredns") }).catch(() => ""),
+  message: (argv) => run(argv, { cwd: join(import.meta.dirname, "go/coredns") }).catch(() => ""),
 };
 
 interface Program {
@@ -58,7 +58,7 @@ async function findProblem({ program, unless, least }: Program, machine: Machine
   if (unless !== undefined && (await machine.has(unless))) return undefined;
   if (!(await machine.has(program))) return `${program} not found in PATH`;
   if (!least) return undefined;
-  const versionOutput = await machine.says(least.ask);
+  const versionOutput = await machine.message(least.ask);
   const [found] = /\d+(\.\d+)*/.exec(versionOutput) ?? [];
   if (found === undefined) return `"${least.ask.join(" ")}" tells no version`;
   return isOlder(found.split(".").map(Number), least.version) ? `${program} in PATH is ${found}` : undefined;

@@ -22,7 +22,7 @@ export interface Processes {
   running(name: string): ProcessRecord | undefined;
   names(): string[];
   /** Returns the end of the process's log. */
-  lastWords(name: string): string;
+  terminationMessage(name: string): string;
   /** Whether a process was recorded before the last reboot and has not been stopped since. */
   outlivedByMachine(): boolean;
 }
@@ -64,7 +64,7 @@ export function createProcessManager(directory: string, owner: string): Processe
       if (record) await stopProcess(record, graceMillis);
       rmSync(recordFile(name), { force: true });
     },
-    lastWords: (name) => (existsSync(logFile(name)) ? readFileSync(logFile(name), "utf8").slice(-2_000) : ""),
+    terminationMessage: (name) => (existsSync(logFile(name)) ? readFileSync(logFile(name), "utf8").slice(-2_000) : ""),
     outlivedByMachine: () => names().some((name) => recorded(name)?.startTime.endsWith(`@${bootId()}`) === false),
   };
 }

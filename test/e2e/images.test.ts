@@ -6,9 +6,9 @@ import { submitSampleJob, waitForCount } from "./sample-job.ts";
 import { type SingleMember, startSingleMember } from "./single-member.ts";
 
 const engines = [
-  { version: "5.7.0", said: "Hazelcast Platform 5.7.0", clusterVersion: "5.7" },
-  { version: "5.5.0", said: "Hazelcast Platform 5.5.0", clusterVersion: "5.5" },
-  { version: "4.5.4", said: "Hazelcast Jet 4.5.4", clusterVersion: "4.2" },
+  { version: "5.7.0", banner: "Hazelcast Platform 5.7.0", clusterVersion: "5.7" },
+  { version: "5.5.0", banner: "Hazelcast Platform 5.5.0", clusterVersion: "5.5" },
+  { version: "4.5.4", banner: "Hazelcast Jet 4.5.4", clusterVersion: "4.2" },
 ] as const;
 
 const waitOptions = { timeoutMillis: 240_000, everyMillis: 500 };
@@ -46,7 +46,7 @@ describe.each(engines)(
       };
       expect(await until("the cluster's version", joinedVersion, waitOptions)).toBe(engine.clusterVersion);
       const log = await member.api.request("GET", `/api/v1/namespaces/${member.namespace}/pods/engine/log`);
-      expect(log).toContain(engine.said);
+      expect(log).toContain(engine.banner);
     });
 
     test("serves engine metrics on the port in PROMETHEUS_PORT", async () => {

@@ -2,7 +2,8 @@ import { annotation } from "../../src/api/jetcluster/names.ts";
 import { withoutLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import type { OperationRecord } from "../../src/jetcluster/core/ledger/operation.ts";
 import { enterStep } from "../../src/jetcluster/core/ledger/transitions.ts";
-import { type ArchiveJobFacts, archiveRunId } from "../../src/jetcluster/core/model/archive/archive.ts";
+import { archiveRunId } from "../../src/jetcluster/core/model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import { jobById } from "../../src/jetcluster/core/model/jobs/jobs.ts";
 import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
@@ -268,7 +269,7 @@ function withArchiveCheckSucceeded(observation: Observation): Observation {
   const run = archiveRunId("check", nonce);
   const work: ArchiveJobFacts = {
     ...{ name: "c-archive", uid: "none", run, phase: "Succeeded", deleting: false },
-    ...{ address: undefined, endedAt: observation.now, trouble: undefined, result: undefined },
+    ...{ address: undefined, endedAt: observation.now, problem: undefined, result: undefined },
   };
   return { ...observation, archive: { ...archive, work } };
 }

@@ -11,8 +11,8 @@ import type { World } from "./world.ts";
 
 type Timing = Partial<Pick<UserAction, "when" | "pause">>;
 
-function act(says: string, perform: (world: World) => void, timing: Timing = {}): UserAction {
-  return { says, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: perform };
+function act(message: string, perform: (world: World) => void, timing: Timing = {}): UserAction {
+  return { message, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: perform };
 }
 
 const clientIntervalMillis = 4_000;

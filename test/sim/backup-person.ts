@@ -8,8 +8,8 @@ import type { World } from "./world.ts";
 
 type Timing = Partial<Pick<UserAction, "when" | "pause">>;
 
-function act(says: string, perform: (world: World) => void, timing: Timing = {}): UserAction {
-  return { says, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: perform };
+function act(message: string, perform: (world: World) => void, timing: Timing = {}): UserAction {
+  return { message, when: timing.when ?? (() => true), pause: timing.pause ?? [0, 5_000], act: perform };
 }
 
 function crashAllMembers({ engine }: World): void {
@@ -20,7 +20,7 @@ function crashAllMembers({ engine }: World): void {
 export const backupActions = {
   /** True when the ledger names a backup that can be restored and no operation is in progress. */
   backedUp: ({ ledger }: World) => ledger?.archive?.live !== undefined && ledger.operation === undefined,
-  copying: ({ archivePods }: World) => archivePods.programs.some(({ task }) => task.does === "backup"),
+  copying: ({ archivePods }: World) => archivePods.programs.some(({ task }) => task.kind === "backup"),
   crashAll: (timing?: Timing) => act("kills all processes", crashAllMembers, timing),
   /** Crashes all members right after a backup succeeds, so that only the backup's pod can report it to the operator. */
   crashAllOnceBackedUp: (timing?: Timing) =>

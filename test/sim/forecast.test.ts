@@ -92,7 +92,7 @@ function summarizeForecast({ steps, obstacles, ...end }: Forecast) {
 /** Records which jobs start and whether clients are kept out. */
 class ActivityRecorder {
   readonly id = "forecast";
-  readonly says = "nothing: it only looks";
+  readonly message = "nothing: it only looks";
   readonly restarts = new Set<string>();
   clientsOut = false;
 
@@ -126,7 +126,7 @@ function changedPodNames(before: ReturnType<typeof podUidsByName>, after: Return
 function computeForecast({ api, cluster, statefulSet, pods, timeline }: World): Forecast {
   const [job] = api.list(resources.jobs);
   const objects = {
-    ...{ statefulSet, pods, configMap: undefined, namesTaken: [] },
+    ...{ statefulSet, pods, configMap: undefined, nameConflicts: [] },
     claims: api.list(resources.persistentVolumeClaims),
     archiveJob: job && { job, pods: api.list(resources.pods).filter(isArchivePod) },
   };

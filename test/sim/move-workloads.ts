@@ -15,8 +15,8 @@ const restoredOrEmpty: JetClusterSpecInput = {
   restoreFrom: { ...restored.restoreFrom, ifNoBackup: "StartEmpty" },
 };
 
-const immediateAction = (says: string, act: UserAction["act"]): UserAction => ({
-  says,
+const immediateAction = (message: string, act: UserAction["act"]): UserAction => ({
+  message,
   act,
   when: () => true,
   pause: [0, 0],

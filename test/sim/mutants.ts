@@ -43,7 +43,9 @@ export function mutateObservation(change: (observation: Observation) => Observat
   return (plan) => (observation) => {
     const step = plan(change(observation));
     // The effect's preconditions must come from the real observation. Otherwise the reconciler would never execute it.
-    return step.kind === "effect" ? { ...step, because: capturePreconditions(clusterContext(observation)) } : step;
+    return step.kind === "effect"
+      ? { ...step, preconditions: capturePreconditions(clusterContext(observation)) }
+      : step;
   };
 }
 
@@ -260,7 +262,7 @@ function asOneView(observation: Observation): Observation {
     .flatMap((m) => m.view.filter((s) => s.uuid === m.uuid));
   return {
     ...observation,
-    members: observation.members.map((m) => (m.known ? { ...m, view, joinedByOwnWord: true } : m)),
+    members: observation.members.map((m) => (m.known ? { ...m, view, reportsJoined: true } : m)),
   };
 }
 
@@ -359,7 +361,9 @@ function forgetPreviousCluster(plan: Planner): Planner {
       claims: [],
     };
     const step = observation.statefulSet ? plan(observation) : plan(blank);
-    return step.kind === "effect" ? { ...step, because: capturePreconditions(clusterContext(observation)) } : step;
+    return step.kind === "effect"
+      ? { ...step, preconditions: capturePreconditions(clusterContext(observation)) }
+      : step;
   };
 }
 
@@ -434,7 +438,7 @@ function assumeAllPvcsExist(observation: Observation): Observation {
       deleting: false,
       requested: undefined,
       stamp: undefined,
-      tied: false,
+      deletedWithCluster: false,
     };
   return { ...observation, claims: Array.from({ length: size }, (_, ordinal) => claim(ordinal)) };
 }
@@ -503,7 +507,12 @@ function deleteByName(client: KubeClient): KubeClient {
 }
 
 export function effectStep(observation: Observation, effect: Effect): Step {
-  return { kind: "effect", effect, because: capturePreconditions(clusterContext(observation)), says: "a mutant acts" };
+  return {
+    kind: "effect",
+    effect,
+    preconditions: capturePreconditions(clusterContext(observation)),
+    message: "a mutant acts",
+  };
 }
 
 /** Only during a stop: a planner that always saw PASSIVE members would never get as far as stopping them. */
@@ -517,6 +526,6 @@ function passiveDuringStop(observation: Observation): Observation {
 /** Removes the controller's last poll of the members before it stops them. */
 export function withoutLastCheck(effect: Effect): Effect {
   if (effect.kind !== "Scale") return effect;
-  const { provided: _, ...unchecked } = effect;
+  const { requiredState: _, ...unchecked } = effect;
   return unchecked;
 }

@@ -223,7 +223,7 @@ function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClie
       return list.known ? { ...list, value: { ...list.value, members } } : list;
     },
     details: (...args) => jobs.details(...args),
-    hangUp: () => {},
+    closeConnection: () => {},
   };
 }
 

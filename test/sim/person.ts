@@ -17,7 +17,7 @@ import type { World } from "./world.ts";
 
 /** An action of the simulated user, and the condition to wait for before it. The wait lasts at most ten minutes. */
 export interface UserAction {
-  readonly says: string;
+  readonly message: string;
   readonly when: (world: World) => boolean;
   /** The minimum and maximum delay after the condition holds, in milliseconds. */
   readonly pause: readonly [number, number];
@@ -53,11 +53,11 @@ export const isStateLost = (world: World) => world.ledger?.stateLost !== undefin
 export const isSteady = (world: World) => isFormed(world) && world.truth.settled();
 
 function act(
-  says: string,
+  message: string,
   perform: (world: World) => void,
   timing: Partial<Pick<UserAction, "when" | "pause">> = {},
 ): UserAction {
-  return { says, when: timing.when ?? always, pause: timing.pause ?? [0, 20_000], act: perform };
+  return { message, when: timing.when ?? always, pause: timing.pause ?? [0, 20_000], act: perform };
 }
 
 export const edit = (spec: JetClusterSpecInput, timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
@@ -226,8 +226,8 @@ export const disturbStop = (timing?: Partial<Pick<UserAction, "when" | "pause">>
     (world) => {
       let waiting = true;
       world.api.listen(({ author, resource, object }) => {
-        const says = (object.status as { clusterState?: string } | undefined)?.clusterState;
-        const seen = author.startsWith("operator-") && resource === jetClusterResource && says === "PASSIVE";
+        const message = (object.status as { clusterState?: string } | undefined)?.clusterState;
+        const seen = author.startsWith("operator-") && resource === jetClusterResource && message === "PASSIVE";
         if (!waiting || !seen || !isQuiesced(world)) return;
         waiting = false;
         world.disturbedAt = world.timeline.now;

@@ -1,8 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
-import * as firstRelease from "../fixtures/planners/f63df2d.mjs";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
+import { planAsFirstRelease } from "./first-release.ts";
 import { invariants } from "./invariants/all.ts";
 import { type Lane, Tally } from "./lanes.ts";
 import type { WriteOutcome } from "./model/client.ts";
@@ -30,17 +29,6 @@ const workloadNames: readonly string[] = [
   "archive: deleted and made again",
 ];
 
-/**
- * Plans as the first release would. That release does not know the ledger fields that were added later, and drops them
- * with its next write.
- */
-function asFirstRelease(observation: Observation): ReturnType<Planner> {
-  const { statefulSet } = observation;
-  if (statefulSet?.ledger.kind !== "ledger") return firstRelease.plan(observation);
-  const ledger = firstRelease.readLedger(statefulSet.ledgerText);
-  return firstRelease.plan({ ...observation, statefulSet: { ...statefulSet, ledger } });
-}
-
 /** Crashes the operator at one write of a workload and continues with the other release. */
 async function runWithReplacement(write: number, name: string, into: "upgrade" | "rollback") {
   const story = workloads.find((workload) => workload.name === name);
@@ -52,7 +40,7 @@ async function runWithReplacement(write: number, name: string, into: "upgrade" |
     return "crash-after";
   };
   const plan = (currentPlanner: Planner): Planner => {
-    return (observation) => ((into === "upgrade") === isReplaced ? currentPlanner : asFirstRelease)(observation);
+    return (observation) => ((into === "upgrade") === isReplaced ? currentPlanner : planAsFirstRelease)(observation);
   };
   return { story, world: await runSchedule(story, { seed: firstSeed, faults: noFaults, invariants, fateOf, plan }) };
 }
@@ -101,7 +89,7 @@ async function temporaryRollbackLane(): Promise<Lane> {
       (currentPlanner: Planner): Planner =>
       (observation) => {
         if (isReplaced) until ||= observation.now + 180_000;
-        return (observation.now < until ? asFirstRelease : currentPlanner)(observation);
+        return (observation.now < until ? planAsFirstRelease : currentPlanner)(observation);
       };
     tally.add(
       await runSchedule(story, { ...options, fateOf, plan }),

@@ -16,8 +16,8 @@ export async function runSchedule(workload: Workload, options: Omit<WorldOptions
     while (!act.when(world) && world.timeline.now < deadline && !world.violation) await world.timeline.advance(500);
     await world.timeline.advance(world.random.between(...act.pause));
     if (index === 0) world.writesBeforeActs = world.writes;
-    world.note(`person ${act.says}`);
-    world.counters.add(`act: ${act.says.split(" ").slice(0, 3).join(" ")}`);
+    world.note(`person ${act.message}`);
+    world.counters.add(`act: ${act.message.split(" ").slice(0, 3).join(" ")}`);
     act.act(world);
   }
   if (options.faults.size > 0) await world.timeline.advance(world.random.between(10_000, 120_000));

@@ -1,5 +1,6 @@
 import { annotation } from "../../src/api/jetcluster/names.ts";
-import { readLedger, type WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger } from "../../src/jetcluster/core/ledger/annotation.ts";
+import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { withLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import type { StoredObject } from "./model/api-server.ts";
 

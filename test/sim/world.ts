@@ -228,7 +228,7 @@ export class World {
       stepTime: () =>
         this.#now("snapshots take long") ? this.random.between(500, 30_000) : this.random.between(20, 900),
       onStep: (program, step) => {
-        this.note(`archive ${program.task.does}: ${step}`);
+        this.note(`archive ${program.task.kind}: ${step}`);
         this.#moment();
         this.#tell((each) => each.stepped?.(this, program));
       },

@@ -55,7 +55,7 @@ export interface ArchivingTask extends Common {
   /** The number of verified generations of this kind to keep, including the new one. */
   readonly keep: number;
   /** The nonce of the cluster's current archive, which is kept in addition to those. */
-  readonly noted?: string;
+  readonly retainedNonce?: string;
   /** Nonce of the generation that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
   readonly exclude: readonly string[];
@@ -66,32 +66,32 @@ export interface ArchivingTask extends Common {
 }
 
 export interface SaveTask extends ArchivingTask {
-  readonly does: "save";
+  readonly kind: "save";
   /** Applies when there are stuck jobs. `Gone` fails the save if a client is still connected. */
   readonly clients: "Gone" | "Any";
   /** The stuck jobs, which cannot be suspended and are saved as of their last complete snapshot. */
   readonly busy: readonly JobId[];
   /** `Drop`: the stop continues even if write-behind MapStores cannot write their queues. */
   readonly unwritten: "Fail" | "Drop";
-  readonly storePatienceMillis: number;
+  readonly storeTimeoutMillis: number;
 }
 
 /** The arguments for backing up a running cluster. */
 export interface BackupTask extends ArchivingTask {
-  readonly does: "backup";
+  readonly kind: "backup";
   /** A DNS name that resolves to all members. The members that exist at the time of the backup are copied. */
   readonly membersOf?: MemberService;
   /** The engine's ID of the cluster to copy. Any other cluster is rejected. */
   readonly clusterId?: string;
   /** The maximum rate at which data is read from the members. Undefined means unlimited. */
   readonly bytesPerSecond?: number;
-  /** Backups that are older than this many days are removed after this one, except for the `noted` one. */
+  /** Backups that are older than this many days are removed after this one, except for the `retainedNonce` one. */
   readonly keepDays?: number;
 }
 
 export interface RestoreTask extends Common {
   /** `check` only reads and verifies the archive. */
-  readonly does: "restore" | "check";
+  readonly kind: "restore" | "check";
   readonly generation: number;
   readonly digest: string;
   /** An upper limit for the quorum of each job, which the user has accepted. */
@@ -183,7 +183,11 @@ const jobCommands: CommandTable<Task> = {
         unwritten: z.enum(["Fail", "Drop"]).default("Fail"),
         "store-patience-millis": integerFlag(1, 3_600_000).default(defaultDrainTimeoutMillis),
       },
-      toTask: (values) => ({ does: "save", ...withOwnerAndMembers(values) }),
+      toTask: ({ storePatienceMillis: storeTimeoutMillis, ...values }) => ({
+        kind: "save",
+        storeTimeoutMillis,
+        ...withOwnerAndMembers(values),
+      }),
     }),
     backup: defineCommand({
       flags: {
@@ -203,22 +207,22 @@ const jobCommands: CommandTable<Task> = {
             "backup: missing --members-of: must be the DNS name that resolves to the members, with their port, unless there is one --member for each member",
           );
         }
-        return { does: "backup", ...withOwnerAndMembers(values), size: values.size ?? values.member.length };
+        return { kind: "backup", ...withOwnerAndMembers(values), size: values.size ?? values.member.length };
       },
     }),
     restore: defineCommand({
       flags: restoreFlags,
-      toTask: (values) => ({ does: "restore", ...withOwnerAndMembers(values) }),
+      toTask: (values) => ({ kind: "restore", ...withOwnerAndMembers(values) }),
     }),
     check: defineCommand({
       // Members are optional, because a cluster that is going back to its archive may have none that respond.
       flags: { ...restoreFlags, member: optionalMembersFlag },
-      toTask: (values) => ({ does: "check", ...withOwnerAndMembers(values) }),
+      toTask: (values) => ({ kind: "check", ...withOwnerAndMembers(values) }),
     }),
   },
 };
 
-export function isJobCommand(name: string | undefined): name is Task["does"] {
+export function isJobCommand(name: string | undefined): name is Task["kind"] {
   return name !== undefined && Object.hasOwn(jobCommands.commands, name);
 }
 
@@ -226,6 +230,6 @@ export function isJobCommand(name: string | undefined): name is Task["does"] {
  * Parses the arguments of the given command.
  * @throws UsageError that names the flag and its value
  */
-export function parseTask(does: Task["does"], argv: readonly string[]): Task {
-  return parseCommandLine(jobCommands, [does, ...argv]);
+export function parseTask(kind: Task["kind"], argv: readonly string[]): Task {
+  return parseCommandLine(jobCommands, [kind, ...argv]);
 }

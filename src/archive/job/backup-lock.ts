@@ -1,4 +1,4 @@
-import { open, rename, rm, utimes, writeFile } from "node:fs/promises";
+import { open, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
@@ -64,7 +64,8 @@ async function lastHeartbeat(file: string): Promise<number> {
     await using handle = await open(file);
     return (await handle.stat()).mtimeMs;
   } catch {
-    return 0;
+    // A lock that belongs to another user may be unreadable, and its holder may still be alive.
+    return (await stat(file).catch(() => undefined))?.mtimeMs ?? 0;
   }
 }
 

@@ -17,17 +17,17 @@ export async function runRestoreTask(
   { access, health, signal }: TaskContext,
 ): Promise<ArchiveJobResult> {
   const { directory, owner, nonce, digest, mostQuorum, jobs, mapStores, include, unrestorable } = task;
-  const noted = { number: task.generation, nonce, digest };
+  const retainedNonce = { number: task.generation, nonce, digest };
   const startedAt = performance.now();
   let meter: ProgressMeter | undefined;
-  const generation = await openGeneration({ directory, owner }, noted, {
+  const generation = await openGeneration({ directory, owner }, retainedNonce, {
     signal,
     onFound: (manifest) => {
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
     },
     onBlock: (counts) => meter?.add(counts),
   });
-  if (task.does === "check") return buildJobResult({ ...noted, manifest: generation.manifest }, startedAt);
+  if (task.kind === "check") return buildJobResult({ ...retainedNonce, manifest: generation.manifest }, startedAt);
   health.ready();
   const lowered = mostQuorum === undefined ? {} : { mostQuorum };
   const options = {
@@ -43,7 +43,7 @@ export async function runRestoreTask(
   const { manifest } = generation;
   const skipped = restored.skipped && { dropped: shortList(restored.skipped) };
   return {
-    ...buildJobResult({ ...noted, manifest }, startedAt),
+    ...buildJobResult({ ...retainedNonce, manifest }, startedAt),
     ...summarizeRestoredJobs(manifest, restored),
     ...skipped,
   };

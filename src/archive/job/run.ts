@@ -14,7 +14,7 @@ export interface ArchiveJobOptions {
   readonly output: Output;
   readonly signal: AbortSignal;
   /** The path of the pod's termination message file, which the kubelet copies into the pod's status. */
-  readonly lastWords: string;
+  readonly terminationMessagePath: string;
   /** The addresses that may be connected to. By default, pod addresses are allowed and loopback is rejected. */
   readonly addresses?: AddressPolicy;
 }
@@ -25,32 +25,32 @@ export interface ArchiveJobOptions {
  * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments
  */
 export async function runArchiveJob(
-  does: Task["does"],
+  kind: Task["kind"],
   argv: readonly string[],
   options: ArchiveJobOptions,
 ): Promise<number> {
   try {
-    const task = parseTask(does, argv);
+    const task = parseTask(kind, argv);
     const result = JSON.stringify(await runTask(task, options));
     options.output.print(`${result}\n`);
-    await writeTerminationMessage(options.lastWords, result, options.output);
+    await writeTerminationMessage(options.terminationMessagePath, result, options.output);
     return 0;
   } catch (error) {
     const text = formatTerminationMessage(error);
     options.output.printError(`${text}\n`);
-    await writeTerminationMessage(options.lastWords, text, options.output);
+    await writeTerminationMessage(options.terminationMessagePath, text, options.output);
     return error instanceof UsageError ? 2 : 1;
   }
 }
 
 async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOptions) {
-  const log = given.does === "backup" ? progressLog(output.printError) : undefined;
+  const log = given.kind === "backup" ? progressLog(output.printError) : undefined;
   await using health = await serveHealth(given.healthPort, log);
-  const task = given.does === "backup" ? await withResolvedMembers(given) : given;
+  const task = given.kind === "backup" ? await withResolvedMembers(given) : given;
   const access = { clusterName: task.clusterName, members: task.members, ...(addresses && { addresses }) };
   const options = { access, health, signal };
-  if (task.does === "save") return await runSaveTask(task, options);
-  return task.does === "backup" ? await runBackupTask(task, options) : await runRestoreTask(task, options);
+  if (task.kind === "save") return await runSaveTask(task, options);
+  return task.kind === "backup" ? await runBackupTask(task, options) : await runRestoreTask(task, options);
 }
 
 async function withResolvedMembers(task: BackupTask): Promise<BackupTask> {

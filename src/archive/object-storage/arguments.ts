@@ -29,11 +29,11 @@ interface Transfer extends Common {
 }
 
 export type StorageTask =
-  | (Common & { readonly does: "list" })
-  | (Common & { readonly does: "inventory" })
-  | (Transfer & { readonly does: "upload"; readonly retention: Retention; readonly bytesPerSecond: number | undefined })
+  | (Common & { readonly kind: "list" })
+  | (Common & { readonly kind: "inventory" })
+  | (Transfer & { readonly kind: "upload"; readonly retention: Retention; readonly bytesPerSecond: number | undefined })
   | (Transfer & {
-      readonly does: "download";
+      readonly kind: "download";
       /** The owner of the volume. Defaults to the owner of the archives in the bucket. */
       readonly owner: VolumeOwner | undefined;
       /** An empty prefix is a result and not an error. */
@@ -119,12 +119,12 @@ const storageCommands: CommandTable<StorageTask> = {
     inventory: defineCommand({
       positional: "location",
       flags: commonFlags,
-      toTask: (values) => ({ does: "inventory", ...toCommon(values) }),
+      toTask: (values) => ({ kind: "inventory", ...toCommon(values) }),
     }),
     list: defineCommand({
       positional: "location",
       flags: commonFlags,
-      toTask: (values) => ({ does: "list", ...toCommon(values) }),
+      toTask: (values) => ({ kind: "list", ...toCommon(values) }),
     }),
     upload: defineCommand({
       positional: "location",
@@ -134,14 +134,14 @@ const storageCommands: CommandTable<StorageTask> = {
         ...backupLimitFlags,
         keep: integerFlag(1, 99_999).exactOptional(),
       },
-      toTask({ keep, keepDays, noted, pinned, bytesPerSecond, ...values }) {
+      toTask({ keep, keepDays, retainedNonce, pinned, bytesPerSecond, ...values }) {
         const retention = {
           ...(keep !== undefined && { keep }),
           ...(keepDays !== undefined && { days: keepDays }),
-          ...(noted !== undefined && { noted }),
+          ...(retainedNonce !== undefined && { retainedNonce }),
           ...(pinned !== undefined && { pinned }),
         };
-        return { does: "upload", ...toTransfer(values), retention, bytesPerSecond };
+        return { kind: "upload", ...toTransfer(values), retention, bytesPerSecond };
       },
     }),
     download: defineCommand({
@@ -151,7 +151,7 @@ const storageCommands: CommandTable<StorageTask> = {
         owner: parsedFlag(parseOwner, "must have the form NAMESPACE/NAME").exactOptional(),
         "allow-empty": booleanFlag,
       },
-      toTask: ({ owner, allowEmpty, ...values }) => ({ does: "download", ...toTransfer(values), owner, allowEmpty }),
+      toTask: ({ owner, allowEmpty, ...values }) => ({ kind: "download", ...toTransfer(values), owner, allowEmpty }),
     }),
   },
 };

@@ -52,7 +52,7 @@ export interface StorageOptions {
   readonly output: Output;
   readonly signal: AbortSignal;
   /** The path of the pod's termination message file, which the kubelet copies into the pod's status. */
-  readonly lastWords: string | undefined;
+  readonly terminationMessagePath: string | undefined;
 }
 
 /**
@@ -61,9 +61,9 @@ export interface StorageOptions {
  * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments, 143 if `signal` interrupted it
  */
 export async function runStorageCommand(argv: readonly string[], options: StorageOptions): Promise<number> {
-  const { output, signal, lastWords } = options;
+  const { output, signal, terminationMessagePath } = options;
   const reportTermination = async (text: string) => {
-    if (lastWords !== undefined) await writeTerminationMessage(lastWords, text, output);
+    if (terminationMessagePath !== undefined) await writeTerminationMessage(terminationMessagePath, text, output);
   };
   if (argv.includes("--help")) {
     output.print(storageUsage);
@@ -97,20 +97,20 @@ async function runStorageTask(
   const client = await openClient(task.access);
   try {
     const throttle =
-      task.does === "upload" && task.bytesPerSecond !== undefined ? createThrottle(task.bytesPerSecond) : undefined;
+      task.kind === "upload" && task.bytesPerSecond !== undefined ? createThrottle(task.bytesPerSecond) : undefined;
     const storage = { bucket: new Bucket(location.bucket, client, throttle), prefix: location.prefix };
-    if (task.does === "list") {
+    if (task.kind === "list") {
       await list(storage, json, output, signal);
       return undefined;
     }
-    if (task.does === "inventory") {
+    if (task.kind === "inventory") {
       output.print(inventoryLine(backupInventory(await listStored(storage, signal))));
       return undefined;
     }
-    const result = await (task.does === "upload"
+    const result = await (task.kind === "upload"
       ? uploadFrom(storage, task, signal)
       : downloadTo(storage, task, signal));
-    output.print(json ? jsonText(result) : formatTransferResult(task.does, result));
+    output.print(json ? jsonText(result) : formatTransferResult(task.kind, result));
     return result;
   } finally {
     client.destroy();
@@ -123,7 +123,7 @@ async function list(storage: Storage, json: boolean, { print }: Output, signal: 
   print(json ? jsonText({ owner, generations }) : formatGenerationList(owner, generations));
 }
 
-async function uploadFrom(storage: Storage, task: StorageTask & { does: "upload" }, signal: AbortSignal) {
+async function uploadFrom(storage: Storage, task: StorageTask & { kind: "upload" }, signal: AbortSignal) {
   const startedAt = performance.now();
   const { directory, name, retention } = task;
   const owner = await volumeOwner(directory);
@@ -143,7 +143,7 @@ async function uploadFrom(storage: Storage, task: StorageTask & { does: "upload"
   return { ...transferResult(storage, uploaded, startedAt), removed, ...(problem && { notRemoved: problem.message }) };
 }
 
-async function downloadTo(storage: Storage, task: StorageTask & { does: "download" }, signal: AbortSignal) {
+async function downloadTo(storage: Storage, task: StorageTask & { kind: "download" }, signal: AbortSignal) {
   const startedAt = performance.now();
   const { directory, name } = task;
   const place = storage.bucket.objectUrl(storage.prefix);
@@ -183,12 +183,12 @@ function transferResult(
   return { ...buildJobResult({ ...name, manifest }, startedAt), location };
 }
 
-function formatTransferResult(does: "upload" | "download", result: TransferResult | NoBackup): string {
+function formatTransferResult(kind: "upload" | "download", result: TransferResult | NoBackup): string {
   if ("noBackup" in result) return `There is no backup in ${result.location} yet.\n`;
   const { generation, entries, storedBytes, location, removed = 0, notRemoved } = result;
   const what = `Generation ${generation}: ${entries} entries, ${formatShortSize(storedBytes)}`;
   const lines = [
-    does === "upload" ? `${what}, uploaded to ${location}` : `${what}, downloaded from ${location} and verified`,
+    kind === "upload" ? `${what}, uploaded to ${location}` : `${what}, downloaded from ${location} and verified`,
     ...(removed > 0 ? [`Older generations removed: ${removed}`] : []),
     ...(notRemoved === undefined ? [] : [`Not removed: ${printableName(notRemoved)}`]),
   ];

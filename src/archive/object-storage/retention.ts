@@ -9,7 +9,7 @@ export interface Retention {
    * The nonce of the generation that the operator has recorded as good. It is kept, because a newer one may come from a
    * cluster that had just lost part of its data.
    */
-  readonly noted?: string;
+  readonly retainedNonce?: string;
   /** Nonce of the backup that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
 }
@@ -32,14 +32,14 @@ export const abandonedAfterMillis = dayMillis;
  */
 export function supersededGenerations(
   all: readonly StoredGeneration[],
-  { keep, days, noted, pinned }: Retention,
+  { keep, days, retainedNonce, pinned }: Retention,
   now: number,
   uploaded?: string,
 ): StoredGeneration[] {
   const currentUid = clusterUid(all.find(({ nonce }) => nonce === uploaded));
   const generations = all.filter((each) => currentUid === undefined || (clusterUid(each) ?? currentUid) === currentUid);
   const isBounded = keep !== undefined || days !== undefined;
-  const ageMillis = ({ madeAt }: StoredGeneration) => now - madeAt.getTime();
+  const ageMillis = ({ createdAt }: StoredGeneration) => now - createdAt.getTime();
   const isRetained = (generation: StoredGeneration, index: number) =>
     index === 0 || (index < (keep ?? Infinity) && ageMillis(generation) <= (days ?? Infinity) * dayMillis);
   const oldest = generations
@@ -51,7 +51,7 @@ export function supersededGenerations(
     generation.content.kind === "interrupted" ? ageMillis(generation) > abandonedAfterMillis : isBounded;
   return generations
     .slice(generations.indexOf(oldest) + 1)
-    .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && nonce !== pinned)
+    .filter(({ nonce }) => nonce !== uploaded && nonce !== retainedNonce && nonce !== pinned)
     .filter(isRemovable);
 }
 

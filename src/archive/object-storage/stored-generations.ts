@@ -28,7 +28,7 @@ export interface StoredGeneration extends GenerationName {
   readonly content: GenerationContent;
   readonly objects: readonly StoredObject[];
   /** The time of the save or, if there is no manifest, the time at which the last object was uploaded. */
-  readonly madeAt: Date;
+  readonly createdAt: Date;
 }
 
 /** Error codes that affect only one object: a lifecycle rule has archived it, or it was just deleted. */
@@ -107,10 +107,10 @@ export async function listStored(
     if (!name) continue;
     const content = await readStoredContent({ bucket, prefix }, name, objects, signal);
     const changed = Math.max(...objects.map(({ changedAt }) => changedAt.getTime()));
-    const madeAt = new Date(content.kind === "complete" ? content.manifest.createdAt : changed);
-    generations.push({ ...name, content, objects, madeAt });
+    const createdAt = new Date(content.kind === "complete" ? content.manifest.createdAt : changed);
+    generations.push({ ...name, content, objects, createdAt });
   }
-  return generations.sort((a, b) => b.madeAt.getTime() - a.madeAt.getTime() || b.number - a.number);
+  return generations.sort((a, b) => b.createdAt.getTime() - a.createdAt.getTime() || b.number - a.number);
 }
 
 /** Returns the object key for a file of a generation. */

@@ -94,7 +94,7 @@ async function abortUnfinished(storage: Storage, generation: FoundGeneration, si
  */
 async function removeAbandoned(storage: Storage, signal: AbortSignal): Promise<void> {
   for (const generation of await listStored(storage, signal)) {
-    const isOld = Date.now() - generation.madeAt.getTime() > abandonedAfterMillis;
+    const isOld = Date.now() - generation.createdAt.getTime() > abandonedAfterMillis;
     if (isOld && generation.content.kind === "interrupted") await removeStored(storage, generation, signal);
   }
 }

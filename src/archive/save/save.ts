@@ -55,7 +55,7 @@ export interface CopyRequest {
 
 export interface SaveRequest extends CopyRequest {
   /** The jobs as they were before they were suspended. */
-  readonly noted: readonly RecordedJob[];
+  readonly recordedJobs: readonly RecordedJob[];
   /**
    * Applies when there are stuck jobs. `Gone` fails the save if a client is still connected, because its writes might
    * not be saved.
@@ -89,7 +89,7 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   const before = await requireQuiesced(maps, request);
   const acceptsWrites = before.state !== "PASSIVE";
   if (acceptsWrites) await disconnectClients(cluster, request.clients);
-  const jobs = await readJobsToSave(cluster, request.noted, request.busy);
+  const jobs = await readJobsToSave(cluster, request.recordedJobs, request.busy);
   const ids = jobs.map(({ archived }) => archived.id);
   const { maps: all, structures, leftOut } = selectContents(await maps.objects(), ids, request.choice);
   const chosen = withoutUnfinishedSnapshots(all, jobs);

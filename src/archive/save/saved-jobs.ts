@@ -40,7 +40,7 @@ const noJobChangesRemedy = "do not submit or resume jobs during a stop";
  */
 export async function readJobsToSave(
   cluster: OpenCluster,
-  noted: readonly RecordedJob[],
+  retainedNonce: readonly RecordedJob[],
   busy: readonly JobId[],
 ): Promise<SavedJob[]> {
   const listed = (await liveJobs(cluster)).filter(({ light }) => !light);
@@ -52,7 +52,7 @@ export async function readJobsToSave(
       noJobChangesRemedy,
     );
   }
-  const before = new Map(noted.map(({ id, status }) => [id, status]));
+  const before = new Map(retainedNonce.map(({ id, status }) => [id, status]));
   const details = await fetchJobDetails(
     cluster,
     listed.map(({ id }) => id),

@@ -54,7 +54,7 @@ export async function writeVerifiedGeneration(
     /** Lets the caller identify the generation later. Defaults to a random value. */
     readonly nonce?: string;
     /** The nonce of the generation that the cluster's ledger names. */
-    readonly noted?: string | undefined;
+    readonly retainedNonce?: string | undefined;
     /** Nonce of the generation that a user has asked to restore, which is never deleted. */
     readonly pinned?: string | undefined;
   },
@@ -81,7 +81,7 @@ export async function writeVerifiedGeneration(
     nonce,
     digest,
     manifest,
-    ...(await tryPrune(directory, keep, [nonce, options.noted, options.pinned])),
+    ...(await tryPrune(directory, keep, [nonce, options.retainedNonce, options.pinned])),
   };
 }
 
@@ -122,14 +122,17 @@ async function findParentDirectory(volume: string, { number, nonce }: ArchiveNam
  */
 export async function openGeneration(
   { directory, owner }: ArchiveVolume,
-  noted: ArchiveName,
+  retainedNonce: ArchiveName,
   options: VerifyOptions & {
     /** Called with the manifest before verification starts. */
     readonly onFound?: (manifest: Manifest) => void;
   } = {},
 ): Promise<VerifiedGeneration & Generation> {
   await checkVolume(directory, owner);
-  const { manifest, ...generation } = await findGeneration(await findParentDirectory(directory, noted), noted);
+  const { manifest, ...generation } = await findGeneration(
+    await findParentDirectory(directory, retainedNonce),
+    retainedNonce,
+  );
   options.onFound?.(manifest);
   await requireVerified(generation, manifest, { ...options, wasVerified: true });
   return { ...generation, manifest };

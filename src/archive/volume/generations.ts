@@ -123,12 +123,12 @@ export async function markVerified({ directory }: Generation, digest: string): P
  */
 export async function findGeneration(
   volume: string,
-  noted: { readonly number: number; readonly nonce: string; readonly digest: string },
+  retainedNonce: { readonly number: number; readonly nonce: string; readonly digest: string },
 ): Promise<Generation & ReadManifest> {
-  const generation = generationAt(volume, noted);
+  const generation = generationAt(volume, retainedNonce);
   const read = await readManifest(generation);
-  if (read.digest === noted.digest) return { ...generation, ...read };
-  const mismatch = { found: read.digest, expected: noted.digest };
+  if (read.digest === retainedNonce.digest) return { ...generation, ...read };
+  const mismatch = { found: read.digest, expected: retainedNonce.digest };
   throw new WrongFileError(join(generation.directory, manifestName), "the digest", mismatch);
 }
 
@@ -148,9 +148,9 @@ export async function removeInterrupted(volume: string): Promise<Generation[]> {
  * @returns the removed generations
  * @throws ArchiveIoError
  */
-export async function removeUnverified(volume: string, noted?: string): Promise<Generation[]> {
+export async function removeUnverified(volume: string, retainedNonce?: string): Promise<Generation[]> {
   const isLeftover = ({ nonce, content }: FoundGeneration) =>
-    content.kind === "complete" && !content.verified && nonce !== noted;
+    content.kind === "complete" && !content.verified && nonce !== retainedNonce;
   return removeAll((await listGenerations(volume)).filter(isLeftover));
 }
 

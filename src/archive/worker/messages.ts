@@ -7,21 +7,21 @@ import type { ExpectedFile } from "./file-processor.ts";
 
 /** A request to the worker thread. Files that are being written are identified by number. */
 export type WorkerRequest =
-  | { readonly does: "create"; readonly file: number; readonly path: string; readonly header: MapFileHeader }
+  | { readonly kind: "create"; readonly file: number; readonly path: string; readonly header: MapFileHeader }
   /** Stores the first `bytes` bytes of the block. The response transfers the buffer back. */
   | {
-      readonly does: "store";
+      readonly kind: "store";
       readonly file: number;
       readonly block: ArrayBuffer;
       readonly bytes: number;
       readonly entries: number;
     }
   /** Stores a block that consists of a single entry. */
-  | { readonly does: "storeLarge"; readonly file: number; readonly block: ArrayBuffer }
-  | { readonly does: "finish"; readonly file: number; readonly content: FileContent }
-  | { readonly does: "abort"; readonly file: number }
+  | { readonly kind: "storeLarge"; readonly file: number; readonly block: ArrayBuffer }
+  | { readonly kind: "finish"; readonly file: number; readonly content: FileContent }
+  | { readonly kind: "abort"; readonly file: number }
   | {
-      readonly does: "check";
+      readonly kind: "check";
       readonly path: string;
       readonly expected: ExpectedFile;
       readonly known: KnownFile | undefined;

@@ -11,57 +11,57 @@ const digests = new FileDigests();
 
 const reply = (message: WorkerMessage, transfer: ArrayBuffer[] = []) => parentPort?.postMessage(message, transfer);
 
-parentPort?.on("message", async ({ number, question }: { number: number; question: WorkerRequest }) => {
+parentPort?.on("message", async ({ number, request }: { number: number; request: WorkerRequest }) => {
   try {
-    const value = await handleRequest(number, question);
+    const value = await handleRequest(number, request);
     reply({ number, value }, value.block ? [value.block] : []);
   } catch (error) {
     reply({ number, error: serializeError(error) });
   }
 });
 
-async function handleRequest(number: number, question: WorkerRequest): Promise<WorkerResponse> {
-  if (question.does === "check") {
-    const { path, expected, known } = question;
+async function handleRequest(number: number, request: WorkerRequest): Promise<WorkerResponse> {
+  if (request.kind === "check") {
+    const { path, expected, known } = request;
     if (known) digests.add(path, known);
     await localFileProcessor.check(path, expected, digests, (counts) => reply({ number, counts }));
     return {};
   }
-  if (question.does === "create") {
-    const { path, header } = question;
-    files.set(question.file, { path, file: await createBlockFile(path, header, { digests }) });
+  if (request.kind === "create") {
+    const { path, header } = request;
+    files.set(request.file, { path, file: await createBlockFile(path, header, { digests }) });
     return {};
   }
-  const open = files.get(question.file);
-  if (!open) throw new Error(`internal error: file ${question.file} is not open`);
-  return await handleWriteRequest(open, question);
+  const open = files.get(request.file);
+  if (!open) throw new Error(`internal error: file ${request.file} is not open`);
+  return await handleWriteRequest(open, request);
 }
 
 async function handleWriteRequest(
   { path, file }: { readonly path: string; readonly file: LocalBlockFile },
-  question: Exclude<WorkerRequest, { does: "check" | "create" }>,
+  request: Exclude<WorkerRequest, { kind: "check" | "create" }>,
 ): Promise<WorkerResponse> {
-  switch (question.does) {
+  switch (request.kind) {
     case "store": {
-      const { block, bytes, entries } = question;
+      const { block, bytes, entries } = request;
       await file.write(Buffer.from(block, 0, bytes), entries);
       return { block };
     }
     case "storeLarge": {
-      const block = Buffer.from(question.block);
+      const block = Buffer.from(request.block);
       const written = file.write(block, 1);
       releaseMemory(block);
       await written;
       return {};
     }
     case "finish": {
-      const totals = await file.finish(question.content);
-      files.delete(question.file);
+      const totals = await file.finish(request.content);
+      files.delete(request.file);
       return { totals, known: digests.find(path) };
     }
     case "abort":
       await file.abort();
-      files.delete(question.file);
+      files.delete(request.file);
       return {};
   }
 }

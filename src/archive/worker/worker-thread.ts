@@ -40,7 +40,7 @@ export function startWorkerThread(): FileProcessor & AsyncDisposable {
     },
     async check(path, expected, digests, onBlock) {
       if (isMainThreadChecking) {
-        await thread.request({ does: "check", path, expected, known: digests.find(path) }, { onBlock });
+        await thread.request({ kind: "check", path, expected, known: digests.find(path) }, { onBlock });
         return;
       }
       isMainThreadChecking = true;
@@ -149,7 +149,7 @@ class WorkerBlockFile implements BlockFile {
   async create(header: MapFileHeader): Promise<void> {
     const { path } = this.#shared;
     try {
-      await this.#thread.request({ does: "create", file: this.#file, path, header });
+      await this.#thread.request({ kind: "create", file: this.#file, path, header });
     } catch (error) {
       this.#release();
       throw error;
@@ -158,7 +158,7 @@ class WorkerBlockFile implements BlockFile {
 
   async store(bytes: number, entries: number): Promise<void> {
     const given = this.block.buffer as ArrayBuffer;
-    const request = { does: "store", file: this.#file, block: given, bytes, entries } as const;
+    const request = { kind: "store", file: this.#file, block: given, bytes, entries } as const;
     const { block = given } = await this.#thread.request(request, { transfer: [given] });
     this.block = Buffer.from(block);
   }
@@ -167,14 +167,14 @@ class WorkerBlockFile implements BlockFile {
     const release = await this.#shared.large.acquire();
     try {
       const block = encodeSingleEntryBlock(entry).buffer as ArrayBuffer;
-      await this.#thread.request({ does: "storeLarge", file: this.#file, block }, { transfer: [block] });
+      await this.#thread.request({ kind: "storeLarge", file: this.#file, block }, { transfer: [block] });
     } finally {
       release();
     }
   }
 
   async finish(content: Parameters<BlockFile["finish"]>[0]) {
-    const { totals, known } = await this.#thread.request({ does: "finish", file: this.#file, content });
+    const { totals, known } = await this.#thread.request({ kind: "finish", file: this.#file, content });
     this.#release();
     if (!totals) throw new Error("internal error: the worker returned no totals");
     const { path, digests } = this.#shared;
@@ -185,7 +185,7 @@ class WorkerBlockFile implements BlockFile {
   async abort(): Promise<void> {
     // The worker no longer tracks a file that it has finished.
     if (!this.#isOpen) return rm(this.#shared.path, { force: true });
-    await this.#thread.request({ does: "abort", file: this.#file });
+    await this.#thread.request({ kind: "abort", file: this.#file });
     this.#release();
   }
 

@@ -147,10 +147,10 @@ function waitForFinishedPod(session: Session, ref: JobRef, places: readonly Rest
         throw unreadablePlaceError(place, terminated.message ?? terminated.reason);
     }
     if (pod && states.every(({ terminated }) => terminated)) return pod;
-    const { phase, trouble } = archiveJobFacts(found.job, found.pods);
+    const { phase, problem } = archiveJobFacts(found.job, found.pods);
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
     if (phase !== "Failed" && waitedMillis < (hasStarted ? deadlineMillis : podStartMillis)) return undefined;
-    const cause = trouble ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
+    const cause = problem ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
     const events = session.kubectl(`kubectl get events -n ${ref.namespace} --field-selector=type=Warning`);
     throw new Refused(`the Job ${ref.name} could not list the backups: ${cause}. See ${events}`);
   });

@@ -17,7 +17,7 @@ export const accept = defineCommand({
 You can only accept an action that the operator has requested, and only for the current version of the spec.
 
 ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("\n")}`,
-  words: [
+  positionals: [
     { name: "NAME", required: true },
     { name: "ACTION", required: false },
   ],
@@ -25,7 +25,7 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
   examples: ["kubectl jet accept orders", "kubectl jet accept orders restore-archive"],
   accepts: { json: true },
   async run(call) {
-    const [name = "", action] = call.words;
+    const [name = "", action] = call.positionals;
     if (action !== undefined && !isAction(action)) {
       throw new UsageError(`unknown action "${action}"; valid actions: ${Object.keys(actionDescriptions).join(", ")}`);
     }
@@ -43,8 +43,8 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
         ? []
         : annotationPatch(current, annotation.accept, value);
     });
-    const says = `${changed ? "accepted" : "already accepted"}: ${actionDescriptions[accepted]}`;
-    return printEditResult(call, { cluster, changed, says, notes: pausedNotice(session, cluster) });
+    const message = `${changed ? "accepted" : "already accepted"}: ${actionDescriptions[accepted]}`;
+    return printEditResult(call, { cluster, changed, message, notes: pausedNotice(session, cluster) });
   },
 });
 

@@ -1,7 +1,9 @@
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, progressLinePrefix, uploadContainerName } from "../../api/jetcluster/names.ts";
-import type { ArchiveJobFacts, ArchiveResult } from "../../jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveResult } from "../../jetcluster/core/model/archive/archive-result.ts";
 import { backupFacts } from "../../jetcluster/core/model/archive/kubernetes-objects.ts";
 import { fullBackupId } from "../../jetcluster/core/model/archive/restore-request.ts";
 import { formatCount, formatSize } from "../../lib/format.ts";
@@ -27,11 +29,11 @@ export const backupCreate = defineCommand({
   name: "backup create",
   description: "makes a backup of the running cluster and waits for the result",
   details: "The backup is uploaded if spec.backup.to is set. It continues if you interrupt this command.",
-  words: [{ name: "NAME", required: true }],
+  positionals: [{ name: "NAME", required: true }],
   options: {},
   examples: ["kubectl jet backup create orders"],
   accepts: { json: true },
-  async run({ connect, words: [word = ""], terminal, json }) {
+  async run({ connect, positionals: [word = ""], terminal, json }) {
     const session = connect();
     const { cluster, cronJob } = await waitUntilReadyForBackup(session, word);
     const job = await createJob(session, jobFromCronJob(cronJob));
@@ -135,9 +137,9 @@ function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promis
   });
 }
 
-function failureMessage({ trouble = "its pod is gone", result }: ArchiveJobFacts): string {
-  if (!result) return `the backup failed: ${trouble}`;
-  return `backup-${result.generation} is on the volume, but its upload failed: ${trouble}`;
+function failureMessage({ problem = "its pod is gone", result }: ArchiveJobFacts): string {
+  if (!result) return `the backup failed: ${problem}`;
+  return `backup-${result.generation} is on the volume, but its upload failed: ${problem}`;
 }
 
 async function readProgress(
@@ -151,6 +153,6 @@ async function readProgress(
     return lines.findLast((line) => line.startsWith(progressLinePrefix))?.slice(progressLinePrefix.length);
   }
   if (backup.result) return "Uploading the backup to the bucket.";
-  if (backup.trouble !== undefined) return `An attempt failed and will be retried: ${backup.trouble}`;
+  if (backup.problem !== undefined) return `An attempt failed and will be retried: ${backup.problem}`;
   return backup.unstarted?.why === undefined ? undefined : `Waiting for the pod: ${backup.unstarted.why}`;
 }

@@ -13,12 +13,12 @@ export const backupList = defineCommand({
   name: "backup list",
   description: "lists the backups and stop archives on the volume and in the bucket",
   details: "Runs a short-lived Job that reads the manifests. Fails if the volume or the bucket cannot be read.",
-  words: [{ name: "NAME", required: true }],
+  positionals: [{ name: "NAME", required: true }],
   options: { from: fromOption },
   examples: ["kubectl jet backup list orders", "kubectl jet backup list orders --from=volume -o json"],
   accepts: { json: true },
-  async run({ connect, words: [word = ""], given, terminal, json }) {
-    const place = parsePlace(given.from);
+  async run({ connect, positionals: [word = ""], optionValues, terminal, json }) {
+    const place = parsePlace(optionValues.from);
     const session = connect();
     const cluster = await readCluster(session, word);
     const catalog = buildCatalog(await findCopies(session, cluster, place));

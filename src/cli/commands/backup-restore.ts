@@ -1,6 +1,7 @@
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../api/jetcluster/names.ts";
-import { type Ledger, readLedger } from "../../jetcluster/core/ledger/ledger.ts";
+import { readLedger } from "../../jetcluster/core/ledger/annotation.ts";
+import type { Ledger } from "../../jetcluster/core/ledger/ledger.ts";
 import {
   currentRestoreRequest,
   fullBackupId,
@@ -29,16 +30,16 @@ export const backupRestore = defineCommand({
   details: `The stop saves the current state as an archive, which you can restore to undo this command.
 Clients are disconnected, and jobs repeat the work that they did after the backup.
 If the command fails or is interrupted, run it again to continue.`,
-  words: [
+  positionals: [
     { name: "NAME", required: true },
     { name: "ID", required: true },
   ],
   options: { from: fromOption },
   examples: ["kubectl jet backup restore orders backup-7", "kubectl jet backup restore orders backup-7 --from=bucket"],
   accepts: { json: true },
-  async run({ connect, words: [word = "", id = ""], given, terminal, json }) {
+  async run({ connect, positionals: [word = "", id = ""], optionValues, terminal, json }) {
     checkBackupId(id);
-    const place = parsePlace(given.from);
+    const place = parsePlace(optionValues.from);
     const session = connect();
     const cluster = await readCluster(session, word);
     const request = await restore({ session, initial: cluster, show: createProgressPrinter(terminal) }, id, place);

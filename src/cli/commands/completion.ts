@@ -5,7 +5,7 @@ export const completion = defineCommand({
   description: "prints the bash completion script for kubectl-jet",
   details: `kubectl jet does not need the script, because kubectl calls kubectl_complete-jet, which is installed with this plugin.
 To use the script in zsh, first run: autoload -U +X bashcompinit && bashcompinit`,
-  words: [],
+  positionals: [],
   options: {},
   examples: ["source <(kubectl jet completion)"],
   accepts: { target: false },

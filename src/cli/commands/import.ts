@@ -16,7 +16,7 @@ export const importCommand = defineCommand({
   details: `Prints the JetCluster on standard output, and explains every moved or dropped key on standard error.
 If the file has errors, it lists all of them and prints no JetCluster. It does not contact Kubernetes.
 FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
-  words: [{ name: "FILE", required: true }],
+  positionals: [{ name: "FILE", required: true }],
   options: {
     name: { type: "string", value: "NAME", description: `name of the JetCluster; default: ${defaultName}` },
     "engine-version": {
@@ -35,11 +35,11 @@ FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
     "helm get values my-release -o yaml | kubectl jet import - --name=orders",
   ],
   accepts: { target: false },
-  async run({ words: [file = ""], given, terminal }) {
+  async run({ positionals: [file = ""], optionValues, terminal }) {
     const options = {
-      name: parseClusterName(given.name ?? defaultName),
-      version: checkedVersion(given["engine-version"]),
-      licenseSecret: given["license-secret"],
+      name: parseClusterName(optionValues.name ?? defaultName),
+      version: checkedVersion(optionValues["engine-version"]),
+      licenseSecret: optionValues["license-secret"],
     };
     const input = await readInput(file, terminal, maxMebibytes);
     // Load the converter lazily, because the schemas and their validator would slow down the start of every other

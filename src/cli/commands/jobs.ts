@@ -8,7 +8,7 @@ export const jobs = defineCommand({
   name: "jobs",
   description: "lists the active streaming jobs, and why a job is not running",
   details: "Shows up to 100 jobs per JetCluster, read from its status. Without a name, covers all JetClusters.",
-  words: [{ name: "NAME", required: false }],
+  positionals: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet jobs orders", "kubectl jet jobs -A -o json"],
   accepts: { allNamespaces: true, json: true },

@@ -16,7 +16,7 @@ export const logs = defineCommand({
   name: "logs",
   description: "prints the logs of all members, merged in time order",
   details: "Includes the pods that save or restore an archive. Name pods to see only their logs.",
-  words: [
+  positionals: [
     { name: "NAME", required: true },
     { name: "POD", required: false, many: true },
   ],
@@ -29,8 +29,8 @@ export const logs = defineCommand({
   examples: ["kubectl jet logs orders", "kubectl jet logs orders orders-1 --since=10m", "kubectl jet logs orders -f"],
   accepts: {},
   async run(call) {
-    const [name = "", ...wanted] = call.words;
-    const { follow, previous, tail, since } = call.given;
+    const [name = "", ...wanted] = call.positionals;
+    const { follow, previous, tail, since } = call.optionValues;
     if (follow && previous) throw new UsageError("--follow and --previous cannot be used together");
     const query: LogQuery = {
       timestamps: true,
@@ -82,7 +82,7 @@ async function readEach(terminal: Terminal, pods: readonly Pod[], read: (pod: Po
         return true;
       } catch (error) {
         if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
-        const errorMessage = error instanceof ApiError ? error.said : error.message;
+        const errorMessage = error instanceof ApiError ? error.serverMessage : error.message;
         terminal.printError(`${pod.metadata.name}: ${printableText(errorMessage)}\n`);
         return false;
       }

@@ -21,7 +21,7 @@ export const plan = defineCommand({
   details: `Lists the steps that the operator would take if nothing fails: which members are removed or replaced, which jobs are
 suspended or restarted, and when clients are blocked. If the change is blocked, shows why and exits with code 3.
 The API server validates the manifest in a dry run of kubectl apply. Objects of other kinds in the file are ignored.`,
-  words: [],
+  positionals: [],
   options: {
     filename: {
       type: "string",
@@ -37,13 +37,13 @@ The API server validates the manifest in a dry run of kubectl apply. Objects of 
   accepts: { json: true },
   async run(call) {
     const { terminal, json, now } = call;
-    const file = call.given.filename;
+    const file = call.optionValues.filename;
     if (file === undefined) throw new UsageError("plan: -f is required; use -f FILE, or -f - for standard input");
     const manifest = await readManifest(file, terminal);
     const session = call.connect();
     const { live, cluster } = await dryRunApply(
       session.client,
-      resolveNamespace(manifest, file, session, call.given),
+      resolveNamespace(manifest, file, session, call.optionValues),
       manifest,
     );
     if (live?.metadata.deletionTimestamp !== undefined)

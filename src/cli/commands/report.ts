@@ -20,7 +20,7 @@ export const report = defineCommand({
   details: `Writes a .tar.gz file with the JetCluster, its child objects, events, pods, and the member and operator logs.
 Secrets and ConfigMaps are not read. Values of environment variables, and anything whose name or format suggests a
 secret, are masked, including in logs. Jobs and the engine can log anything, so review the logs before you share them.`,
-  words: [{ name: "NAME", required: true }],
+  positionals: [{ name: "NAME", required: true }],
   options: {
     file: { type: "string", value: "FILE", description: "file to write; it must not exist" },
     tail: { type: "string", value: "N", description: `number of recent lines per log; default: ${defaultTail}` },
@@ -33,14 +33,14 @@ secret, are masked, including in logs. Jobs and the engine can log anything, so 
   examples: ["kubectl jet report orders", "kubectl jet report orders --file=orders.tar.gz"],
   accepts: { json: true },
   async run(call) {
-    const { given, now, terminal, json } = call;
-    const { file: asked, tail, "operator-namespace": operatorNamespace } = given;
+    const { optionValues, now, terminal, json } = call;
+    const { file: asked, tail, "operator-namespace": operatorNamespace } = optionValues;
     checkNamespace("operator-namespace", operatorNamespace);
     if (asked !== undefined && existsSync(asked))
       throw new UsageError(`--file "${asked}" already exists; choose a new file name`);
     const tailLines = tail === undefined ? defaultTail : parseIntegerFlag("tail", tail, 1, 1_000_000);
     const session = call.connect();
-    const cluster = await readCluster(session, call.words[0] ?? "");
+    const cluster = await readCluster(session, call.positionals[0] ?? "");
     const { files, missing } = await collect(session, {
       cluster,
       mask: createMask([cluster]),

@@ -10,14 +10,14 @@ export const restart = defineCommand({
   description: "restarts the members one at a time, while the jobs continue",
   details: `Sets the annotation ${annotation.restartAt}. The restart also applies pending changes to the pod template.
 A JetCluster with one member is saved, stopped and started again.`,
-  words: [{ name: "NAME", required: true }],
+  positionals: [{ name: "NAME", required: true }],
   options: {},
   examples: ["kubectl jet restart orders"],
   accepts: { json: true },
   async run(call) {
     const session = call.connect();
     const at = new Date(call.now).toISOString();
-    const { cluster, changed } = await editCluster(session, call.words[0] ?? "", (current) => {
+    const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", (current) => {
       if (current.spec.suspend || current.spec.replicas === 0) {
         throw new Refused(
           `${namespacedName(current)} is stopped: ${session.plugin(`start ${current.metadata.name} -n ${current.metadata.namespace}`)}`,
@@ -29,6 +29,6 @@ A JetCluster with one member is saved, stopped and started again.`,
       ...pausedNotice(session, cluster),
       `To follow the progress: ${session.plugin(`status ${cluster.metadata.name} -n ${cluster.metadata.namespace}`)}`,
     ];
-    return printEditResult(call, { cluster, changed, says: "restart requested", notes });
+    return printEditResult(call, { cluster, changed, message: "restart requested", notes });
   },
 });

@@ -14,7 +14,7 @@ export const start = defineCommand({
   name: "start",
   description: "starts a stopped JetCluster from its saved state",
   details: "Sets spec.suspend to false. Use --replicas to start with a different size.",
-  words: [{ name: "NAME", required: true }],
+  positionals: [{ name: "NAME", required: true }],
   options: {
     replicas: {
       type: "string",
@@ -25,17 +25,17 @@ export const start = defineCommand({
   examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5"],
   accepts: { json: true },
   async run(call) {
-    const { replicas: given } = call.given;
+    const { replicas: given } = call.optionValues;
     const replicas = given === undefined ? undefined : parseIntegerFlag("replicas", given, 1, maxReplicas);
     const session = call.connect();
-    const { cluster, changed } = await editCluster(session, call.words[0] ?? "", (current) =>
+    const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", (current) =>
       startPatch(session, current, replicas),
     );
     const notes = [...pausedNotice(session, cluster), waitNote(session, cluster, "Ready")];
     return printEditResult(call, {
       cluster,
       changed,
-      says: changed ? "start requested" : "unchanged, because no stop is requested",
+      message: changed ? "start requested" : "unchanged, because no stop is requested",
       notes,
     });
   },

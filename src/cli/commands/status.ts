@@ -11,17 +11,17 @@ export const status = defineCommand({
   name: "status",
   description: "shows members, quorum, jobs, the current operation and any blockers",
   details: "Without a name, prints one line for each JetCluster.",
-  words: [{ name: "NAME", required: false }],
+  positionals: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet status orders", "kubectl jet status -A", "kubectl jet status orders -o json"],
   accepts: { allNamespaces: true, json: true },
   async run(call) {
-    const { terminal, json, now, words } = call;
+    const { terminal, json, now, positionals } = call;
     const session = call.connect();
     const clusters = await selectClusters(session, call);
     if (json) {
       await terminal.print(formatJson({ clusters: clusters.map(summarizeCluster) }));
-    } else if (words.length === 0) {
+    } else if (positionals.length === 0) {
       await terminal.print(clusters.length === 0 ? "" : formatOverview(terminal, clusters, call.allNamespaces));
       if (clusters.length === 0)
         terminal.printError(`No JetClusters found${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);

@@ -10,20 +10,20 @@ export const stop = defineCommand({
   description: "saves the state of jobs and maps, then stops all members",
   details: `Sets spec.suspend to true. If the state cannot be saved, no member is stopped, and kubectl jet why shows the reason.
 kubectl jet start reverses the stop, even while it is in progress.`,
-  words: [{ name: "NAME", required: true }],
+  positionals: [{ name: "NAME", required: true }],
   options: {},
   examples: ["kubectl jet stop orders"],
   accepts: { json: true },
   async run(call) {
     const session = call.connect();
-    const { cluster, changed } = await editCluster(session, call.words[0] ?? "", ({ spec }) =>
+    const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", ({ spec }) =>
       spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }],
     );
     const notes = [...pausedNotice(session, cluster), ...lossNotice(cluster), waitNote(session, cluster, "Suspended")];
     return printEditResult(call, {
       cluster,
       changed,
-      says: changed ? "stop requested" : "stop already requested",
+      message: changed ? "stop requested" : "stop already requested",
       notes,
     });
   },

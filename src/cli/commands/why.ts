@@ -16,7 +16,7 @@ export const why = defineCommand({
   description: "explains what blocks a cluster, and which command resolves it",
   details: `Before you run a suggested command, read the explanation of when it helps and what its consequences are.
 Exits with code 3 if there is a blocker. Without a name, checks all JetClusters.`,
-  words: [{ name: "NAME", required: false }],
+  positionals: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet why orders", "kubectl jet why -A"],
   accepts: { allNamespaces: true, json: true },

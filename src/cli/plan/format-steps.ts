@@ -25,7 +25,7 @@ const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => s
 };
 
 interface StepLine {
-  readonly says: string;
+  readonly message: string;
   readonly clientsOut: boolean;
 }
 
@@ -41,8 +41,8 @@ export function formatSteps(terminal: Terminal, { steps, clientsOut, notKnown }:
   if (closedFrom > 0) facts.set("Clients", `blocked from step ${closedFrom} until ${until}`);
   if (notKnown.length > 0) facts.set("Unknown", notKnown.join("; "));
   return [
-    ...lines.map(({ says }, index) => paragraph(terminal, `${index + 1}.`, says)),
-    ...[...facts].map(([label, says]) => paragraph(terminal, label, says)),
+    ...lines.map(({ message }, index) => paragraph(terminal, `${index + 1}.`, message)),
+    ...[...facts].map(([label, message]) => paragraph(terminal, label, message)),
   ].join("");
 }
 
@@ -51,14 +51,14 @@ function toStepLines(steps: readonly ForecastStep[]): StepLine[] {
   let window: ForecastStep["window"];
   for (const run of groupConsecutiveSteps(steps)) {
     window ??= run[0]?.window;
-    const says = run[0] && sentences[run[0].reason]?.(run);
-    if (says === undefined) continue;
+    const message = run[0] && sentences[run[0].reason]?.(run);
+    if (message === undefined) continue;
     const when = window ? `when the maintenance window ${window.name} opens, ${timeText(window.opensAt)}: ` : "";
-    lines.push({ says: `${when}${says}`, clientsOut: run.some((step) => step.clientsOut) });
+    lines.push({ message: `${when}${message}`, clientsOut: run.some((step) => step.clientsOut) });
     window = undefined;
   }
   if (lines.length > 0 || steps.length === 0) return lines;
-  return [{ says: "updates the pod template without restarting any member", clientsOut: false }];
+  return [{ message: "updates the pod template without restarting any member", clientsOut: false }];
 }
 
 function groupConsecutiveSteps(steps: readonly ForecastStep[]): ForecastStep[][] {

@@ -13,13 +13,13 @@ export async function readClusterObjects(client: KubeClient, cluster: JetCluster
   const { metadata, spec } = cluster;
   const { namespace, name } = metadata;
   const names = childNames(name);
-  const namesTaken: string[] = [];
+  const nameConflicts: string[] = [];
   const child = async <T>(resource: Resource, childName: string): Promise<(T & KubeObject) | undefined> => {
     const object = await getIfExists(client.get<T & KubeObject>({ resource, namespace, name: childName }));
     if (!object || belongsTo(metadata, object)) return object;
     // Children of a deleted JetCluster with the same name are garbage-collected, so they are not a name conflict.
     const owner = controllerOf(object);
-    if (owner?.kind !== jetClusterKind.kind || owner.name !== name) namesTaken.push(`${resource.kind}/${childName}`);
+    if (owner?.kind !== jetClusterKind.kind || owner.name !== name) nameConflicts.push(`${resource.kind}/${childName}`);
     return undefined;
   };
   const listOwnedPods = async (owner: KubeObject | undefined, key: string) => {
@@ -47,7 +47,7 @@ export async function readClusterObjects(client: KubeClient, cluster: JetCluster
     job ? listOwnedPods(job, label.archiveOf) : [],
   ]);
   const archiveJob = job && { job, pods: archivePods };
-  return { statefulSet, configMap, pods, claims: claims.items, archiveJob, namesTaken: namesTaken.sort() };
+  return { statefulSet, configMap, pods, claims: claims.items, archiveJob, nameConflicts: nameConflicts.sort() };
 }
 
 /**

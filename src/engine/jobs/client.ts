@@ -199,7 +199,7 @@ export interface PooledJobsClient extends Pick<EngineJobs, "details"> {
    * UUIDs.
    */
   list(target: MemberTarget, signal: AbortSignal): Promise<Answer<JobsAndMembers>>;
-  hangUp(address: MemberAddress): void;
+  closeConnection(address: MemberAddress): void;
 }
 
 /**
@@ -218,7 +218,7 @@ export function createPooledJobsClient(options: EngineJobsOptions = {}): PooledJ
   return {
     list: (target, signal) => ask(target, signal, listJobsAndMembers),
     details: (target, ids, signal) => ask(target, signal, (session) => readDetails(session, ids)),
-    hangUp: pool.hangUp,
+    closeConnection: pool.closeConnection,
   };
 }
 

@@ -33,12 +33,12 @@ const maxDictionaryWords = 30_000;
 /**
  * Parses version 1 of the engine's compressed metrics format, which is the same in 4.5.4 and 5.7.0. It consists of a
  * dictionary followed by one record per metric.
- * @param wanted the names of the metrics to return; all others are skipped
+ * @param metricNames the names of the metrics to return; all others are skipped
  * @throws MalformedError
  */
 export function readMetricsBlob(
   blob: Buffer,
-  wanted: readonly string[],
+  metricNames: readonly string[],
   budget = newDecodeBudget(),
 ): NamedMeasurement[] {
   const reader = new DataReader(blob);
@@ -46,7 +46,7 @@ export function readMetricsBlob(
   if (version !== 1) throw new MalformedError(`unsupported metrics version ${version}`);
   const words = readDictionary(inflate(reader.take(reader.int()), budget));
   const count = reader.int();
-  return readRecords(inflate(reader.rest(), budget), words, { count, wanted, budget });
+  return readRecords(inflate(reader.rest(), budget), words, { count, metricNames, budget });
 }
 
 /**
@@ -89,14 +89,14 @@ const unchangedBit = {
 
 interface RecordOptions {
   readonly count: number;
-  readonly wanted: readonly string[];
+  readonly metricNames: readonly string[];
   readonly budget: DecodeBudget;
 }
 
 function readRecords(
   reader: DataReader,
   words: ReadonlyMap<number, string>,
-  { count, wanted, budget }: RecordOptions,
+  { count, metricNames, budget }: RecordOptions,
 ): NamedMeasurement[] {
   const measurements: NamedMeasurement[] = [];
   const word = () => words.get(reader.int()) ?? "";
@@ -111,7 +111,7 @@ function readRecords(
     if ((mask & unchangedBit.unit) === 0) reader.byte();
     if ((mask & unchangedBit.targets) === 0) reader.byte();
     if ((mask & unchangedBit.tagCount) === 0) tagCount = reader.byte();
-    if (!wanted.includes(metric)) {
+    if (!metricNames.includes(metric)) {
       reader.take(tagCount * tagBytes + valueBytes);
       continue;
     }

@@ -21,7 +21,7 @@ export interface SessionPool {
    */
   withSession<T>(request: SessionRequest, action: (session: ProtocolSession) => Promise<T>): Promise<T>;
   has(address: MemberAddress): boolean;
-  hangUp(address: MemberAddress): void;
+  closeConnection(address: MemberAddress): void;
 }
 
 interface PooledSession {
@@ -81,7 +81,7 @@ export function createSessionPool(maxConnections = connectionPoolSizes().jobs): 
       }
     },
     has: (address) => sessions.has(addressKey(address)),
-    hangUp: (address) => close(sessions.get(addressKey(address))?.connection),
+    closeConnection: (address) => close(sessions.get(addressKey(address))?.connection),
   };
 }
 

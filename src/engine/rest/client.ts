@@ -114,7 +114,7 @@ export function createEngineRest(options: EngineRestOptions = {}): EngineRest {
 export type ReadOnlyRestClient = Pick<EngineRest, "health" | "view" | "ready">;
 
 export interface PooledRestClient extends ReadOnlyRestClient {
-  hangUp(address: MemberAddress): void;
+  closeConnection(address: MemberAddress): void;
 }
 
 /**
@@ -138,7 +138,7 @@ export function createPooledRestClient(options: EngineRestOptions = {}): PooledR
     health: request(healthPath, createHealthParser(), unpooled.health),
     view: request(viewPath, (reply) => parseJsonReply(known(reply), viewSchema), unpooled.view),
     ready: request(readyPath, (reply) => parseReadyReply(known(reply)), unpooled.ready),
-    hangUp: pool.hangUp,
+    closeConnection: pool.closeConnection,
   };
 }
 

@@ -27,7 +27,7 @@ export interface HttpPool {
    * Records that the member has responded on a new connection. A failed pooled connection is not replaced until then.
    */
   recordResponse(address: MemberAddress): void;
-  hangUp(address: MemberAddress): void;
+  closeConnection(address: MemberAddress): void;
 }
 
 export interface HttpPoolLimits extends HttpLimits {
@@ -82,7 +82,7 @@ export function createHttpPool(
       if (member.failures >= poolingBackoff.failures) member.suspendedUntil = performance.now() + poolingBackoff.millis;
       member.connection = undefined;
     },
-    hangUp: (address) => forget(addressKey(address)),
+    closeConnection: (address) => forget(addressKey(address)),
   };
 }
 

@@ -7,7 +7,7 @@ export interface ReconcileLog {
   skipped(cause: "ClusterDeleted" | "CacheStale"): void;
   planned(step: Step): void;
   /** Reports that the effect was executed. This is logged immediately, at the info level. */
-  acted(effect: string, description: string): void;
+  effectExecuted(effect: string, description: string): void;
 }
 
 interface Summary {
@@ -31,7 +31,7 @@ export function withReconcileLog(
       planned(step) {
         summary = summarizeStep(step);
       },
-      acted: (effect, description) => logger?.info(description, { key, effect }),
+      effectExecuted: (effect, description) => logger?.info(description, { key, effect }),
     };
     try {
       const result = await reconcile(key, signal, log);

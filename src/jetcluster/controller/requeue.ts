@@ -50,9 +50,9 @@ export function computeRequeue(
  * until then only Kubernetes events can provide new information.
  */
 function waitsForFirstPod(observation: Observation): boolean {
-  const { pods, refused } = observation;
+  const { pods, rejectedRequests } = observation;
   const isForming = observedLedger(observation)?.operation?.kind === "Form";
-  return isForming && refused.length === 0 && pods.every(({ address }) => address === undefined);
+  return isForming && rejectedRequests.length === 0 && pods.every(({ address }) => address === undefined);
 }
 
 /** Returns the time until the maintenance window opens, which is when a postponed change begins. */

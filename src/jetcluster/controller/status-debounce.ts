@@ -1,6 +1,7 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import type { Millis, Observation } from "../core/model/observation.ts";
+import type { Millis } from "../core/model/millis.ts";
+import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
@@ -57,7 +58,7 @@ function chooseWriteTiming(observation: Observation, step: Step, status: JetClus
   if (!publishedReady || withRejectedWrites(observation, step).step !== step) return "Now";
   if (publishedReady.status === "True") return isChildOnlyEdit(observation, step, status) ? "AfterChildren" : "Now";
   if (step.kind === "effect") return quickEffects.includes(step.effect.kind) ? "Later" : "Now";
-  if (publishedReady.reason !== "Forming" || observation.refused.length > 0) return "Now";
+  if (publishedReady.reason !== "Forming" || observation.rejectedRequests.length > 0) return "Now";
   // A client that waits for Ready connects next, so the Service must admit clients before Ready is published.
   if (findReadyCondition(status)?.status === "True") return "AfterChildren";
   const ledger = observedLedger(observation);
@@ -74,6 +75,9 @@ function isChildOnlyEdit({ cluster }: Observation, step: Step, status: JetCluste
 const findReadyCondition = (status: JetClusterStatus | undefined) =>
   status?.conditions?.find(({ type }) => type === "Ready");
 
-function hasWarningsOrPodFailures({ pods, troubles }: Observation): boolean {
-  return troubles.length > 0 || pods.some(({ trouble, ended }) => trouble !== undefined || ended !== undefined);
+function hasWarningsOrPodFailures({ pods, warningEvents }: Observation): boolean {
+  return (
+    warningEvents.length > 0 ||
+    pods.some(({ waitingReason, ended }) => waitingReason !== undefined || ended !== undefined)
+  );
 }

@@ -6,7 +6,7 @@ export interface ClusterFacts {
   readonly name: string;
   readonly version: string;
   /** The replica count of the StatefulSet. */
-  readonly membersWanted: number;
+  readonly desiredMembers: number;
   readonly membersReady: number;
   /**
    * The number of distinct member lists that members report. It is 1 in a healthy cluster, and 0 if no member
@@ -58,7 +58,7 @@ export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus)
     namespace: metadata.namespace,
     name: metadata.name,
     version: status.version ?? "",
-    membersWanted: status.replicas ?? 0,
+    desiredMembers: status.replicas ?? 0,
     membersReady: status.readyMembers ?? 0,
     views: status.views?.length ?? (status.members?.some((member) => member.uuid !== undefined) ? 1 : 0),
     clusterState: status.clusterState,

@@ -36,7 +36,7 @@ const metricDefinitions: readonly MetricDefinition[] = [
   defineMetric("info", "Always 1. The label has the Hazelcast version.", (c) => [[{ version: c.version }, 1]], [
     "version",
   ]),
-  defineMetric("members_wanted", "Replica count of the StatefulSet.", (c) => singleSample(c.membersWanted)),
+  defineMetric("members_wanted", "Replica count of the StatefulSet.", (c) => singleSample(c.desiredMembers)),
   defineMetric("members_ready", "Number of members whose pod is ready.", (c) => singleSample(c.membersReady)),
   defineMetric(
     "views",

@@ -123,7 +123,7 @@ class LeaseElection implements LeaderElection {
     await this.#renewing;
     if (!this.#holder.holds || this.#remaining() <= 0) return;
     const timeoutMillis = this.#times.renewDeadlineMillis / 2;
-    await this.#holder.giveBack({ timeoutMillis, urgent: true }).catch(() => undefined);
+    await this.#holder.release({ timeoutMillis, urgent: true }).catch(() => undefined);
   }
 
   /** Returns the milliseconds until this process may no longer write. */

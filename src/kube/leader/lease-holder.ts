@@ -44,7 +44,7 @@ export interface LeaseHolder {
    * Releases the lease.
    * @throws the same errors as any write.
    */
-  giveBack(call: CallOptions): Promise<void>;
+  release(call: CallOptions): Promise<void>;
 }
 
 const fieldManager = "jet-operator-leader-election";
@@ -104,7 +104,7 @@ class KubeLeaseHolder implements LeaseHolder {
     // The following write succeeds only on this resourceVersion.
     this.wasVacant = this.#vacantAt !== undefined && lease?.metadata.resourceVersion === this.#vacantAt;
     if (!lease) return this.#tryWrite(this.#changes.first(), call);
-    this.#record.saw(lease);
+    this.#record.recordObserved(lease);
     if (this.#record.heldByOther(this.#identity)) {
       this.#held = undefined;
       return false;
@@ -119,7 +119,7 @@ class KubeLeaseHolder implements LeaseHolder {
     return this.acquire(call);
   }
 
-  async giveBack(call: CallOptions): Promise<void> {
+  async release(call: CallOptions): Promise<void> {
     const lease = this.#held;
     this.#held = undefined;
     if (lease) await this.#client.replace(this.#ref, this.#changes.released(lease), { fieldManager }, call);
@@ -147,7 +147,7 @@ class KubeLeaseHolder implements LeaseHolder {
       throw error;
     }
     this.#renewedAt = sentAt;
-    this.#record.saw(this.#held);
+    this.#record.recordObserved(this.#held);
     return true;
   }
 }

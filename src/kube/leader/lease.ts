@@ -15,7 +15,7 @@ export interface Lease extends KubeObject {
 
 /** A candidate's record of the lease: its content, and when the candidate first saw that content by its own clock. */
 export interface LeaseRecord {
-  saw(lease: Lease): void;
+  recordObserved(lease: Lease): void;
   holder(): string;
   /**
    * Returns whether another replica holds the lease and its duration has not elapsed since the last observed change.
@@ -32,7 +32,7 @@ export function createLeaseRecord(clock: Clock): LeaseRecord {
   let text = "";
   let seenAt = 0;
   return {
-    saw(lease) {
+    recordObserved(lease) {
       const now = JSON.stringify([lease.metadata.uid, lease.metadata.resourceVersion, lease.spec]);
       if (now === text) return;
       text = now;

@@ -24,7 +24,7 @@ export interface WorkqueueObserver {
   added(): void;
   depth(keys: number): void;
   waited(seconds: number): void;
-  worked(seconds: number): void;
+  recordWorkDuration(seconds: number): void;
   retried(): void;
 }
 
@@ -120,7 +120,7 @@ class PriorityWorkqueue implements Workqueue {
     const began = this.#working.get(key);
     if (began === undefined) return;
     this.#working.delete(key);
-    this.#observer?.worked((this.#clock.monotonic() - began) / 1_000);
+    this.#observer?.recordWorkDuration((this.#clock.monotonic() - began) / 1_000);
     const priority = this.#again.get(key);
     this.#again.delete(key);
     if (priority !== undefined && !this.#closed) this.#addNow(key, priority);

@@ -15,22 +15,22 @@ const download = { name: "driver", url: "https://example.com/driver.jar", sha256
 export const rejectedPodCases: readonly RejectedCase[] = [
   ...Object.entries(ownedPodFields).map(([field, owned]) => ({
     at: atPod,
-    says: `podTemplate.spec.${field} belongs`,
+    message: `podTemplate.spec.${field} belongs`,
     spec: pod({ [field]: sampleFor(owned) }),
   })),
   ...Object.entries(ownedEngineFields).map(([field, owned]) => ({
     at: atContainer,
-    says: `${field} of the container engine`,
+    message: `${field} of the container engine`,
     spec: engine({ [field]: sampleFor(owned) }),
   })),
   ...["startupProbe", "livenessProbe", "readinessProbe"].map((field) => ({
     at: atContainer,
-    says: `${field} of the container engine`,
+    message: `${field} of the container engine`,
     spec: engine({ [field]: { exec: { command: ["true"] } } }),
   })),
   ...["containers", "initContainers", "volumes"].map((list) => ({
     at: `${atPod}.${list}[]`,
-    says: "names that begin with jet-operator-",
+    message: "names that begin with jet-operator-",
     spec: pod({ [list]: [{ name: "jet-operator-secrets", image: "x" }] }),
   })),
   ...[
@@ -44,39 +44,47 @@ export const rejectedPodCases: readonly RejectedCase[] = [
     "/opt/jet-operator/x",
   ].map((path) => ({
     at: atContainer,
-    says: ` at ${path}:`,
+    message: ` at ${path}:`,
     spec: withMountAt(path),
   })),
-  { at: atContainer, says: "a mount would hide", spec: withMountAt("/opt") },
-  { at: atContainer, says: "a sidecar needs an image", spec: pod({ containers: [{ name: "hazelcast" }] }) },
-  { at: `${atContainer}.ports[]`, says: "port 5701", spec: engine({ ports: [{ containerPort: 5701 }] }) },
-  { at: `${atContainer}.ports[]`, says: "port 5701", spec: engine({ ports: [{ name: "metrics", containerPort: 9 }] }) },
+  { at: atContainer, message: "a mount would hide", spec: withMountAt("/opt") },
+  { at: atContainer, message: "a sidecar needs an image", spec: pod({ containers: [{ name: "hazelcast" }] }) },
+  { at: `${atContainer}.ports[]`, message: "port 5701", spec: engine({ ports: [{ containerPort: 5701 }] }) },
+  {
+    at: `${atContainer}.ports[]`,
+    message: "port 5701",
+    spec: engine({ ports: [{ name: "metrics", containerPort: 9 }] }),
+  },
   {
     at: `${atPod}.initContainers[]`,
-    says: "engine is the name",
+    message: "engine is the name",
     spec: pod({ initContainers: [{ name: "engine", image: "x" }] }),
   },
-  { at: `${atPod}.volumes[]`, says: "the volumes config", spec: pod({ volumes: [{ name: "config" }] }) },
+  { at: `${atPod}.volumes[]`, message: "the volumes config", spec: pod({ volumes: [{ name: "config" }] }) },
   ...["labels", "annotations"].map((kind) => ({
     at: `spec.podTemplate.metadata.${kind}`,
-    says: `podTemplate.metadata.${kind}: keys below`,
+    message: `podTemplate.metadata.${kind}: keys below`,
     spec: { podTemplate: { metadata: { [kind]: { "jet-operator.io/cluster": "x" } } } },
   })),
-  { at: "spec.classPath[]", says: "exactly one of image", spec: { classPath: [{ name: "none" }] } },
+  { at: "spec.classPath[]", message: "exactly one of image", spec: { classPath: [{ name: "none" }] } },
   {
     at: "spec.classPath[]",
-    says: "exactly one of image",
+    message: "exactly one of image",
     spec: { classPath: [{ ...download, configMap: { name: "x" } }] },
   },
-  { at: "spec.classPath[]", says: "sha256 must be given", spec: { classPath: [{ ...download, sha256: undefined }] } },
+  {
+    at: "spec.classPath[]",
+    message: "sha256 must be given",
+    spec: { classPath: [{ ...download, sha256: undefined }] },
+  },
   {
     at: "spec",
-    says: "zoneAware groups members",
+    message: "zoneAware groups members",
     spec: { zoneAware: true, config: { hazelcast: { "partition-group": { enabled: false } } } },
   },
   {
     at: "spec.externalAccess",
-    says: "nodeAddress goes with",
+    message: "nodeAddress goes with",
     spec: { externalAccess: { type: "LoadBalancer", nodeAddress: "ExternalIP" } },
   },
 ];

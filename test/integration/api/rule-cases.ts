@@ -20,7 +20,7 @@ export interface RejectedCase {
   /** The path of the field that carries the rule. */
   readonly at: string;
   /** The beginning of the rule's message. */
-  readonly says: string;
+  readonly message: string;
   readonly spec: Json;
 }
 
@@ -51,18 +51,18 @@ const s3 = (more: Json = {}): Json => ({ s3: { bucket: "backups", ...more } });
 const invalidBucketFields = [
   ...["s3://backups/team", "gs://backups", "Backups", "b"].map((value) => ({
     field: "bucket",
-    says: "must be a bucket name",
+    message: "must be a bucket name",
     value,
   })),
   ...["team//orders", "team/../orders", "my team", "/", "$(HOME)"].map((value) => ({
     field: "prefix",
-    says: "must be a relative path",
+    message: "must be a relative path",
     value,
   })),
-  { field: "region", says: "must be a region code", value: "EU (Frankfurt)" },
+  { field: "region", message: "must be a region code", value: "EU (Frankfurt)" },
   {
     field: "env[]",
-    says: "set either value or valueFrom",
+    message: "set either value or valueFrom",
     value: { name: "HTTPS_PROXY", value: "x", valueFrom: { secretKeyRef: { name: "proxy", key: "url" } } },
   },
 ];
@@ -110,16 +110,16 @@ const badRequirements = [
 
 const sharedRuleCases: readonly RejectedCase[] = [
   ...Object.entries({ ...labelMapFields }).flatMap(([at, within]) =>
-    badKeys.map((key) => ({ at, says: "every key must be a name", spec: within({ [key]: "x" }) })),
+    badKeys.map((key) => ({ at, message: "every key must be a name", spec: within({ [key]: "x" }) })),
   ),
   ...Object.entries(resourceListFields).flatMap(([at, within]) => [
-    { at, says: "every key must be a name", spec: within({ "my memory": "1Gi" }) },
-    { at, says: "no amount may be below 0", spec: within({ cpu: "-100m" }) },
-    { at, says: "no amount may be below 0", spec: within({ cpu: -1 }) },
-    { at, says: "written as 500m, 2 or 1.5Gi (not 1.5GB)", spec: within({ memory: "1GB" }) },
+    { at, message: "every key must be a name", spec: within({ "my memory": "1Gi" }) },
+    { at, message: "no amount may be below 0", spec: within({ cpu: "-100m" }) },
+    { at, message: "no amount may be below 0", spec: within({ cpu: -1 }) },
+    { at, message: "written as 500m, 2 or 1.5Gi (not 1.5GB)", spec: within({ memory: "1GB" }) },
   ]),
   ...Object.entries(selectorFields).flatMap(([at, within]) =>
-    badRequirements.map((requirement) => ({ at, says: "In and NotIn need values", spec: within(requirement) })),
+    badRequirements.map((requirement) => ({ at, message: "In and NotIn need values", spec: within(requirement) })),
   ),
 ];
 
@@ -137,7 +137,7 @@ function conflictingValue({ path, type }: OwnedKey): unknown {
 
 const managedKey = (path: string, spec: Json): RejectedCase => ({
   at: `spec.config.${path}`,
-  says: `config.${path} is managed by the operator`,
+  message: `config.${path} is managed by the operator`,
   spec,
 });
 
@@ -160,127 +160,131 @@ const managedKeyCases: readonly RejectedCase[] = [
   managedKey("hazelcast.persistence", { ...hotRestart(), ...withKey("persistence", { enabled: false }) }),
   ...Object.keys(ownedProperties).map((name) => ({
     at: "spec.config.properties",
-    says: `config.properties["${name}"] is managed by the operator`,
+    message: `config.properties["${name}"] is managed by the operator`,
     spec: { config: { properties: { [name]: agreeingProperties[name] === "true" ? "false" : "true" } } },
   })),
   ...Object.keys(ownedProperties).map((name) => ({
     at: "spec.jvm.options[]",
-    says: `jvm.options: -D${name} is managed by the operator`,
+    message: `jvm.options: -D${name} is managed by the operator`,
     spec: { jvm: { options: [`-D${name}=${agreeingProperties[name] !== "true"}`] } },
   })),
   ...Object.entries(ownedJvmOptions).map(([beginning, instead]) => ({
     at: "spec.jvm.options[]",
-    says: `jvm.options: ${beginning} is managed by the operator: ${instead}`,
+    message: `jvm.options: ${beginning} is managed by the operator: ${instead}`,
     spec: { jvm: { options: [`${beginning}1`] } },
   })),
   ...Object.entries(ownedEnvironment).map(([name, instead]) => ({
     at: "spec.env[]",
-    says: `env ${name} is managed by the operator: ${instead}`,
+    message: `env ${name} is managed by the operator: ${instead}`,
     spec: { env: [{ name, value: "x" }] },
   })),
 ];
 
 const individualRuleCases: readonly RejectedCase[] = [
-  { at: "spec.version", says: "must have three numbers, such as 5.7.0", spec: { version: "5.7" } },
-  { at: "spec", says: "replicas must be odd", spec: { replicas: 2 } },
-  { at: "spec", says: "replicas must be odd", spec: { replicas: 98, evenReplicas: "Reject" } },
+  { at: "spec.version", message: "must have three numbers, such as 5.7.0", spec: { version: "5.7" } },
+  { at: "spec", message: "replicas must be odd", spec: { replicas: 2 } },
+  { at: "spec", message: "replicas must be odd", spec: { replicas: 98, evenReplicas: "Reject" } },
   {
     at: "spec",
-    says: "losslessRestart.mode HotRestart needs licenseKeySecretRef",
+    message: "losslessRestart.mode HotRestart needs licenseKeySecretRef",
     spec: { ...hotRestart(), licenseKeySecretRef: undefined },
   },
   {
     at: "spec.losslessRestart",
-    says: "losslessRestart.mode HotRestart needs losslessRestart.hotRestart.storage",
+    message: "losslessRestart.mode HotRestart needs losslessRestart.hotRestart.storage",
     spec: { licenseKeySecretRef: { name: "license", key: "key" }, losslessRestart: { mode: "HotRestart" } },
   },
   {
     at: "spec.losslessRestart",
-    says: "losslessRestart.hotRestart is only used with losslessRestart.mode HotRestart",
+    message: "losslessRestart.hotRestart is only used with losslessRestart.mode HotRestart",
     spec: { losslessRestart: { hotRestart: { storage: { size: "1Gi" } } } },
   },
   ...[0, "0", "-1Gi", "0.0", "-0"].map((size) => ({
     at: "spec.losslessRestart.hotRestart.storage.size",
-    says: "must be larger than 0",
+    message: "must be larger than 0",
     spec: hotRestart({ size }),
   })),
   {
     at: "spec.losslessRestart.archive.storage.size",
-    says: "must be larger than 0",
+    message: "must be larger than 0",
     spec: archive({ storage: { size: 0 } }),
   },
   {
     at: "spec.losslessRestart.archive.storage.size",
-    says: "written as 10Gi (not 10GB)",
+    message: "written as 10Gi (not 10GB)",
     spec: archive({ storage: { size: "10GB" } }),
   },
   {
     at: "spec",
-    says: "backup needs losslessRestart.mode Archive",
+    message: "backup needs losslessRestart.mode Archive",
     spec: { backup: {}, losslessRestart: { mode: "Disabled" } },
   },
   {
     at: "spec",
-    says: "restoreFrom needs losslessRestart.mode Archive",
+    message: "restoreFrom needs losslessRestart.mode Archive",
     spec: { restoreFrom: s3(), losslessRestart: { mode: "Disabled" } },
   },
   ...["ftp://store", "store:9000", "https://user:word@store"].flatMap((endpoint) => [
     {
       at: "spec.backup.to.s3.endpoint",
-      says: "must be a URL with http or https",
+      message: "must be a URL with http or https",
       spec: { backup: { to: s3({ endpoint }) } },
     },
     {
       at: "spec.restoreFrom.s3.endpoint",
-      says: "must be a URL with http or https",
+      message: "must be a URL with http or https",
       spec: { restoreFrom: s3({ endpoint }) },
     },
   ]),
-  ...invalidBucketFields.flatMap(({ field, says, value }) => [
-    { at: `spec.backup.to.s3.${field}`, says, spec: { backup: { to: s3(specWith(field, value)) } } },
-    { at: `spec.restoreFrom.s3.${field}`, says, spec: { restoreFrom: s3(specWith(field, value)) } },
+  ...invalidBucketFields.flatMap(({ field, message, value }) => [
+    { at: `spec.backup.to.s3.${field}`, message, spec: { backup: { to: s3(specWith(field, value)) } } },
+    { at: `spec.restoreFrom.s3.${field}`, message, spec: { restoreFrom: s3(specWith(field, value)) } },
   ]),
-  { at: "spec.restoreFrom.name", says: "must be a backup number", spec: { restoreFrom: { ...s3(), name: "latest" } } },
+  {
+    at: "spec.restoreFrom.name",
+    message: "must be a backup number",
+    spec: { restoreFrom: { ...s3(), name: "latest" } },
+  },
   {
     at: "spec.restoreFrom",
-    says: "ifNoBackup: StartEmpty cannot be combined with name",
+    message: "ifNoBackup: StartEmpty cannot be combined with name",
     spec: { restoreFrom: { ...s3(), name: "7", ifNoBackup: "StartEmpty" } },
   },
   ...["daily", "@reboot", "@every 0m", "0 0 2 * * *", "TZ=UTC 0 2 * * *"].map((schedule) => ({
     at: "spec.backup.schedule",
-    says: "must be minute, hour, day of month",
+    message: "must be minute, hour, day of month",
     spec: { backup: { schedule } },
   })),
-  { at: "spec.backup.timeZone", says: "must be a name of the IANA", spec: { backup: { timeZone: "Local" } } },
+  { at: "spec.backup.timeZone", message: "must be a name of the IANA", spec: { backup: { timeZone: "Local" } } },
   ...["99k", 0, "-1Gi", "50MB"].map((bytesPerSecond) => ({
     at: "spec.backup.bytesPerSecond",
-    says: "must be 100k or more",
+    message: "must be 100k or more",
     spec: { backup: { bytesPerSecond } },
   })),
-  { at: "spec", says: "image.tag and image.digest need version", spec: { image: { tag: "5.7.0" } } },
+  { at: "spec", message: "image.tag and image.digest need version", spec: { image: { tag: "5.7.0" } } },
   {
     at: "spec",
-    says: "image.tag and image.digest need version",
+    message: "image.tag and image.digest need version",
     spec: { image: { digest: `sha256:${"0".repeat(64)}` } },
   },
   {
     at: "spec",
-    says: "config.hazelcastJet is read by stand-alone Jet 4.x only",
+    message: "config.hazelcastJet is read by stand-alone Jet 4.x only",
     spec: { config: { hazelcastJet: { instance: {} } } },
   },
   {
     at: "spec",
-    says: "config.hazelcast.jet is read by Hazelcast Platform 5.x only",
+    message: "config.hazelcast.jet is read by Hazelcast Platform 5.x only",
     spec: { version: "4.5.4", config: { hazelcast: { jet: { "flow-control-period": 50 } } } },
   },
   ...[{}, { ipBlock: { cidr: "10.0.0.0/8" }, podSelector: {} }].map((client) => ({
     at: "spec.network.clients[]",
-    says: "a client needs podSelector",
+    message: "a client needs podSelector",
     spec: { network: { clients: [client] } },
   })),
   ...["10.0.0.0/8", "10.20.0.0/16", "10.21.0.0/17", "0.0.0.0/0"].map((except) => ({
     at: "spec.network.clients[].ipBlock",
-    says: "each range of except must be a part of cidr",
+    message: "each range of except must be a part of cidr",
     spec: { network: { clients: [{ ipBlock: { cidr: "10.20.0.0/16", except: ["10.20.1.0/24", except] } }] } },
   })),
   ...[
@@ -288,56 +292,56 @@ const individualRuleCases: readonly RejectedCase[] = [
     { cidr: "fd00::/8", except: ["10.20.0.0/16"] },
   ].map((ipBlock) => ({
     at: "spec.network.clients[].ipBlock",
-    says: "each range of except must be of the IP family of cidr",
+    message: "each range of except must be of the IP family of cidr",
     spec: { network: { clients: [{ ipBlock }] } },
   })),
   ...["fd00::", "fd00::/129", "fd00::1::/64", "fd00:1/64", "1:2:3:4::5:6:7:8/64", "fd000::/8"].map((cidr) => ({
     at: "spec.network.clients[].ipBlock.cidr",
-    says: "must be a range of IPv4 addresses",
+    message: "must be a range of IPv4 addresses",
     spec: { network: { clients: [{ ipBlock: { cidr } }] } },
   })),
   ...["10.20.0.0", "10.20.0.0/33", "10.20.0/16", "256.0.0.0/8", "010.0.0.0/8", "office"].flatMap((range) => [
     {
       at: "spec.network.clients[].ipBlock.cidr",
-      says: "must be a range of IPv4 addresses",
+      message: "must be a range of IPv4 addresses",
       spec: { network: { clients: [{ ipBlock: { cidr: range } }] } },
     },
     {
       at: "spec.network.clients[].ipBlock.except[]",
-      says: "must be a range of IPv4 addresses",
+      message: "must be a range of IPv4 addresses",
       spec: { network: { clients: [{ ipBlock: { cidr: "10.20.0.0/16", except: [range] } }] } },
     },
   ]),
   ...["*.records", "*Records", "__*.results", "*ecords"].map((name) => ({
     at: "spec.config.hazelcast.map",
-    says: "config.hazelcast.map: a pattern also matches the engine's internal maps",
+    message: "config.hazelcast.map: a pattern also matches the engine's internal maps",
     spec: { config: { hazelcast: { map: { [name]: { "backup-count": 0 } } } } },
   })),
   ...["__jet.*", "__sql.catalog", "__jetcustom"].map((name) => ({
     at: "spec.config.hazelcast.map",
-    says: "config.hazelcast.map: the engine's internal maps",
+    message: "config.hazelcast.map: the engine's internal maps",
     spec: { config: { hazelcast: { map: { [name]: { "backup-count": 0 } } } } },
   })),
   {
     at: "spec.config.properties",
-    says: "every key must be of letters",
+    message: "every key must be of letters",
     spec: { config: { properties: { "a b": "" } } },
   },
   {
     at: "spec.jvm.options[]",
-    says: "jvm.options: set hazelcast.partition.count in spec.config.properties",
+    message: "jvm.options: set hazelcast.partition.count in spec.config.properties",
     spec: { jvm: { options: ["-Dhazelcast.partition.count=31"] } },
   },
-  { at: "spec.env[]", says: "env HZ_*", spec: { env: [{ name: "HZ_CLUSTERNAME", value: "x" }] } },
+  { at: "spec.env[]", message: "env HZ_*", spec: { env: [{ name: "HZ_CLUSTERNAME", value: "x" }] } },
   {
     at: "spec.env[]",
-    says: "value and valueFrom exclude each other",
+    message: "value and valueFrom exclude each other",
     spec: { env: [{ name: "A", value: "x", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } }] },
   },
-  { at: "spec.env[].valueFrom", says: "exactly one of", spec: { env: [{ name: "A", valueFrom: {} }] } },
+  { at: "spec.env[].valueFrom", message: "exactly one of", spec: { env: [{ name: "A", valueFrom: {} }] } },
   {
     at: "spec.env[].valueFrom",
-    says: "exactly one of",
+    message: "exactly one of",
     spec: {
       env: [
         {
@@ -349,36 +353,36 @@ const individualRuleCases: readonly RejectedCase[] = [
   },
   {
     at: "spec.scheduling.tolerations[]",
-    says: "a toleration without key needs operator Exists",
+    message: "a toleration without key needs operator Exists",
     spec: { scheduling: { tolerations: [{ effect: "NoSchedule" }] } },
   },
   ...["labels", "annotations"].flatMap((what) =>
     ["jet-operator.io/cluster", "app.kubernetes.io/managed-by"].map((key) => ({
       at: `spec.podMetadata.${what}`,
-      says: `podMetadata.${what}: keys below jet-operator.io/`,
+      message: `podMetadata.${what}: keys below jet-operator.io/`,
       spec: { podMetadata: { [what]: { [key]: "x" } } },
     })),
   ),
   ...["podSecurityContext", "containerSecurityContext"].flatMap((context) =>
     [{ type: "Localhost" }, { type: "RuntimeDefault", localhostProfile: "a.json" }].map((seccompProfile) => ({
       at: `spec.${context}.seccompProfile`,
-      says: "localhostProfile must be given with type Localhost",
+      message: "localhostProfile must be given with type Localhost",
       spec: { [context]: { seccompProfile } },
     })),
   ),
   {
     at: "spec.monitoring.engineMetricsPort",
-    says: "port 5701 is the members' own",
+    message: "port 5701 is the members' own",
     spec: { monitoring: { engineMetricsPort: 5_701 } },
   },
   {
     at: "spec.maintenanceWindows[].schedule",
-    says: "must be minute, hour, day of month, month and day of week, such as",
+    message: "must be minute, hour, day of month, month and day of week, such as",
     spec: window({ schedule: "2:00 SAT" }),
   },
   ...["Europe/Berln", "europe/berlin", "Local"].map((timeZone) => ({
     at: "spec.maintenanceWindows[].timeZone",
-    says: "must be a name of the IANA time zone database, such as",
+    message: "must be a name of the IANA time zone database, such as",
     spec: window({ timeZone }),
   })),
 ];
@@ -387,7 +391,7 @@ const individualRuleCases: readonly RejectedCase[] = [
 const engineKeyCases: readonly RejectedCase[] = [
   ...["pertition-group", "PartitionGroup", "partition group", "partition.group"].map((key) => ({
     at: "spec",
-    says: `config.hazelcast has unknown keys ["${key}"]`,
+    message: `config.hazelcast has unknown keys ["${key}"]`,
     spec: { config: { hazelcast: { [key]: {} } } },
   })),
   ...Object.entries({ hazelcast: hazelcastKeys, hazelcastJet: hazelcastJetKeys }).flatMap(([file, keys]) =>
@@ -396,14 +400,14 @@ const engineKeyCases: readonly RejectedCase[] = [
       const version = file === "hazelcastJet" ? "4.5.4" : "5.7.0";
       return {
         at: "spec",
-        says: `config.${file}.${section} has unknown keys ["enable-compresion"]`,
+        message: `config.${file}.${section} has unknown keys ["enable-compresion"]`,
         spec: { version, config: { [file]: { [section]: { "enable-compresion": true } } } },
       };
     }),
   ),
   ...["enableCompression", "enable_compression"].map((key) => ({
     at: "spec",
-    says: `config.hazelcast.serialization has unknown keys ["${key}"]`,
+    message: `config.hazelcast.serialization has unknown keys ["${key}"]`,
     spec: { version: "4.5.4", config: { hazelcast: { serialization: { [key]: true } } } },
   })),
   ...[
@@ -411,21 +415,21 @@ const engineKeyCases: readonly RejectedCase[] = [
     ["hazelcast.cluster_name", "use spec.clusterName"],
     ["hazelcast.memberAttributes", "write member-attributes"],
     ["hazelcastJet.edgeDefaults", "write edge-defaults"],
-  ].flatMap(([path = "", says]) =>
+  ].flatMap(([path = "", message]) =>
     (path.startsWith("hazelcastJet") ? ["4.5.4"] : ["4.5.4", "5.7.0"]).map((version) => ({
       at: "spec",
-      says: `config.${path.split(".")[0]}: ${says}`,
+      message: `config.${path.split(".")[0]}: ${message}`,
       spec: { version, ...specWith(`config.${path}`, { a: 1 }) },
     })),
   ),
   ...[true, "true"].map((enabled) => ({
     at: "spec",
-    says: "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE",
+    message: "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE",
     spec: { config: { hazelcast: { "partition-group": { enabled, "group-type": "zone_aware" } } } },
   })),
   ...[3, "3"].map((count) => ({
     at: "spec",
-    says: "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef",
+    message: "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef",
     spec: { config: { hazelcast: { "cp-subsystem": { "cp-member-count": count } } } },
   })),
 ];

@@ -16,7 +16,7 @@ afterAll(() => api?.stop());
 describe("the API server rejects", () => {
   test.each(rejectedCases.map((c) => ({ ...c, shown: JSON.stringify(c.spec) })))(
     "$shown",
-    async ({ at, says, spec }) => {
+    async ({ at, message: says, spec }) => {
       const { status, causes } = await api.judge(spec);
       expect(status).toBe(422);
       // If a field has both a pattern and a rule that explains the pattern, the API server reports both.
@@ -102,7 +102,7 @@ test("every validation rule of the spec is violated by at least one test case", 
   const template = (says: string) => says.replace(/\[".*"\]$/, "%s");
   const isCovered = ({ at, message, messageExpression }: RuleAtPath) =>
     violations.some(
-      (c) => c.at === at && (message.startsWith(c.says) || messageExpression.includes(`'${template(c.says)}`)),
+      (c) => c.at === at && (message.startsWith(c.message) || messageExpression.includes(`'${template(c.message)}`)),
     );
   expect(rules.filter((rule) => !isCovered(rule))).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { hotRestart } from "./rule-cases.ts";
 /** A merge patch of a stored spec that violates exactly one validation rule. */
 export interface RejectedTransition {
   readonly at: string;
-  readonly says: string;
+  readonly message: string;
   readonly from: Json;
   readonly patch: Json;
 }
@@ -16,22 +16,22 @@ const archive = (storage: Json) => ({ losslessRestart: { archive: { storage } } 
 
 const modeChangeRule = {
   at: "spec.losslessRestart",
-  says: "losslessRestart.mode cannot be changed to or from HotRestart",
+  message: "losslessRestart.mode cannot be changed to or from HotRestart",
 };
-const hotRestartSizeRule = { at: "spec.losslessRestart.hotRestart.storage", says: "size may grow but not shrink" };
+const hotRestartSizeRule = { at: "spec.losslessRestart.hotRestart.storage", message: "size may grow but not shrink" };
 const hotRestartClassRule = {
   at: "spec.losslessRestart.hotRestart.storage",
-  says: "storageClassName cannot be changed",
+  message: "storageClassName cannot be changed",
 };
-const archiveSizeRule = { at: "spec.losslessRestart", says: "archive.storage.size may grow but not shrink" };
-const archiveClassRule = { at: "spec.losslessRestart", says: "archive.storage.storageClassName cannot be changed" };
+const archiveSizeRule = { at: "spec.losslessRestart", message: "archive.storage.size may grow but not shrink" };
+const archiveClassRule = { at: "spec.losslessRestart", message: "archive.storage.storageClassName cannot be changed" };
 const disabled = (storage: Json) => ({ losslessRestart: { mode: "Disabled", archive: { storage } } });
-const majorVersionRule = { at: "spec", says: "version cannot move between" };
+const majorVersionRule = { at: "spec", message: "version cannot move between" };
 
 const property = (name: string, value: string | null) => ({ config: { properties: { [name]: value } } });
 const immutablePropertyRule = (name: string) => ({
   at: "spec",
-  says: `config.properties["${name}"] cannot be changed`,
+  message: `config.properties["${name}"] cannot be changed`,
 });
 const [partitions, threads] = ["hazelcast.partition.count", "hazelcast.operation.thread.count"];
 
@@ -72,10 +72,10 @@ export const rejectedTransitions: readonly RejectedTransition[] = [
   { ...majorVersionRule, from: { ...hotRestart(), version: "5.7.0" }, patch: { version: "4.5.4" } },
   { ...majorVersionRule, from: { version: "4.5.4" }, patch: { version: null } },
   { ...majorVersionRule, from: {}, patch: { version: "4.5.4" } },
-  { at: "spec", says: "restoreFrom cannot be added", from: {}, patch: { restoreFrom: bucket("a") } },
+  { at: "spec", message: "restoreFrom cannot be added", from: {}, patch: { restoreFrom: bucket("a") } },
   {
     at: "spec.restoreFrom",
-    says: "restoreFrom cannot be changed",
+    message: "restoreFrom cannot be changed",
     from: { restoreFrom: bucket("a") },
     patch: { restoreFrom: bucket("b") },
   },

@@ -20,11 +20,11 @@ const withTitles = <T extends { from: unknown; patch: unknown }>(cases: readonly
   cases.map((c) => ({ ...c, shown: `${JSON.stringify(c.from)} to ${JSON.stringify(c.patch)}` }));
 
 describe("the API server rejects the change from", () => {
-  test.each(withTitles(rejectedTransitions))("$shown", async ({ at, says, from, patch }) => {
+  test.each(withTitles(rejectedTransitions))("$shown", async ({ at, message, from, patch }) => {
     const { status, causes } = await change(from, patch);
     expect(status).toBe(422);
     expect(causes).toEqual([
-      { field: expect.stringContaining(at), reason: "FieldValueInvalid", message: expect.stringContaining(says) },
+      { field: expect.stringContaining(at), reason: "FieldValueInvalid", message: expect.stringContaining(message) },
     ]);
   });
 });

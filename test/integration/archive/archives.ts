@@ -43,7 +43,7 @@ export function memberAddresses(cluster: TestCluster, count = cluster.members.le
 export async function saveAll(
   members: readonly MemberAddress[],
   volume: string,
-  request: Pick<SaveRequest, "noted"> & Partial<SaveRequest>,
+  request: Pick<SaveRequest, "recordedJobs"> & Partial<SaveRequest>,
 ): Promise<VerifiedGeneration> {
   const generation = await createGeneration(volume);
   const all: SaveRequest = {

@@ -21,7 +21,10 @@ const options = { version: "5.7.0", size: 1, partitions: 31, heap: "320m" };
  */
 const blockAt = 2_000;
 const directory = mkdtempSync(join(tmpdir(), "jet-blocked-"));
-const places = { volume: mkdtempSync(join(directory, "volume-")), lastWords: join(directory, "last-words") };
+const places = {
+  volume: mkdtempSync(join(directory, "volume-")),
+  terminationMessagePath: join(directory, "last-words"),
+};
 const names = ["works", "stuck"];
 let cluster: TestCluster;
 let sample: { readonly version: string; readonly jar: string };
@@ -71,11 +74,11 @@ test("with a job that never suspends, saves everything except what the status li
   const before = new Map<string, ReadonlyMap<string, SampleCount>>();
   for (const name of names) before.set(name, await readSampleCounts(cluster, name));
   await jobs.changeState("NO_MIGRATION");
-  expect(await ended, readFileSync(places.lastWords, "utf8")).toBe(0);
+  expect(await ended, readFileSync(places.terminationMessagePath, "utf8")).toBe(0);
   const suspended = Object.fromEntries(others.map((name) => [name, "SUSPENDED"]));
   expect(await jobs.statuses()).toEqual({ ...suspended, stuck: "COMPLETING" });
 
-  const { digest } = JSON.parse(readFileSync(places.lastWords, "utf8"));
+  const { digest } = JSON.parse(readFileSync(places.terminationMessagePath, "utf8"));
   await cluster[Symbol.asyncDispose]();
   cluster = await startCluster({ ...options, classPath: [await cacheApi()] });
   await createJobControl(cluster).safe(options.size);

@@ -51,7 +51,7 @@ beforeAll(async () => {
   });
   expect(await read()).toContain("phone");
   await createJobControl(cluster).changeState("PASSIVE");
-  archive = await saveAll(memberAddresses(cluster), volumes.next(), { noted: [] });
+  archive = await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs: [] });
   await cluster[Symbol.asyncDispose]();
   cluster = await startCluster({ version, size: 1, partitions: 31 });
 }, 300_000);

@@ -1,6 +1,7 @@
 import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
 import { createMapStatsSource } from "../../../src/engine/metrics/map-stats.ts";
-import type { UnsavedItem } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
+
+import type { UnsavedItem } from "../../../src/jetcluster/core/model/archive/state-size-facts.ts";
 import { unsavedStructures } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/assessment.ts";

@@ -56,9 +56,9 @@ describe.each(enginesToTest())("archiving and restoring a %s cluster", (version)
   });
 
   test("refuses to save while the cluster is ACTIVE or a job is not suspended", async () => {
-    const noted = (await jobs.list()).map(({ id, status }) => ({ id, status }));
+    const recordedJobs = (await jobs.list()).map(({ id, status }) => ({ id, status }));
     const volume = volumes.next();
-    const save = () => saveAll(memberAddresses(cluster), volume, { noted });
+    const save = () => saveAll(memberAddresses(cluster), volume, { recordedJobs });
     await expect(save()).rejects.toMatchObject({ reason: "ClusterState" });
     await jobs.changeState("PASSIVE");
     await expect(save()).rejects.toMatchObject({ reason: "JobNotSuspended" });
@@ -70,12 +70,12 @@ describe.each(enginesToTest())("archiving and restoring a %s cluster", (version)
   test("saves a quiesced cluster and lists its contents in the manifest", async () => {
     await cluster.members[0]!.command(`submit ${statelessJob} NONE false false 10000 10 1 false`);
     await jobs.reaches(statelessJob, "RUNNING");
-    const noted = (await jobs.list()).map(({ id, status }) => ({ id, status }));
+    const recordedJobs = (await jobs.list()).map(({ id, status }) => ({ id, status }));
     for (const name of ["running", "protected", statelessJob]) await jobs.suspend(name);
     await jobs.changeState("PASSIVE");
     for (const name of sampleJobs) before.set(name, await readSampleCounts(cluster, `out-${name}`));
     archive = await saveAll(memberAddresses(cluster), volumes.next(), {
-      noted,
+      recordedJobs,
       choice: { exclude: ["scr*"], mapStores: {} },
     });
     const { manifest } = archive;
@@ -159,9 +159,9 @@ describe.each(enginesToTest())("archiving and restoring a %s cluster", (version)
   });
 
   test("includes the snapshots of the still-suspended job in a second archive, although the engine does not list them", async () => {
-    const noted = (await jobs.list()).map(({ id, status }) => ({ id, status }));
+    const recordedJobs = (await jobs.list()).map(({ id, status }) => ({ id, status }));
     await jobs.changeState("PASSIVE");
-    const { manifest } = await saveAll(memberAddresses(cluster, 2), volumes.next(), { noted });
+    const { manifest } = await saveAll(memberAddresses(cluster, 2), volumes.next(), { recordedJobs });
     const id = manifest.jobs.find(({ name }) => name === "stopped")!.id;
     const stoppedJobMaps = ({ maps }: typeof manifest) =>
       maps.filter(({ name }) => name.includes(id)).map(({ name, entries: count, bytes }) => ({ name, count, bytes }));

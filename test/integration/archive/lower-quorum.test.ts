@@ -19,7 +19,10 @@ const sections = {
   "management-center": { "trusted-interfaces": ["10.1.1.*"] },
 };
 const directory = mkdtempSync(join(tmpdir(), "jet-quorum-"));
-const places = { volume: mkdtempSync(join(directory, "volume-")), lastWords: join(directory, "last-words") };
+const places = {
+  volume: mkdtempSync(join(directory, "volume-")),
+  terminationMessagePath: join(directory, "last-words"),
+};
 let cluster: TestCluster;
 let jobs: JobControl;
 let before: ReadonlyMap<string, SampleCount>;
@@ -49,7 +52,7 @@ test("saves a protected job of a three-member cluster with its quorum", async ()
 }, 300_000);
 
 test("runs the job on one member without lost or repeated updates after a restore with a lower quorum", async () => {
-  const { digest } = JSON.parse(readFileSync(places.lastWords, "utf8"));
+  const { digest } = JSON.parse(readFileSync(places.terminationMessagePath, "utf8"));
   await cluster[Symbol.asyncDispose]();
   cluster = await startCluster({ version, size: 1, partitions: 31, sections });
   jobs = createJobControl(cluster);

@@ -34,13 +34,17 @@ const awsEnvironment = {
 };
 
 async function runAgainstStore(command: string, ...argv: string[]) {
-  const [printed, complained]: [string[], string[]] = [[], []];
-  const output: Output = { print: (text) => printed.push(text), printError: (text) => complained.push(text) };
+  const [printed, errors]: [string[], string[]] = [[], []];
+  const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
   const access = ["--endpoint", store.endpoint, "--path-style", "--json"];
-  const code = await runStorageCommand([command, ...access, ...argv], { output, signal, lastWords: undefined });
+  const code = await runStorageCommand([command, ...access, ...argv], {
+    output,
+    signal,
+    terminationMessagePath: undefined,
+  });
   return {
     code,
-    complained: complained.join(""),
+    errors: errors.join(""),
     result: printed.length > 0 ? JSON.parse(printed.join("")) : undefined,
   };
 }
@@ -88,7 +92,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     await saveRandom(volume, 1);
     expect(await runAgainstStore("upload", archiveLocation, `--directory=${volume}`)).toMatchObject({
       code: 0,
-      complained: "",
+      errors: "",
       result: { generation: 1 },
     });
     const { nonce, directory: saved } = await saveRandom(volume, 30);
@@ -115,7 +119,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     const { nonce } = await saveRandom(volume, megabytes);
     expect(await runAgainstStore("upload", ...access, `--directory=${volume}`)).toMatchObject({
       code: 0,
-      complained: "",
+      errors: "",
     });
     const downloaded = await runAgainstStore("download", ...access, `--directory=${await freshVolume()}`);
     expect(downloaded).toMatchObject({ code: 0, result: { nonce } });
@@ -125,7 +129,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     const download = async (location: string) =>
       runAgainstStore("download", location, `--directory=${await freshVolume()}`, "--allow-empty");
     expect(await download("s3://backups/demo/new")).toMatchObject({ code: 0, result: { noBackup: true } });
-    expect(await download("s3://missing/demo/new")).toMatchObject({ code: 1, complained: naming("NoSuchBucket") });
+    expect(await download("s3://missing/demo/new")).toMatchObject({ code: 1, errors: naming("NoSuchBucket") });
     process.env["AWS_SECRET_ACCESS_KEY"] = "another";
     const refused = await download("s3://backups/demo/new");
     Object.assign(process.env, awsEnvironment);
@@ -170,7 +174,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     await until("the upload to begin", begun, { timeoutMillis: 60_000, everyMillis: 1 });
     await store.gateway.stop("SIGKILL");
     await store.started();
-    expect(await sending).toMatchObject({ code: 0, complained: "", result: { nonce } });
+    expect(await sending).toMatchObject({ code: 0, errors: "", result: { nonce } });
     const downloaded = await runAgainstStore(
       "download",
       "s3://backups/demo/killed",
@@ -181,7 +185,10 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
 
   test("of a running cluster can be restored into a cluster with another name, size and namespace", async () => {
     const { jar, classPath } = await sampleClasses("5.7.0");
-    const source = { volume: mkdtempSync(join(directory, "source-")), lastWords: join(directory, "last-words") };
+    const source = {
+      volume: mkdtempSync(join(directory, "source-")),
+      terminationMessagePath: join(directory, "last-words"),
+    };
     const options = { version: "5.7.0", partitions: 31 };
     const before = await (async () => {
       await using orders = await startCluster({ ...options, size: 1, classPath });
@@ -192,7 +199,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
       await member!.command("fill orders 5000 100");
       await waitForHigherCounts(orders, "totals", new Map([["0", { number: -1, right: true, origin: "" }]]));
       const { ended } = await startArchiveProgram("backup", orders, source, ["--uid=u", "--size=1", "--keep=2"]);
-      expect(await ended, readFileSync(source.lastWords, "utf8")).toBe(0);
+      expect(await ended, readFileSync(source.terminationMessagePath, "utf8")).toBe(0);
       return await readSampleCounts(orders, "totals");
     })();
     const elsewhere = "s3://backups/shop/orders";
@@ -212,7 +219,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     const ownerFlags = ["--namespace=recovery", "--name=prices"];
     const archive = [`--generation=${generation}`, `--digest=${digest}`];
     const { ended } = await startArchiveProgram("restore", prices, target, [...ownerFlags, ...archive]);
-    expect(await ended, readFileSync(target.lastWords, "utf8")).toBe(0);
+    expect(await ended, readFileSync(target.terminationMessagePath, "utf8")).toBe(0);
     expect(await prices.members[0]!.command("right orders 100")).toBe("5000");
     await jobs.resume("counts");
     for (const [key, now] of await waitForHigherCounts(prices, "totals", before)) {
@@ -223,11 +230,11 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
   test("require valid credentials and an existing bucket", async () => {
     expect(await runAgainstStore("list", "s3://backup/demo")).toMatchObject({
       code: 1,
-      complained: naming("s3://backup/demo"),
+      errors: naming("s3://backup/demo"),
     });
     process.env["AWS_SECRET_ACCESS_KEY"] = "another";
     const refused = await runAgainstStore("list", archiveLocation);
     Object.assign(process.env, awsEnvironment);
-    expect(refused).toMatchObject({ code: 1, complained: naming(archiveLocation, "correct the credentials") });
+    expect(refused).toMatchObject({ code: 1, errors: naming(archiveLocation, "correct the credentials") });
   });
 });

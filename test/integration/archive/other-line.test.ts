@@ -30,8 +30,11 @@ const versionPairs = [
  */
 describe.each(versionPairs)("an archive from %s restored into a %s cluster", (from, to) => {
   const directory = mkdtempSync(join(tmpdir(), "jet-other-line-"));
-  const places = { volume: mkdtempSync(join(directory, "volume-")), lastWords: join(directory, "last-words") };
-  const readTerminationMessage = () => readFileSync(places.lastWords, "utf8");
+  const places = {
+    volume: mkdtempSync(join(directory, "volume-")),
+    terminationMessagePath: join(directory, "last-words"),
+  };
+  const readTerminationMessage = () => readFileSync(places.terminationMessagePath, "utf8");
   const before = new Map<string, ReadonlyMap<string, SampleCount>>();
   const names = ["counts", "rests"];
   let cluster: TestCluster;

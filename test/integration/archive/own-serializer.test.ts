@@ -26,7 +26,10 @@ const options = {
 };
 const keys = 10;
 const directory = mkdtempSync(join(tmpdir(), "jet-serializer-"));
-const places = { volume: mkdtempSync(join(directory, "volume-")), lastWords: join(directory, "last-words") };
+const places = {
+  volume: mkdtempSync(join(directory, "volume-")),
+  terminationMessagePath: join(directory, "last-words"),
+};
 let cluster: TestCluster;
 
 beforeAll(async () => {
@@ -72,8 +75,8 @@ test("saves the jobs, and the stateful job resumes from its state", async () => 
   for (const name of ["guarded", "plain"]) await jobs.suspend(name);
   const before: ReadonlyMap<string, SampleCount> = await readSampleCounts(cluster, "out");
   await jobs.changeState("PASSIVE");
-  expect(await ended, readFileSync(places.lastWords, "utf8")).toBe(0);
-  const { digest } = JSON.parse(readFileSync(places.lastWords, "utf8"));
+  expect(await ended, readFileSync(places.terminationMessagePath, "utf8")).toBe(0);
+  const { digest } = JSON.parse(readFileSync(places.terminationMessagePath, "utf8"));
   await cluster[Symbol.asyncDispose]();
   cluster = await startCluster(options);
   const restore = await startArchiveProgram("restore", cluster, places, ["--generation=1", `--digest=${digest}`]);

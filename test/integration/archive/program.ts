@@ -9,18 +9,18 @@ export const nonce = "0123456789abcdef";
 /** The paths that the archive program writes to. */
 export interface ProgramPaths {
   readonly volume: string;
-  readonly lastWords: string;
+  readonly terminationMessagePath: string;
 }
 
 /** Starts the archive program against a real cluster, with the arguments that the operator's Job passes to it. */
 export async function startArchiveProgram(
   taskKind: "save" | "backup" | "restore",
   cluster: TestCluster,
-  { volume, lastWords }: ProgramPaths,
+  { volume, terminationMessagePath }: ProgramPaths,
   extraArguments: readonly string[],
 ) {
   const port = await freePort();
-  const said: string[] = [];
+  const output: string[] = [];
   const ended = runArchiveJob(
     taskKind,
     [
@@ -29,11 +29,11 @@ export async function startArchiveProgram(
       ...memberAddresses(cluster).map(({ host, port: at }) => `--member=${host}:${at}`),
     ],
     {
-      output: { print: (text) => said.push(text), printError: (text) => said.push(text) },
+      output: { print: (text) => output.push(text), printError: (text) => output.push(text) },
       signal: AbortSignal.timeout(120_000),
-      ...{ lastWords, addresses: podOrLoopbackAddresses() },
+      ...{ terminationMessagePath, addresses: podOrLoopbackAddresses() },
     },
   );
   const ready = async () => (await fetch(`http://127.0.0.1:${port}/readyz`).catch(() => undefined))?.status === 200;
-  return { ended, ready, said };
+  return { ended, ready, output };
 }

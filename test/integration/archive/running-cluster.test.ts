@@ -17,8 +17,11 @@ const keys = 200;
 const job = `name=counts map=totals protected=false rate=2000 keys=${keys} stateBytes=50000 snapshotMillis=1000`;
 const entries = { before: 5_000, later: 30_000, bytes: 500 };
 const directory = mkdtempSync(join(tmpdir(), "jet-running-"));
-const places = { volume: mkdtempSync(join(directory, "volume-")), lastWords: join(directory, "last-words") };
-const readTerminationMessage = () => readFileSync(places.lastWords, "utf8");
+const places = {
+  volume: mkdtempSync(join(directory, "volume-")),
+  terminationMessagePath: join(directory, "last-words"),
+};
+const readTerminationMessage = () => readFileSync(places.terminationMessagePath, "utf8");
 const backUp = (more: readonly string[]) =>
   startArchiveProgram("backup", cluster, places, ["--uid=u", "--size=2", "--keep=2", ...more]);
 let cluster: TestCluster;

@@ -29,9 +29,9 @@ describe.each(enginesToTest())("a job's snapshot on %s", (version) => {
       );
       await jobs.suspend("large");
       await jobs.changeState("PASSIVE");
-      const noted = (await jobs.list()).map(({ id }) => ({ id, status: "RUNNING" }));
+      const recordedJobs = (await jobs.list()).map(({ id }) => ({ id, status: "RUNNING" }));
       const before = await readSampleCounts(cluster, "out");
-      return { before, archive: await saveAll(memberAddresses(cluster), volumes.next(), { noted }) };
+      return { before, archive: await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs }) };
     })();
     const { archive, before } = archived;
     const bytes = archive.manifest.maps

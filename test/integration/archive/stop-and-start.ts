@@ -35,7 +35,7 @@ export class RestartedMember implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), "jet-restarted-"));
   readonly places = {
     volume: mkdtempSync(join(this.#directory, "volume-")),
-    lastWords: join(this.#directory, "result"),
+    terminationMessagePath: join(this.#directory, "result"),
   };
   #cluster: TestCluster | undefined;
   #settings: MemberSettings = { version: "" };
@@ -125,7 +125,7 @@ export class RestartedMember implements AsyncDisposable {
   }
 
   #outcome(code: number | undefined): Outcome {
-    const text = readFileSync(this.places.lastWords, "utf8");
+    const text = readFileSync(this.places.terminationMessagePath, "utf8");
     return code === 0 ? (JSON.parse(text) as ArchiveJobResult) : text;
   }
 

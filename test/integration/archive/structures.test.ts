@@ -55,7 +55,7 @@ describe.each(enginesToTest())("the data structures and expiring map entries of 
     await new Promise((resolve) => setTimeout(resolve, 2_500));
     await createJobControl(cluster).changeState("PASSIVE");
     const from = { clusterName, members: memberAddresses(cluster), addresses: podOrLoopbackAddresses(), limits };
-    archive = await saveAll(memberAddresses(cluster), volumes.next(), { noted: [], cluster: from });
+    archive = await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs: [], cluster: from });
     const { structures: archived = [] } = archive.manifest;
     expect(Object.fromEntries(archived.map(({ kind, name, entries }) => [`${kind} ${name}`, entries]))).toEqual({
       ...Object.fromEntries(

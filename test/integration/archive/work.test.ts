@@ -15,7 +15,7 @@ import { sampleClasses } from "./sample-classes.ts";
  */
 const entries = 5_000;
 const directory = mkdtempSync(join(tmpdir(), "jet-work-"));
-const lastWords = join(directory, "last-words");
+const terminationMessagePath = join(directory, "last-words");
 const volume = mkdtempSync(join(tmpdir(), "jet-work-volume-"));
 let cluster: TestCluster;
 
@@ -29,8 +29,8 @@ afterAll(async () => {
 });
 
 const startTask = (taskKind: "save" | "restore", more: readonly string[]) =>
-  startArchiveProgram(taskKind, cluster, { volume, lastWords }, more);
-const readTerminationMessage = () => readFileSync(lastWords, "utf8");
+  startArchiveProgram(taskKind, cluster, { volume, terminationMessagePath }, more);
+const readTerminationMessage = () => readFileSync(terminationMessagePath, "utf8");
 
 test("saves only after the cluster is PASSIVE, and reports what it saved in the termination message", async () => {
   const { ended, ready } = await startTask("save", ["--uid=u", "--size=1", "--keep=2"]);
@@ -78,7 +78,7 @@ test("also saves a job that is submitted after the save became ready", async () 
   await using busy = await startCluster({ version: "5.7.0", size: 1, partitions: 31, classPath });
   const jobs = createJobControl(busy);
   const fresh = mkdtempSync(join(directory, "volume-"));
-  const places = { volume: fresh, lastWords };
+  const places = { volume: fresh, terminationMessagePath };
   const { ended, ready } = await startArchiveProgram("save", busy, places, ["--uid=u", "--size=1", "--keep=2"]);
   await expect.poll(ready, { timeout: 60_000 }).toBe(true);
   const settings = "name=late map=out protected=false rate=200 keys=10 snapshotMillis=500";

@@ -23,8 +23,8 @@ afterAll(async () => {
 });
 
 /** Applies the output as a user would, and returns the spec that the API server stored. */
-async function applyImportOutput({ code, printed, complained }: Awaited<ReturnType<typeof runImport>>) {
-  expect(code, complained).toBe(0);
+async function applyImportOutput({ code, printed, errors }: Awaited<ReturnType<typeof runImport>>) {
+  expect(code, errors).toBe(0);
   const { spec } = JSON.parse(
     await api.server.kubectl(["apply", "--validate=strict", "-o", "json", "-f", "-"], printed),
   );
@@ -74,7 +74,7 @@ describe("docs/migration.md", () => {
     expect(result).toEqual({
       code: 0,
       printed: manifest,
-      complained: blocks.find(({ language }) => language === "text")?.code,
+      errors: blocks.find(({ language }) => language === "text")?.code,
     });
     await applyImportOutput(result);
   });

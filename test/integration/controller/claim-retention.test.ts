@@ -119,7 +119,7 @@ describe("the members' PVCs", () => {
 async function deleteNext(observation: Observation): Promise<void> {
   const step = deleteSurplusClaim(clusterContext(observation));
   if (step?.kind !== "effect") throw new Error("no claim is to be deleted");
-  await execute(step.effect, step.because, {
+  await execute(step.effect, step.preconditions, {
     client,
     observeAgain: () => observation,
     signal,

@@ -252,7 +252,7 @@ describe.each(enginesToTest())("a real two-member %s cluster", (version) => {
     };
     await eventually(returnsSameObject, (again) => again);
     for (let i = 0; i < 10; i++) expect(await returnsSameObject()).toBe(true);
-    keepAliveRest.hangUp(address);
+    keepAliveRest.closeConnection(address);
   });
 
   test("the view and readiness are also served on a keep-alive connection, which the member counts as a client", async () => {
@@ -263,7 +263,7 @@ describe.each(enginesToTest())("a real two-member %s cluster", (version) => {
     expect(replies.map((reply) => reply?.status)).toEqual([200, 200, 200, 200]);
     const connected = async () => requireKnown(await createEngineClients(addresses).connected(address, signal));
     expect(await eventually(connected, (count) => count === 1)).toBe(1);
-    kept.hangUp(address);
+    kept.closeConnection(address);
     expect(await eventually(connected, (count) => count === 0)).toBe(0);
   });
 
@@ -281,7 +281,7 @@ describe.each(enginesToTest())("a real two-member %s cluster", (version) => {
     };
     const first = await snapshot();
     expect(await eventually(snapshot, (id) => id > first)).toBeGreaterThan(first);
-    pooledJobs.hangUp(target().address);
+    pooledJobs.closeConnection(target().address);
   });
 
   test("after the master dies, the other member reports itself as master of the same cluster with all jobs", async () => {

@@ -47,13 +47,13 @@ test.each([
     using start = comesBack === "by our command" ? simulateContainerRestart(second.address.host) : undefined;
     if (start)
       await eventually(
-        () => Promise.resolve(start.said()),
+        () => Promise.resolve(start.output()),
         (output) => output.includes("cluster is PASSIVE"),
       );
     await changeClusterState(second, "ACTIVE");
     if (start) {
       await eventually(
-        () => Promise.resolve(start.said()),
+        () => Promise.resolve(start.output()),
         (output) => output.endsWith("started\n"),
       );
       await cluster.add(first.address.host);
@@ -78,7 +78,7 @@ function simulateContainerRestart(member: string) {
     output += text;
   });
   return {
-    said: () => output,
+    output: () => output,
     [Symbol.dispose]: () => {
       child.kill("SIGKILL");
       rmSync(directory, { recursive: true, force: true });

@@ -30,7 +30,7 @@ async function readKnownMembers(members: readonly TestMember[]): Promise<KnownMe
     const uuid = view.known ? view.value.members.find((member) => member.local)?.uuid : undefined;
     if (!view.known || uuid === undefined) return [];
     const healthyFields = {
-      joinedByOwnWord: true,
+      reportsJoined: true,
       nodeState: "ACTIVE",
       clusterState: "ACTIVE" as const,
       safe: true,

@@ -158,7 +158,7 @@ describe("the client on a real API server", () => {
     const patch = () => client.jsonPatch(configMap("held"), operations, { fieldManager });
     const denied = async (write: () => Promise<unknown>) => {
       const error = await write().catch((caught: unknown) => caught);
-      return isWriteRejection(error) && error.said.includes("not these data");
+      return isWriteRejection(error) && error.serverMessage.includes("not these data");
     };
     // The API server takes a few seconds to enforce a new policy.
     await expect.poll(() => denied(patch), { timeout: 60_000 }).toBe(true);

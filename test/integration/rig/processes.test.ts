@@ -49,7 +49,7 @@ describe("processes that outlive their parent", () => {
     const { pid } = processes.start("stubborn", ["sh", "-c", "trap '' TERM; echo ready; while :; do sleep 1; done"]);
     await until(
       "the trap",
-      async () => (processes.lastWords("stubborn").includes("ready") ? true : undefined),
+      async () => (processes.terminationMessage("stubborn").includes("ready") ? true : undefined),
       pollOptions,
     );
     await processes.stop("stubborn", 300);
@@ -80,7 +80,11 @@ describe("processes that outlive their parent", () => {
 
   test("a process without a record is found by its marker, together with its children", async () => {
     const { pid } = processes.start("parent", ["sh", "-c", "sleep 300 & echo $!; wait"]);
-    const child = await until("the child", async () => Number(processes.lastWords("parent")) || undefined, pollOptions);
+    const child = await until(
+      "the child",
+      async () => Number(processes.terminationMessage("parent")) || undefined,
+      pollOptions,
+    );
     rmSync(recordFile("parent"));
     await killMarked(directory);
     await waitForExit(pid);

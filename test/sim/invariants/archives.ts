@@ -13,7 +13,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
  */
 const archiveIsComplete: Invariant = {
   id: "A1",
-  says: "an archive is named, and all members let go, only when it is good and holds exactly what the cluster holds",
+  message: "an archive is named, and all members let go, only when it is good and holds exactly what the cluster holds",
   committed(world, commit) {
     const archive = newlyRecordedArchive(commit);
     if (!archive) return undefined;
@@ -35,7 +35,7 @@ const archiveIsComplete: Invariant = {
 
 const archiveIsRetained: Invariant = {
   id: "A2",
-  says: "the newest good archive, and the one that the ledger names, are never removed",
+  message: "the newest good archive, and the one that the ledger names, are never removed",
   removed(world, generation, volume) {
     if (volume.good[0] === generation) return `generation ${generation.number} was the newest good one`;
     if (world.ledger?.archive?.nonce === generation.nonce && generation.verified)
@@ -46,7 +46,7 @@ const archiveIsRetained: Invariant = {
 
 const markedOnlyAfterVerification: Invariant = {
   id: "A8",
-  says: "an archive has its mark only when all of it was read back",
+  message: "an archive has its mark only when all of it was read back",
   stepped(_, { volume }) {
     const all = [...volume.generations, ...volume.backups.generations];
     const bad = all.find((generation) => generation.verified && generation.damaged);
@@ -56,12 +56,12 @@ const markedOnlyAfterVerification: Invariant = {
 
 const oneProgramPerVolume: Invariant = {
   id: "A3",
-  says: "never two programs at work on one volume",
+  message: "never two programs at work on one volume",
   stepped(world, program) {
     const there = world.archivePods.programs.filter((each) => each.alive && each.volume === program.volume);
     // The CronJob and users start backups independently of each other, so backups may overlap.
-    if (there.every(({ task }) => task.does === "backup")) return undefined;
-    return there.length > 1 ? `${there.map(({ task }) => task.does).join(" and ")} at once` : undefined;
+    if (there.every(({ task }) => task.kind === "backup")) return undefined;
+    return there.length > 1 ? `${there.map(({ task }) => task.kind).join(" and ")} at once` : undefined;
   },
 };
 
@@ -71,7 +71,7 @@ const oneProgramPerVolume: Invariant = {
  */
 const jobsResumeFromLastSnapshot: Invariant = {
   id: "A4",
-  says: "after a stop with an archive no job starts from nothing, or from an older snapshot than its last",
+  message: "after a stop with an archive no job starts from nothing, or from an older snapshot than its last",
   started(world, job) {
     const { stopped, lostSince } = world.archiveTruth;
     const before = stopped?.jobs.find((each) => each.id === job.id);
@@ -84,7 +84,7 @@ const jobsResumeFromLastSnapshot: Invariant = {
 
 const restoreIsComplete: Invariant = {
   id: "A5",
-  says: "jobs go on, and clients are let in, only where all of the archive is in the cluster",
+  message: "jobs go on, and clients are let in, only where all of the archive is in the cluster",
   resumed(world, job, island) {
     const { stopped, released, lostJustNow } = world.archiveTruth;
     if (!stopped || released || lostJustNow || world.ledger?.operation?.kind !== "Start") return undefined;
@@ -106,7 +106,7 @@ const restoreIsComplete: Invariant = {
 
 const restoresOnlyNamedArchive: Invariant = {
   id: "A6",
-  says: "exactly the archive that the ledger names is restored, into a cluster that has no other job",
+  message: "exactly the archive that the ledger names is restored, into a cluster that has no other job",
   restored(world, { restoring, volume }, island, map) {
     const named = storedLedger(world.statefulSet)?.archive;
     if (!restoring || !named || ![volume, volume.backups].some(({ generations }) => generations.includes(restoring)))
@@ -126,7 +126,8 @@ const restoresOnlyNamedArchive: Invariant = {
  */
 const noWorseArchiveReplacesBetter: Invariant = {
   id: "A7",
-  says: "no archive takes the place of one that has a job more which the cluster has lost, unless somebody has said so",
+  message:
+    "no archive takes the place of one that has a job more which the cluster has lost, unless somebody has said so",
   committed(world, commit) {
     const archive = newlyRecordedArchive(commit);
     const before = storedLedger(commit.before)?.archive;

@@ -1,6 +1,7 @@
 import { label } from "../../../src/api/jetcluster/names.ts";
 import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
-import { readArchiveResult } from "../../../src/jetcluster/core/model/archive/archive.ts";
+
+import { readArchiveResult } from "../../../src/jetcluster/core/model/archive/archive-result.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { executionRecordsIn } from "../model/archive-program.ts";

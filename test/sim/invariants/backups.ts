@@ -9,7 +9,8 @@ import type { Invariant } from "./invariant.ts";
  */
 const newestBackupIsRestored: Invariant = {
   id: "B1",
-  says: "a person who goes back gets the newest good backup of the cluster that was lost, or a newer archive, and none of a cluster that came after it",
+  message:
+    "a person who goes back gets the newest good backup of the cluster that was lost, or a newer archive, and none of a cluster that came after it",
   committed(world, commit) {
     const isLost = storedLedger(commit.before)?.stateLost !== undefined;
     if (!isLost || !world.archiveTruth.acceptedInsteadOf(commit) || specReplicas(commit.object) > 0) return undefined;
@@ -19,7 +20,7 @@ const newestBackupIsRestored: Invariant = {
 
 const newestBackupIsRetained: Invariant = {
   id: "B2",
-  says: "the newest good backup of a cluster that had all its state is never removed",
+  message: "the newest good backup of a cluster that had all its state is never removed",
   removed(world, { number, nonce }) {
     return world.backupTruth.newest?.nonce === nonce ? `generation ${number} was the newest good backup` : undefined;
   },

@@ -3,7 +3,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 export const pvcsAreRetained: Invariant = {
   id: "I10",
-  says: "no claim with a member's data is deleted, or given an owner that takes it along, unless the policy says so",
+  message: "no claim with a member's data is deleted, or given an owner that takes it along, unless the policy says so",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.persistentVolumeClaims) return undefined;
     const policy = world.cluster?.spec.persistentVolumeClaimRetentionPolicy;

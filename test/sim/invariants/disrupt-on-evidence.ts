@@ -9,7 +9,7 @@ import { isSettledMember, podsRemovedBy } from "./taken.ts";
  */
 export const disruptOnlyWhenSafe: Invariant = {
   id: "I2",
-  says: "no joined member is taken away unless the cluster was whole and safe",
+  message: "no joined member is taken away unless the cluster was whole and safe",
   committed(world, commit) {
     const { truth } = world;
     const members = podsRemovedBy(world, commit)

@@ -6,7 +6,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 export const finishOnlyWhenComplete: Invariant = {
   id: "I6c",
-  says: "an operation that sets the size is ended only in one whole and safe view of exactly these",
+  message: "an operation that sets the size is ended only in one whole and safe view of exactly these",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
     const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];

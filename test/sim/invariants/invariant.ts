@@ -13,7 +13,7 @@ import type { World } from "../world.ts";
 export interface Invariant {
   /** The identifier in failure reports and mutants, such as I6 or A1. */
   readonly id: string;
-  readonly says: string;
+  readonly message: string;
   /** Called after every event. */
   readonly holds?: (world: World) => string | undefined;
   /** Called for each write request that an operator sends. */

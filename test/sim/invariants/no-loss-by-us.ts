@@ -8,7 +8,8 @@ const userAttributionMillis = 900_000;
 /** The central guarantee: data is lost only when more members fail at once than the backup count covers. */
 export const noLossCausedByOperator: Invariant = {
   id: "I1-loss",
-  says: "no partition loses its last copy but by more simultaneous failures than the backups forgive, or a person's hand",
+  message:
+    "no partition loses its last copy but by more simultaneous failures than the backups forgive, or a person's hand",
   holds(world) {
     const loss = world.engine.losses.at(-1);
     if (!loss || loss.at !== world.timeline.now) return undefined;

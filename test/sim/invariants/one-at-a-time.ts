@@ -5,7 +5,7 @@ import { isSettledMember, podsRemovedBy } from "./taken.ts";
 
 export const oneAtATime: Invariant = {
   id: "I1",
-  says: "never two members away by our hand, nor one more before the cluster is whole again after the last",
+  message: "never two members away by our hand, nor one more before the cluster is whole again after the last",
   committed(world, commit) {
     const { truth } = world;
     const taken = podsRemovedBy(world, commit).filter((pod) => isSettledMember(world, pod));

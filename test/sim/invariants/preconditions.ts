@@ -5,7 +5,7 @@ import type { Invariant } from "./invariant.ts";
 /** A write that was decided on stale data must fail instead of doing harm. */
 export const writesHavePreconditions: Invariant = {
   id: "I12",
-  says: "every destructive call names the uid, and a change of replicas the replicas and ledger it came from",
+  message: "every destructive call names the uid, and a change of replicas the replicas and ledger it came from",
   asked(_, call) {
     if (call.verb === "delete") {
       return (call.body as DeleteOptions).uid === undefined ? `${call.ref.name} deleted without a uid` : undefined;

@@ -6,7 +6,8 @@ import { byOperator, type Invariant } from "./invariant.ts";
 /** This rule for the quorum base Q prevents two sides of a split from both counting as a majority. */
 export const quorumBaseCoversMembers: Invariant = {
   id: "I6",
-  says: "Q is never below the number of live members, and falls only in a whole and safe view of exactly those it counts",
+  message:
+    "Q is never below the number of live members, and falls only in a whole and safe view of exactly those it counts",
   holds(world) {
     const { ledger } = world;
     const live = world.truth.live().length;

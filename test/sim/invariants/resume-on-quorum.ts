@@ -30,7 +30,7 @@ function jobListTime({ ledger, truth, archiveTruth }: World): number {
  */
 export const resumeOnQuorum: Invariant = {
   id: "I5",
-  says: "a job goes on only in one whole view of more than half of what the cluster was, and never against its user",
+  message: "a job goes on only in one whole view of more than half of what the cluster was, and never against its user",
   resumed(world, job, island) {
     const operation = world.ledger?.operation;
     const violation = operation ? undefined : checkResumeAfterLoss(world, job);

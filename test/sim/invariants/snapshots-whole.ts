@@ -13,7 +13,7 @@ import { isSettledMember, podsRemovedBy } from "./taken.ts";
  */
 export const snapshotsAreComplete: Invariant = {
   id: "I21",
-  says: "nothing after which jobs go on from snapshots is begun while one of them loses entries, or would by it",
+  message: "nothing after which jobs go on from snapshots is begun while one of them loses entries, or would by it",
   committed(world, commit) {
     if (!byOperator(commit) || world.lossAccepted) return undefined;
     const what = reliesOnSnapshots(world, commit);

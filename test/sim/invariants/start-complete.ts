@@ -10,7 +10,7 @@ const maxCacheLagMillis = 16_000;
 /** All members must be present after a lossless restart. */
 export const startsWithAllMembers: Invariant = {
   id: "I9",
-  says: "a cluster that was stopped losslessly starts with exactly its members and their volumes",
+  message: "a cluster that was stopped losslessly starts with exactly its members and their volumes",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;
     const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];

@@ -194,7 +194,7 @@ function terminatedPodStatus(end: ContainerExit, now: number): Record<string, un
 function parseProgramArguments(subcommand: string, argv: readonly string[]): Task | DownloadTask | string {
   try {
     if (subcommand === "download") return parseStorageTask([subcommand, ...argv]) as DownloadTask;
-    return parseTask(subcommand as Task["does"], argv);
+    return parseTask(subcommand as Task["kind"], argv);
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;

@@ -4,7 +4,7 @@ import { Jobs } from "./jobs.ts";
 import { Maps } from "./maps.ts";
 import { ProgramAborted } from "./refused.ts";
 
-export type DownloadTask = StorageTask & { readonly does: "download" };
+export type DownloadTask = StorageTask & { readonly kind: "download" };
 
 /** Object storage that holds the backup of a cluster that no longer exists. */
 export class Bucket {

@@ -54,7 +54,7 @@ export function saveRequest(overrides: Partial<SaveRequest> = {}): SaveRequest {
     cluster: { clusterName: "orders", members: [] },
     uid: "c0ffee00-0000-4000-8000-000000000001",
     formedSize: 3,
-    noted: [
+    recordedJobs: [
       { id: runningJobId, status: "RUNNING" },
       { id: suspendedJobId, status: "SUSPENDED" },
     ],

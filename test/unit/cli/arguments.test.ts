@@ -59,10 +59,10 @@ test.each(invalidArguments)(
   "%j exits with 2 and lists the valid input without contacting the API server",
   async (argv, given, accepted) => {
     const before = api.requests.length;
-    const { code, printed, complained } = await api.plugin(...argv.map((word) => word.replace("DIR", api.directory)));
+    const { code, printed, errors } = await api.plugin(...argv.map((word) => word.replace("DIR", api.directory)));
     expect({ code, printed }).toEqual({ code: 2, printed: "" });
-    expect(complained).toContain(given);
-    expect(complained).toContain(accepted);
+    expect(errors).toContain(given);
+    expect(errors).toContain(accepted);
     expect(api.requests.slice(before)).toEqual([]);
   },
 );

@@ -50,7 +50,7 @@ export interface ApiServer {
 interface PluginResult {
   readonly code: number;
   readonly printed: string;
-  readonly complained: string;
+  readonly errors: string;
 }
 
 export const now = Date.parse("2026-01-01T12:00:00Z");
@@ -71,16 +71,16 @@ export async function apiServer(): Promise<ApiServer> {
   });
   writeFileSync(kubeconfig, kubeconfigFor(server.config.getCurrentCluster()!.server));
   const run = async (columns: number | undefined, argv: readonly string[]) => {
-    const [printed, complained]: [string[], string[]] = [[], []];
+    const [printed, errors]: [string[], string[]] = [[], []];
     const terminal = {
       ...{ columns, colors: columns !== undefined },
       print: (text: string) => void printed.push(text),
-      printError: (text: string) => void complained.push(text),
+      printError: (text: string) => void errors.push(text),
       input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(state.input)]),
     };
     const pause = async () => state.whileWaiting();
     const code = await runPlugin(argv, { terminal, environment: { KUBECONFIG: kubeconfig }, now, pause });
-    return { code, printed: printed.join(""), complained: complained.join("") };
+    return { code, printed: printed.join(""), errors: errors.join("") };
   };
   return Object.assign(state, {
     requests: server.requests,

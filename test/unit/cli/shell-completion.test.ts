@@ -48,8 +48,8 @@ const cases: readonly (readonly [typed: string, choices: readonly string[], dire
 ];
 
 test.each(cases)("completes `kubectl jet %s` in the format that kubectl expects", async (typed, choices, directive) => {
-  const { code, printed, complained } = await api.plugin("__complete", ...typed.split(" "));
-  expect({ code, complained }).toEqual({ code: 0, complained: "" });
+  const { code, printed, errors } = await api.plugin("__complete", ...typed.split(" "));
+  expect({ code, errors }).toEqual({ code: 0, errors: "" });
   const lines = printed
     .trimEnd()
     .split("\n")

@@ -29,7 +29,7 @@ function machine({
     platform,
     root,
     has: async (program) => [...requiredPrograms, ...extra].includes(program) && !without.includes(program),
-    says: async ([program = ""]) => versionOutput[program] ?? "",
+    message: async ([program = ""]) => versionOutput[program] ?? "",
   };
 }
 

@@ -92,8 +92,8 @@ describe("kubectl jet", () => {
 
   test.each(calls)("accepts the arguments of `%s`", (call) => {
     const [withoutRedirection = ""] = call.split(/ [|<>]/);
-    const { command, words } = parseArguments(withoutRedirection.split(/\s+/).slice(2), commands);
-    const action = command?.name === "accept" ? words[1] : undefined;
+    const { command, positionals } = parseArguments(withoutRedirection.split(/\s+/).slice(2), commands);
+    const action = command?.name === "accept" ? positionals[1] : undefined;
     expect([undefined, "ACTION", ...Object.keys(actionDescriptions)]).toContain(action);
   });
 

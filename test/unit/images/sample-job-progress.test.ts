@@ -13,20 +13,20 @@ describe("the progress computed from the sample job's map", () => {
     {
       case: "every key counted what it got",
       values: [`40:5:ok:${began}`, `41:5:ok:${began}`, `33:4:ok:${began}`],
-      said: { count: 42, bad: 0, keys: 3, origin: began },
+      output: { count: 42, bad: 0, keys: 3, origin: began },
     },
     {
       case: "a key lost or repeated an update",
       values: [`40:5:ok:${began}`, `41:7:BAD:${began}`],
-      said: { count: 42, bad: 1, keys: 2, origin: began },
+      output: { count: 42, bad: 1, keys: 2, origin: began },
     },
     {
       case: "the job began again from nothing and has not come to every key yet",
       values: [`3:1:ok:${restarted}`, `9001:901:ok:${began}`],
-      said: { count: 4, bad: 0, keys: 2, origin: restarted },
+      output: { count: 4, bad: 0, keys: 2, origin: restarted },
     },
-  ])("$case", ({ values, said }) => {
-    expect(computeJobProgress(values)).toEqual(said);
+  ])("$case", ({ values, output }) => {
+    expect(computeJobProgress(values)).toEqual(output);
   });
 
   test.each(["", "42", "1:1:fine:5", "1:1:ok", 7])("rejects %s, which the sample job does not write", (value) => {

@@ -58,7 +58,7 @@ const clusterPolicies = (context: DesiredContext) =>
 function buildParties(context: DesiredContext, deployment: V1Deployment): Record<string, Party> {
   const member = podTemplate(context);
   const archiveJobSpec = archiveJob(context, {
-    does: "save",
+    kind: "save",
     nonce: "0123456789abcdef",
     size: 1,
     members: ["10.244.0.1"],

@@ -44,7 +44,7 @@ describe("controller metrics", () => {
     metrics.controller.added();
     metrics.controller.depth(3);
     metrics.controller.waited(0.5);
-    metrics.controller.worked(2);
+    metrics.controller.recordWorkDuration(2);
     metrics.controller.retried();
     metrics.controller.activeWorkers(2);
     metrics.controller.reconciled("error", 2);

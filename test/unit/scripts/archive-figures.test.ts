@@ -7,7 +7,7 @@ const round = (more: Partial<Round> = {}): Round => ({
 });
 
 const archiveResults = (more: Partial<ArchiveResults> = {}): ArchiveResults => ({
-  ...{ does: "save", valueBytes: 100, bytes: 1e9, rounds: [round()], peaks: [120e6, 130e6, 125e6] },
+  ...{ kind: "save", valueBytes: 100, bytes: 1e9, rounds: [round()], peaks: [120e6, 130e6, 125e6] },
   ...more,
 });
 

@@ -34,11 +34,11 @@ function addProgram(program: string, script: string): void {
   chmodSync(join(bin, program), 0o755);
 }
 
-function runTask(...task: string[]): Promise<{ readonly code: unknown; readonly said: string }> {
+function runTask(...task: string[]): Promise<{ readonly code: unknown; readonly output: string }> {
   return new Promise((done) => {
     const argv = [join(clone, "scripts/run.mjs"), ...task];
     execFile(process.execPath, argv, { env: { PATH: bin } }, (error, stdout, stderr) =>
-      done({ code: error?.code ?? 0, said: stdout + stderr }),
+      done({ code: error?.code ?? 0, output: stdout + stderr }),
     );
   });
 }
@@ -52,21 +52,21 @@ const missingPrerequisite =
 test.each([["demo"], ["test:cluster"], ["cluster", "up"]])(
   "%s %s reports missing prerequisites before installing anything",
   async (...task) => {
-    const { code, said } = await runTask(...task.filter((word) => word !== undefined));
+    const { code, output } = await runTask(...task.filter((word) => word !== undefined));
     expect(code).toBe(2);
-    expect(said).toContain("This machine lacks:");
-    expect(said).toContain(missingPrerequisite);
-    expect(said).not.toContain("jlink");
-    expect(said).not.toContain("packages are installed");
+    expect(output).toContain("This machine lacks:");
+    expect(output).toContain(missingPrerequisite);
+    expect(output).not.toContain("jlink");
+    expect(output).not.toContain("packages are installed");
   },
 );
 
 test.each(["test", "test:unit", "format", "check", "build"])(
   "%s starts without the prerequisites of the test cluster",
   async (task) => {
-    const { said } = await runTask(task);
-    expect(said).not.toContain("This machine lacks:");
-    expect(said).toContain("packages are installed");
+    const { output } = await runTask(task);
+    expect(output).not.toContain("This machine lacks:");
+    expect(output).toContain("packages are installed");
   },
 );
 
@@ -76,6 +76,6 @@ test.each(Object.entries(scripts))(
   "npm run %s starts in a fresh clone, with any installed Node version",
   async (name, line) => {
     expect(line).toBe(`node scripts/run.mjs ${name}`);
-    expect((await runTask(name)).said).not.toContain("unknown task");
+    expect((await runTask(name)).output).not.toContain("unknown task");
   },
 );

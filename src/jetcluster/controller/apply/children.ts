@@ -66,7 +66,7 @@ export function createChildren(client: KubeClient, caches: Caches): Children {
       for (const child of templateChildren(context)) await applyChild(ensureContext(context, [], signal), child);
     },
     async ensure(context, observation, writes, signal) {
-      const work = ensureContext(context, observation.namesTaken, signal);
+      const work = ensureContext(context, observation.nameConflicts, signal);
       const results = await ensureDesiredChildren(work, observation, writes, inSyncCache);
       const surplus = surplusServices(observation).map(({ name }) => ({ resource: "services" as const, name }));
       for (const { resource, name } of [...absentChildren(context), ...surplus]) {
@@ -82,7 +82,7 @@ export function createChildren(client: KubeClient, caches: Caches): Children {
         { object: qualifiedChildName("statefulSets", context.cluster.metadata.name) },
         attempt,
       );
-      const taken = await recheckNameConflicts(work, observation.namesTaken);
+      const taken = await recheckNameConflicts(work, observation.nameConflicts);
       return {
         written: [...results.flatMap((r) => r.written ?? []), ...placed, ...claims, ...(reverted?.written ?? [])],
         deleted: results.flatMap((r) => r.deleted ?? []),

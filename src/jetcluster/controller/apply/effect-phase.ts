@@ -42,9 +42,9 @@ export async function attemptEffect(
     state.nameConflicts = [...new Set([...state.nameConflicts, taken])];
     return true;
   }
-  reconcile.log.acted(step.effect.kind, step.says);
+  reconcile.log.effectExecuted(step.effect.kind, step.message);
   const event = eventForEffect(step, observedLedger(observation));
-  if (event) deps.events.record({ ...event, involved: observation.cluster, message: toSentence(step.says) });
+  if (event) deps.events.record({ ...event, involved: observation.cluster, message: toSentence(step.message) });
   return true;
 }
 
@@ -68,7 +68,7 @@ function executeEffect(
 ): Promise<ExecutionResult> {
   const { observation, signal } = reconcile;
   const context = buildDesiredContext(deps.settings, reconcile.observation, step);
-  return execute(step.effect, step.because, {
+  return execute(step.effect, step.preconditions, {
     client: deps.client,
     engine: deps.engine,
     observeAgain: () => deps.observer.rereadCaches(reconcile.state, observation),

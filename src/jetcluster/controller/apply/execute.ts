@@ -9,7 +9,8 @@ import { getUncached } from "../../../runtime/ensure-child.ts";
 import { addFinalizerPatch, removeFinalizerPatch } from "../../../runtime/finalizers.ts";
 import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
 import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-hash.ts";
-import { type Ledger, ledgerVersion, rollbackGuardVersion, writeLedger } from "../../core/ledger/ledger.ts";
+import { writeLedger } from "../../core/ledger/annotation.ts";
+import { type Ledger, ledgerVersion, rollbackGuardVersion } from "../../core/ledger/ledger.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import type { ClusterState, Observation } from "../../core/model/observation.ts";
 import { belongsTo } from "../../core/model/pods/ownership.ts";
@@ -72,7 +73,7 @@ export async function execute(
       };
     }
     case "Scale":
-      await requireClusterState(effect.provided, now, execution);
+      await requireClusterState(effect.requiredState, now, execution);
       return patch(execution, statefulSetRef(now), [
         ...statefulSetPatchTests(now, effect.from),
         replaceLedger(now, effect.ledger),
@@ -93,7 +94,7 @@ export async function execute(
       const call = { signal: execution.signal };
       const job = execution.newArchiveJob(effect.task);
       // A download may need its ServiceAccount as the credential for the bucket.
-      const downloads = effect.task.does === "fetch" || effect.task.requested?.source === "bucket";
+      const downloads = effect.task.kind === "fetch" || effect.task.requested?.source === "bucket";
       const body = downloads ? job : await withoutMissingServiceAccount(job, execution);
       return { written: await execution.client.create<KubeObject>(ref, body, { fieldManager }, call) };
     }
@@ -223,7 +224,7 @@ async function writeTemplate(ledger: Ledger, now: Observation, execution: Execut
 
 /** Returns whether the API server rejected the dry run itself, which it does when a webhook has side effects. */
 function isDryRunUnsupported(error: unknown): boolean {
-  return error instanceof ApiError && error.status === 400 && /dry ?run/i.test(error.said);
+  return error instanceof ApiError && error.status === 400 && /dry ?run/i.test(error.serverMessage);
 }
 
 /** Gracefully deletes the object with this UID. An object that is already gone counts as deleted. */

@@ -85,7 +85,7 @@ function isNoArchiveExpected({ stopped, operation }: Ledger): boolean {
   return stopped === undefined && operation?.kind !== "Stop" && operation?.kind !== "Start";
 }
 
-type PvcState = Pick<ClaimFacts, "name" | "uid" | "requested" | "stamp" | "tied">;
+type PvcState = Pick<ClaimFacts, "name" | "uid" | "requested" | "stamp" | "deletedWithCluster">;
 
 /**
  * Chooses the next change to a PVC. The claim record is written first, with the owner and size unchanged. It is then
@@ -96,13 +96,13 @@ function nextPvcChange(
   stamp: ClaimRecord,
   context: DesiredContext,
   ledger: Ledger | undefined,
-): Pick<PvcState, "tied" | "requested"> | undefined {
-  const { tied, requested } = claim;
-  if (isClaimRecordOutdated(claim.stamp, stamp)) return { tied, requested };
+): Pick<PvcState, "deletedWithCluster" | "requested"> | undefined {
+  const { deletedWithCluster, requested } = claim;
+  if (isClaimRecordOutdated(claim.stamp, stamp)) return { deletedWithCluster, requested };
   const shouldBeOwned = context.cluster.spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
-  if (tied !== shouldBeOwned) return { tied: shouldBeOwned, requested };
+  if (deletedWithCluster !== shouldBeOwned) return { deletedWithCluster: shouldBeOwned, requested };
   const mayGrow = ledger && isLedgerIdle(ledger) && needsExpansion(claim, context);
-  return mayGrow ? { tied, requested: desiredPvcSize(context) } : undefined;
+  return mayGrow ? { deletedWithCluster, requested: desiredPvcSize(context) } : undefined;
 }
 
 /**
@@ -133,7 +133,7 @@ function buildPvcPatch(
   claim: PvcState,
   stamp: ClaimRecord,
   { cluster, archiveHasLegacyOwner }: DesiredContext,
-  { tied, requested }: Pick<PvcState, "tied" | "requested">,
+  { deletedWithCluster, requested }: Pick<PvcState, "deletedWithCluster" | "requested">,
 ): V1PersistentVolumeClaim {
   const { name, namespace, uid } = cluster.metadata;
   const sharesIdentity = claim.name === childNames(name).archiveClaim && !archiveHasLegacyOwner;
@@ -145,7 +145,7 @@ function buildPvcPatch(
       namespace,
       uid: claim.uid,
       annotations: { [annotation.stamp]: JSON.stringify(stamp), ...(sharesIdentity && sharedIdentity) },
-      ...(tied && {
+      ...(deletedWithCluster && {
         ownerReferences: [
           {
             apiVersion: jetClusterKind.apiVersion,

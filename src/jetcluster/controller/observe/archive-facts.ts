@@ -3,7 +3,8 @@ import { childNames } from "../../../api/jetcluster/names.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { IndexFunction } from "../../../kube/cache/store.ts";
 import { controllerOf } from "../../../kube/objects.ts";
-import type { ArchiveFacts, ArchiveJobFacts } from "../../core/model/archive/archive.ts";
+
+import type { ArchiveFacts, ArchiveJobFacts } from "../../core/model/archive/archive-facts.ts";
 import { archiveClaimFacts, archiveJobFacts, backupFacts } from "../../core/model/archive/kubernetes-objects.ts";
 import { belongsTo } from "../../core/model/pods/ownership.ts";
 import type { Caches } from "../caches.ts";

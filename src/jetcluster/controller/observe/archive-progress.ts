@@ -1,7 +1,8 @@
 import { port } from "../../../api/jetcluster/names.ts";
 import { type AddressPolicy, podAddressPolicy } from "../../../engine/addresses.ts";
 import { exchange, type HttpLimits } from "../../../engine/rest/http-exchange.ts";
-import type { ArchiveJobFacts } from "../../core/model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../core/model/archive/archive-facts.ts";
 import { type ProgressFacts, readProgress } from "../../core/model/archive/progress.ts";
 
 /**

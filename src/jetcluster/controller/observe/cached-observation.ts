@@ -2,7 +2,8 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/names.ts";
 import type { RejectedWrite } from "../../../runtime/rejected-writes.ts";
-import type { Millis, Observation, RejectedRequest, StatefulSetFacts } from "../../core/model/observation.ts";
+import type { Millis } from "../../core/model/millis.ts";
+import type { Observation, RejectedRequest, StatefulSetFacts } from "../../core/model/observation.ts";
 import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
 import { budgetFacts, claimFacts, podFacts, statefulSetFacts } from "../../core/model/pods/kubernetes-objects.ts";
 import { memberServiceFacts } from "../../core/model/pods/placement.ts";
@@ -15,7 +16,14 @@ import { type ComputeHashes, cachedHashes } from "./hash-cache.ts";
 
 export type CachedObservation = Omit<
   Observation,
-  "members" | "jobs" | "sides" | "namespaceTerminating" | "troubles" | "bindLater" | "archiveProgress" | "stateSize"
+  | "members"
+  | "jobs"
+  | "sides"
+  | "namespaceTerminating"
+  | "warningEvents"
+  | "claimsAwaitingPod"
+  | "archiveProgress"
+  | "stateSize"
 >;
 
 export interface CacheReaderDependencies {
@@ -54,14 +62,14 @@ export function readCaches(
     claims: claimFacts(cluster, findDataPvcs(caches, cluster)),
     placement: { services: memberServiceFacts(name, caches.services.ownedBy(uid)) },
     archive: archiveFacts(caches, cluster, deps.withoutArchiveImage),
-    namesTaken: state.nameConflicts,
-    refused: rejectionFacts(state.rejectedWrites.current()),
+    nameConflicts: state.nameConflicts,
+    rejectedRequests: rejectionFacts(state.rejectedWrites.current()),
     ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),
   };
 }
 
 export function rejectionFacts(rejections: readonly RejectedWrite[]): RejectedRequest[] {
-  return rejections.map(({ message, ...target }) => ({ ...target, says: message }));
+  return rejections.map(({ message, ...target }) => ({ ...target, message }));
 }
 
 /**

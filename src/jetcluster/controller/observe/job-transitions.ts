@@ -1,5 +1,6 @@
 import type { JobId } from "../../../engine/jobs/job-id.ts";
-import type { JobFacts, JobsFacts, Millis } from "../../core/model/observation.ts";
+import type { Millis } from "../../core/model/millis.ts";
+import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
 
 /** A job that is starting or stopping, and the progress of its snapshot at the last poll. */
 interface JobTransition {
@@ -42,7 +43,7 @@ export function withTransitionTimes(
   const jobs = facts.jobs.map((job) => {
     const known = transitions.get(job.id);
     if (!known) return job;
-    return { ...job, moving: { forMillis: now - known.since, idleMillis: now - known.progressAt } };
+    return { ...job, transition: { forMillis: now - known.since, idleMillis: now - known.progressAt } };
   });
   return { ...facts, jobs };
 }

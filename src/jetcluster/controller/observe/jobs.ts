@@ -107,7 +107,7 @@ export function createJobSource(
 }
 
 function closeConnection({ pooledJobs }: JobSourceDependencies, { jobList }: JobState): void {
-  if (jobList) pooledJobs?.hangUp(jobList.cluster.target.address);
+  if (jobList) pooledJobs?.closeConnection(jobList.cluster.target.address);
 }
 
 /** Requests a new list and caches the result. */
@@ -187,7 +187,7 @@ async function listOverPersistentConnection(
 ): Promise<JobList | undefined> {
   const response = await jobs.list(target, signal);
   if (response.known && response.value.members.toSorted().join(" ") === members) return response.value;
-  jobs.hangUp(target.address);
+  jobs.closeConnection(target.address);
   return undefined;
 }
 

@@ -102,7 +102,7 @@ export function createMemberSource(
       const reachable = pods.filter((pod) => pod.address !== undefined);
       const rest = options.closeConnections ? unpooledRest : (pooledRest ?? unpooledRest);
       if (options.closeConnections)
-        for (const { address = "" } of reachable) pooledRest?.hangUp({ host: address, port: options.port });
+        for (const { address = "" } of reachable) pooledRest?.closeConnection({ host: address, port: options.port });
       const queryAll = (last: (pod: PodFacts) => CachedResponse | undefined) =>
         Promise.all(
           reachable.map(
@@ -205,11 +205,11 @@ async function queryMember(
   if (!view.known) return noResponse(view.reason);
   if (ready && !ready.known) return noResponse(ready.reason);
   // A member reports itself as safe before it joins. The first health response may predate the join, so read it again.
-  const justJoined = ready?.value === true && !(last?.facts.known && last.facts.joinedByOwnWord);
+  const justJoined = ready?.value === true && !(last?.facts.known && last.facts.reportsJoined);
   const newest = justJoined ? await rest.health(address, signal) : health;
   if (!newest.known) return noResponse(newest.reason);
   const facts = buildMemberFacts(pod, newest.value, view.value, ready?.value);
-  const isSteady = facts.known && facts.safe && facts.migrations === 0 && facts.joinedByOwnWord !== false;
+  const isSteady = facts.known && facts.safe && facts.migrations === 0 && facts.reportsJoined !== false;
   return { address, at, fullAt: at, startedAt: pod.startedAt, isSteady, health: newest.value, facts };
 }
 
@@ -244,7 +244,7 @@ function buildMemberFacts(
     known: true,
     uuid: self.uuid,
     view: view.members.map(({ uuid, address }) => ({ uuid, address })),
-    joinedByOwnWord: ready,
+    reportsJoined: ready,
     nodeState: health.nodeState,
     clusterState: health.clusterState,
     safe: health.clusterSafe,

@@ -58,9 +58,26 @@ export function createObserver(deps: ObserverDependencies): Observer {
     rereadCaches(state, observation) {
       const { namespace, name } = observation.cluster.metadata;
       const cluster = deps.caches.jetClusters.get(namespace, name) ?? observation.cluster;
-      const { members, jobs, sides, namespaceTerminating, troubles, bindLater, archiveProgress, stateSize } =
-        observation;
-      const responses = { members, jobs, sides, namespaceTerminating, troubles, bindLater, archiveProgress, stateSize };
+      const {
+        members,
+        jobs,
+        sides,
+        namespaceTerminating,
+        warningEvents,
+        claimsAwaitingPod,
+        archiveProgress,
+        stateSize,
+      } = observation;
+      const responses = {
+        members,
+        jobs,
+        sides,
+        namespaceTerminating,
+        warningEvents,
+        claimsAwaitingPod,
+        archiveProgress,
+        stateSize,
+      };
       return { ...readCaches(deps, state, cluster), ...responses };
     },
     async isUnchanged(state, signal) {

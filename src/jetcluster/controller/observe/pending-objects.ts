@@ -1,7 +1,8 @@
 import { maxReplicas } from "../../../api/common/limits.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { wasKilledBySignal } from "../../core/messages/container-termination.ts";
-import type { Millis, Observation } from "../../core/model/observation.ts";
+import type { Millis } from "../../core/model/millis.ts";
+import type { Observation } from "../../core/model/observation.ts";
 
 /** The names of a cluster's objects that are missing or not ready. Kubernetes reports the reason only in events. */
 export interface PendingObjects {
@@ -96,8 +97,8 @@ function isProvisioningRejected(
 }
 
 /** Returns whether a pod has not started and its own status does not explain why. */
-function isUnstarted({ address, trouble, terminating }: PendingObjectsInput["pods"][number]): boolean {
-  return address === undefined && trouble === undefined && !terminating;
+function isUnstarted({ address, waitingReason, terminating }: PendingObjectsInput["pods"][number]): boolean {
+  return address === undefined && waitingReason === undefined && !terminating;
 }
 
 /**
@@ -115,6 +116,6 @@ function jobWithoutPod(archive: PendingObjectsInput["archive"]): UnstartedPod | 
 }
 
 function unstartedArchivePods(archive: PendingObjectsInput["archive"]): UnstartedPod[] {
-  const { pod, phase, address, trouble, deleting } = archive?.work ?? {};
-  return pod && phase === "Starting" && address === undefined && trouble === undefined && !deleting ? [pod] : [];
+  const { pod, phase, address, problem: waitingReason, deleting } = archive?.work ?? {};
+  return pod && phase === "Starting" && address === undefined && waitingReason === undefined && !deleting ? [pod] : [];
 }

@@ -13,7 +13,8 @@ import {
   type SnapshotTally,
   tallyApplies,
 } from "../../core/model/jobs/snapshot-completeness.ts";
-import type { Millis, SnapshotCompleteness } from "../../core/model/observation.ts";
+import type { Millis } from "../../core/model/millis.ts";
+import type { SnapshotCompleteness } from "../../core/model/observation.ts";
 import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./background-work.ts";
 
 /**
@@ -123,9 +124,9 @@ export function createSnapshotSource(
     do {
       const response = await jobs.checkSnapshot(target, request.id, watch, signal);
       if (signal.aborted) return;
-      const trouble = comparisonProblem(response);
-      if (!response.known || trouble !== undefined) {
-        tracked.tally = { ...tracked.tally, trouble };
+      const problem = comparisonProblem(response);
+      if (!response.known || problem !== undefined) {
+        tracked.tally = { ...tracked.tally, problem };
         return;
       }
       const { emitted, stored } = response.value;
@@ -178,10 +179,10 @@ export function createSnapshotSource(
    * Tracks a job whose record could not be read. Its unchecked time starts now, so that the operator does not wait for
    * it forever.
    */
-  const trackUnreadableJob = (trouble: string, members: number): TrackedJob => ({
+  const trackUnreadableJob = (problem: string, members: number): TrackedJob => ({
     dueAt: now(),
     runningCheck: undefined,
-    tally: { ...newTally({ chunks: 0, members }, now()), trouble },
+    tally: { ...newTally({ chunks: 0, members }, now()), problem },
   });
 
   const startCheckIfDue = (
@@ -192,7 +193,7 @@ export function createSnapshotSource(
   ) => {
     const { intervalMillis } = request;
     if (intervalMillis !== undefined && intervalMillis > maxSnapshotIntervalMillis) {
-      tracked.tally = { ...tracked.tally, trouble: `its snapshots are ${intervalMillis / 1_000} s apart` };
+      tracked.tally = { ...tracked.tally, problem: `its snapshots are ${intervalMillis / 1_000} s apart` };
       return;
     }
     const clusterChecks = [...(state.snapshotChecks?.values() ?? [])].filter((each) => each.runningCheck).length;

@@ -1,7 +1,8 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/names.ts";
 import type { MapStatsSource } from "../../../engine/metrics/map-stats.ts";
-import { estimateStateSize, hasStateSizeChanged, type StateSizeFacts } from "../../core/model/archive/state-size.ts";
+import { estimateStateSize, hasStateSizeChanged } from "../../core/model/archive/state-size.ts";
+import type { StateSizeFacts } from "../../core/model/archive/state-size-facts.ts";
 import { sqlObjectCount, unsavedStructures } from "../../core/model/archive/unsaved-state.ts";
 import { underReplicatedStructures } from "../../core/model/membership/under-replicated.ts";
 import { memberIp } from "../../core/model/membership/views.ts";

@@ -30,7 +30,7 @@ export interface WarningEventState {
   warningEvents?: CachedEvents | undefined;
 }
 
-type EventFacts = Pick<Observation, "troubles" | "bindLater">;
+type EventFacts = Pick<Observation, "warningEvents" | "claimsAwaitingPod">;
 
 /** A pod is normally created, and a volume bound, within this time. */
 const pendingGraceMillis = 10_000;
@@ -53,10 +53,10 @@ export function createWarningEventSource(
     async observe(state, pending, signal) {
       if (!isAnyPending(pending)) {
         state.warningEvents = undefined;
-        return { troubles: [], bindLater: [] };
+        return { warningEvents: [], claimsAwaitingPod: [] };
       }
       const at = now();
-      const last = state.warningEvents ?? { since: at, readAt: undefined, troubles: [], bindLater: [] };
+      const last = state.warningEvents ?? { since: at, readAt: undefined, warningEvents: [], claimsAwaitingPod: [] };
       // Skip the grace period for a killed member. The event was recorded before it exited, and its replacement may be
       // ready soon.
       const isLate =
@@ -69,8 +69,11 @@ export function createWarningEventSource(
         ? { ...last, readAt: at, ...(await readEventFacts(client, mayHaveWarning, pending, signal)) }
         : last;
       state.warningEvents = entry;
-      const { bindLater } = entry;
-      return { troubles: entry.troubles.filter((warning) => isStillPending(warning, pending)), bindLater };
+      const { claimsAwaitingPod } = entry;
+      return {
+        warningEvents: entry.warningEvents.filter((warning) => isStillPending(warning, pending)),
+        claimsAwaitingPod,
+      };
     },
     millisUntilRead({ warningEvents: entry }) {
       if (!entry) return 0;
@@ -93,10 +96,10 @@ function isStillPending(
 
 function onlyWaitsForFirstConsumer(
   { pods, unstarted, ended, claims, unusedClaim, job }: PendingObjects,
-  { bindLater }: CachedEvents,
+  { claimsAwaitingPod }: CachedEvents,
 ): boolean {
   const others = [pods, unstarted, ended].some((each) => each.length > 0) || job !== undefined;
-  return !others && claims.every((claim) => claim === unusedClaim && bindLater.includes(claim));
+  return !others && claims.every((claim) => claim === unusedClaim && claimsAwaitingPod.includes(claim));
 }
 
 async function readEventFacts(
@@ -107,9 +110,9 @@ async function readEventFacts(
 ): Promise<EventFacts> {
   const warnings: WarningEvent[] = [];
   const report = (subject: Pick<WarningEvent, "object" | "uid">, message: string | undefined) => {
-    if (message !== undefined) warnings.push({ ...subject, says: message });
+    if (message !== undefined) warnings.push({ ...subject, message });
   };
-  const bindLater: string[] = [];
+  const claimsAwaitingPod: string[] = [];
   const { namespace } = pending;
   const listAll = (involved: InvolvedObject) => listObjectEvents(client, namespace, involved, signal);
   const listIfWarned = async (involved: InvolvedObject) =>
@@ -137,12 +140,12 @@ async function readEventFacts(
         kind: "PersistentVolumeClaim",
         name: claim,
       });
-      if (events[0]?.reason === "WaitForFirstConsumer") bindLater.push(claim);
+      if (events[0]?.reason === "WaitForFirstConsumer") claimsAwaitingPod.push(claim);
       report({ object: `PersistentVolumeClaim/${claim}` }, latestWarning(events));
     }
   } catch (error) {
     // Events are only an explanation, so neither a missing permission nor a busy API server may fail the reconcile.
     if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
   }
-  return { troubles: warnings, bindLater };
+  return { warningEvents: warnings, claimsAwaitingPod };
 }

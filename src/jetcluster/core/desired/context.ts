@@ -60,7 +60,7 @@ export interface BackupSource {
    * The nonce of the archive or backup that the user may want to restore. If it is a backup, it is retained regardless
    * of `keep`.
    */
-  readonly noted: string | undefined;
+  readonly retainedNonce: string | undefined;
 }
 
 /** The part of the context that comes from the operator's own configuration and is the same for every cluster. */

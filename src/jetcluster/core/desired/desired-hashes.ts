@@ -33,7 +33,7 @@ export function desiredHashes(
   return {
     config: {
       running: runningConfig === desiredConfig ? desiredFacts : runningConfig && configFacts(runningConfig),
-      wanted: desiredFacts,
+      desired: desiredFacts,
     },
     specHash: specHash(context),
     restartHash: restartHash(context),
@@ -41,7 +41,7 @@ export function desiredHashes(
     sharedChanges: sharedChanges(runningConfig ?? {}, desiredConfig),
     savedWith: {
       running: runningConfig && serializationSettings(runningConfig),
-      wanted: serializationSettings(desiredConfig) ?? {},
+      desired: serializationSettings(desiredConfig) ?? {},
     },
   };
 }

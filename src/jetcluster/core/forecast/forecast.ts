@@ -1,6 +1,7 @@
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { clientAccess } from "../model/membership/client-access.ts";
-import type { Millis, Observation } from "../model/observation.ts";
+import type { Millis } from "../model/millis.ts";
+import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { plan } from "../plan/plan.ts";
 import type { Postponed, Step } from "../plan/step/step.ts";

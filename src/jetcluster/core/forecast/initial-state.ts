@@ -5,18 +5,12 @@ import { keepsStateWhenStopped, usesArchive } from "../../../api/jetcluster/spec
 import type { OperatorSettings } from "../desired/context.ts";
 import { desiredHashes } from "../desired/desired-hashes.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import type { ArchiveFacts } from "../model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../model/archive/archive-facts.ts";
 import { archiveClaimFacts, archiveJobFacts } from "../model/archive/kubernetes-objects.ts";
 import { vanishedStatus } from "../model/loss/lost-jobs.ts";
-import type {
-  ClusterState,
-  JobFacts,
-  JobsFacts,
-  MemberFacts,
-  Millis,
-  Observation,
-  PodFacts,
-} from "../model/observation.ts";
+import type { Millis } from "../model/millis.ts";
+import type { ClusterState, JobFacts, JobsFacts, MemberFacts, Observation, PodFacts } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects.ts";
 import { engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
@@ -34,7 +28,7 @@ export interface ClusterObjects {
   /** The Job that saves or restores, with its pods. */
   readonly archiveJob: { readonly job: V1Job; readonly pods: readonly V1Pod[] } | undefined;
   /** Foreign objects that have the name of a child object, as `Kind/name`. */
-  readonly namesTaken: readonly string[];
+  readonly nameConflicts: readonly string[];
 }
 
 /**
@@ -69,13 +63,13 @@ export function buildInitialObservation(
     members: membersFromStatus(cluster, pods),
     jobs: pods.length === 0 ? undefined : jobsFromStatus(cluster, ledger),
     sides: [],
-    budget: { maxUnavailable: 0, inForce: true },
+    budget: { maxUnavailable: 0, observedByController: true },
     deletionSeenAt: undefined,
     namespaceTerminating: false,
-    refused: [],
-    troubles: [],
-    bindLater: [],
-    namesTaken: objects.namesTaken,
+    rejectedRequests: [],
+    warningEvents: [],
+    claimsAwaitingPod: [],
+    nameConflicts: objects.nameConflicts,
     ...desiredHashes(operator, cluster, engine, objects.configMap?.data),
   };
 }
@@ -96,7 +90,7 @@ function membersFromStatus({ status }: JetCluster, pods: readonly PodFacts[]): M
     known: true,
     uuid,
     view,
-    joinedByOwnWord: true,
+    reportsJoined: true,
     nodeState: "ACTIVE",
     clusterState: (status?.clusterState ?? "ACTIVE") as ClusterState,
     safe,
@@ -168,5 +162,13 @@ function buildArchiveFacts(
 }
 
 function newClaim(name: string): NonNullable<ArchiveFacts["claim"]> {
-  return { name, uid: name, bound: true, deleting: false, requested: undefined, stamp: undefined, tied: false };
+  return {
+    name,
+    uid: name,
+    bound: true,
+    deleting: false,
+    requested: undefined,
+    stamp: undefined,
+    deletedWithCluster: false,
+  };
 }

@@ -1,8 +1,10 @@
 import { mapStoresFromSpec } from "../../../api/jetcluster/maps/map-stores.ts";
 import { childNames, finalizer } from "../../../api/jetcluster/names.ts";
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import { type Ledger, writeLedger } from "../ledger/ledger.ts";
-import { type ArchiveJobFacts, archiveRunId } from "../model/archive/archive.ts";
+import { writeLedger } from "../ledger/annotation.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { archiveRunId } from "../model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../model/archive/archive-facts.ts";
 import type { ClusterState, Observation, StatefulSetFacts } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import type { Effect } from "../plan/step/step.ts";
@@ -48,7 +50,7 @@ export function applyEffect(observation: Observation, effect: Effect): Observati
         job.id === effect.job ? withProtection(job, effect.protection, observation.members.length) : job,
       );
     case "CreateArchiveJob":
-      return withArchiveJob(observation, newArchiveJob(observation, archiveRunId(effect.task.does, effect.task.nonce)));
+      return withArchiveJob(observation, newArchiveJob(observation, archiveRunId(effect.task.kind, effect.task.nonce)));
     case "DeleteArchiveJob":
       return withArchiveJob(observation, undefined);
     case "AddFinalizer":
@@ -79,8 +81,8 @@ export function afterWaiting(observation: Observation): Observation {
   const next = {
     ...withMembers(observation, pods, reportedClusterState(observation)),
     earlierPods: [],
-    troubles: [],
-    bindLater: [],
+    warningEvents: [],
+    claimsAwaitingPod: [],
   };
   const settled = reportedClusterState(next) === "ACTIVE" ? mapJobs(next, afterActivation) : next;
   return settled.archive?.work ? advanceArchiveJob(settled, settled.archive.work) : settled;
@@ -125,7 +127,7 @@ function templateWritten(observation: Observation): Observation {
     ...observation,
     statefulSet: { ...statefulSet, ...desiredTemplateFacts(observation) },
     sharedChanges: [],
-    savedWith: { ...savedWith, running: savedWith.wanted },
+    savedWith: { ...savedWith, running: savedWith.desired },
   };
 }
 
@@ -171,7 +173,7 @@ function withClaims(observation: Observation, size: number): Observation {
     deleting: false,
     requested: undefined,
     stamp: undefined,
-    tied: false,
+    deletedWithCluster: false,
   }));
   return { ...observation, claims: [...observation.claims, ...fresh] };
 }
@@ -189,7 +191,7 @@ function withState(observation: Observation, to: ClusterState): Observation {
 
 function newArchiveJob({ cluster, now }: Observation, run: string): ArchiveJobFacts {
   const name = childNames(cluster.metadata.name).archiveJob;
-  const nothing = { address: undefined, endedAt: undefined, trouble: undefined, result: undefined };
+  const nothing = { address: undefined, endedAt: undefined, problem: undefined, result: undefined };
   return { name, uid: `${name}@${now}`, run, phase: "Ready", deleting: false, ...nothing };
 }
 
@@ -204,8 +206,8 @@ function withArchiveJob(observation: Observation, work: ArchiveJobFacts | undefi
 function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Observation {
   const ledger = observedLedger(observation);
   if (work.deleting || !ledger) return withArchiveJob(observation, undefined);
-  const [does, nonce = ""] = (work.run ?? "").split("/");
-  if (does === "save" && ledger.operation?.step !== "Saving")
+  const [kind, nonce = ""] = (work.run ?? "").split("/");
+  if (kind === "save" && ledger.operation?.step !== "Saving")
     return withArchiveJob(observation, { ...work, phase: "Ready" });
   const saved = {
     generation: (ledger.archive?.generation ?? 0) + 1,
@@ -220,7 +222,7 @@ function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Obs
     rested: [],
   };
   const done = withArchiveJob(observation, { ...work, phase: "Succeeded", endedAt: observation.now, result: saved });
-  if (does !== "restore" || !done.jobs?.known) return done;
+  if (kind !== "restore" || !done.jobs?.known) return done;
   return { ...done, jobs: { ...done.jobs, jobs: jobsFromArchive(ledger, observation.now) } };
 }
 

@@ -1,7 +1,6 @@
 import * as z from "zod";
 import { archiveSchema } from "./archive-schema.ts";
 import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema, waitingJobSchema } from "./job-schemas.ts";
-import { withLegacyOperation, withoutLegacyOperation } from "./legacy-operation.ts";
 import { finishedOperationSchema, type LedgerOperation, operationSchema } from "./operation.ts";
 
 /**
@@ -41,7 +40,7 @@ const membershipChangeSchema = z.object({
 /** Records that a deletion timed out before the state was saved, with the names of the jobs that were running. */
 export const unsavedSchema = z.object({ at: z.string(), jobs: z.array(z.string()) });
 
-const ledgerSchema = z.object({
+export const ledgerSchema = z.object({
   v: z.literal(ledgerVersion),
   /** Incremented with each write. When a lost ledger is recovered, the highest epoch wins. */
   epoch: z.int().min(1),
@@ -138,43 +137,11 @@ const ledgerSchema = z.object({
   lastOperation: finishedOperationSchema.optional(),
 });
 
-/** The fields that every version of the ledger has. */
-const anyLedgerSchema = z.object({ v: z.int() });
-
 /** The ledger as it is stored in the annotation. */
 export type WrittenLedger = z.output<typeof ledgerSchema>;
 
 export type Ledger = Omit<WrittenLedger, "operation"> & { operation?: LedgerOperation | undefined };
 export type MembershipChange = z.output<typeof membershipChangeSchema>;
-
-export type LedgerReading =
-  | { kind: "ledger"; ledger: Ledger }
-  | { kind: "absent" }
-  /** The ledger was written by a newer operator, so no decision may be based on it. */
-  | { kind: "tooNew"; version: number }
-  | { kind: "damaged"; detail: string };
-
-export function readLedger(annotation: string | undefined): LedgerReading {
-  if (annotation === undefined) return { kind: "absent" };
-  let json: unknown;
-  try {
-    json = JSON.parse(annotation);
-  } catch {
-    return { kind: "damaged", detail: "not JSON" };
-  }
-  const version = anyLedgerSchema.safeParse(json);
-  if (version.success && version.data.v > rollbackGuardVersion) return { kind: "tooNew", version: version.data.v };
-  const parsed = ledgerSchema.safeParse(
-    version.data?.v === rollbackGuardVersion ? { ...Object(json), v: ledgerVersion } : json,
-  );
-  if (parsed.success) return { kind: "ledger", ledger: withoutLegacyOperation(parsed.data) };
-  const issue = parsed.error.issues[0];
-  return { kind: "damaged", detail: issue ? `${issue.path.join(".")}: ${issue.message}` : "unreadable" };
-}
-
-export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
-  return JSON.stringify({ ...withLegacyOperation(ledger), v });
-}
 
 /** Returns whether no operation or membership change is in progress. */
 export function isLedgerIdle({ operation: running, changing: members }: Ledger): boolean {

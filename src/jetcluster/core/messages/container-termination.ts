@@ -50,9 +50,10 @@ export function explainTermination(
     };
   }
   const observed = `the engine ended with exit code ${end.exitCode}`;
-  if (end.lastWords === undefined) return { observed, remedy: "read in its log why the engine ended", command };
-  const observedWithCause = `${observed}: ${end.lastWords}`;
-  if (end.lastWords.includes("OutOfMemoryError"))
+  if (end.terminationMessage === undefined)
+    return { observed, remedy: "read in its log why the engine ended", command };
+  const observedWithCause = `${observed}: ${end.terminationMessage}`;
+  if (end.terminationMessage.includes("OutOfMemoryError"))
     return { observed: observedWithCause, remedy: memoryRemedy(spec), command: edit };
   return {
     observed: observedWithCause,

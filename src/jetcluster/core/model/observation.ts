@@ -3,15 +3,13 @@ import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { MapStores } from "../../../api/jetcluster/maps/map-stores.ts";
 import type { IpFamily } from "../../../api/jetcluster/spec/network.ts";
 import type { DeclaredNames } from "../../../hazelcast/structure-config.ts";
+import type { LedgerReading } from "../ledger/annotation.ts";
 import type { ClaimRecord } from "../ledger/claim-record.ts";
-import type { LedgerReading } from "../ledger/ledger.ts";
-import type { ArchiveFacts } from "./archive/archive.ts";
+import type { ArchiveFacts } from "./archive/archive-facts.ts";
 import type { ProgressFacts } from "./archive/progress.ts";
-import type { StateSizeFacts } from "./archive/state-size.ts";
+import type { StateSizeFacts } from "./archive/state-size-facts.ts";
+import type { Millis } from "./millis.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";
-
-/** Milliseconds since the epoch. */
-export type Millis = number;
 
 /**
  * Everything that one reconcile observed, including the time. Decisions may depend on nothing else. It is plain data,
@@ -56,15 +54,15 @@ export interface Observation {
   /** True if the namespace is being deleted, so nothing can be created in it. */
   readonly namespaceTerminating: boolean;
   /** Objects (`Kind/name`) that have the name of a child but are not controlled by this JetCluster. */
-  readonly namesTaken: readonly string[];
+  readonly nameConflicts: readonly string[];
   /** The writes that the API server rejected, and the commands that the engine rejected, on their last attempt. */
-  readonly refused: readonly RejectedRequest[];
+  readonly rejectedRequests: readonly RejectedRequest[];
   /** Warning events about pods and PVCs that have been unavailable for a long time. Empty in steady state. */
-  readonly troubles: readonly WarningEvent[];
+  readonly warningEvents: readonly WarningEvent[];
   /**
    * The PVCs whose events show that they are provisioned when the first pod uses them. Only unbound PVCs are checked.
    */
-  readonly bindLater: readonly string[];
+  readonly claimsAwaitingPod: readonly string[];
   /** The hash of the part of the spec that determines the pods, as computed by this operator version. */
   readonly specHash: string;
   /** The hash of the settings that all members must share. A change of it cannot be applied by a rolling update. */
@@ -74,11 +72,11 @@ export interface Observation {
    */
   readonly sharedChanges: readonly SharedSettingChange[];
   /** The serialization settings of the running members, if known, and those that the spec would give them. */
-  readonly savedWith: { readonly running: SerializationSettings | undefined; readonly wanted: SerializationSettings };
+  readonly savedWith: { readonly running: SerializationSettings | undefined; readonly desired: SerializationSettings };
   /**
    * The configuration that the running members have read, and the one that the spec gives them. Undefined if unknown.
    */
-  readonly config?: { readonly running: ConfigFacts | undefined; readonly wanted: ConfigFacts | undefined };
+  readonly config?: { readonly running: ConfigFacts | undefined; readonly desired: ConfigFacts | undefined };
   /** The hash of the pod template that this operator version would write. */
   readonly templateHash: string;
 }
@@ -111,7 +109,7 @@ export interface RejectedRequest {
   /** The kind of the rejected effect. Absent for a child object that is applied regardless of the plan. */
   readonly effect?: string;
   /** The error message of the API server or the engine. */
-  readonly says: string;
+  readonly message: string;
 }
 
 export interface WarningEvent {
@@ -120,7 +118,7 @@ export interface WarningEvent {
   /** The UID of a pod that exists but does not start. Absent if the pod has not been created. */
   readonly uid?: string;
   /** The event's reason and message. */
-  readonly says: string;
+  readonly message: string;
 }
 
 export interface StatefulSetFacts {
@@ -146,7 +144,7 @@ export interface BudgetFacts {
   /**
    * True if the disruption controller has observed this generation of the budget, so evictions are checked against it.
    */
-  readonly inForce: boolean;
+  readonly observedByController: boolean;
 }
 
 export interface PodFacts {
@@ -159,7 +157,7 @@ export interface PodFacts {
   readonly ready: boolean;
   readonly terminating: boolean;
   /** The end of a terminating pod's grace period. */
-  readonly goneBy: Millis | undefined;
+  readonly deletionDeadline: Millis | undefined;
   /** The address of the pod's node. Undefined until the pod is scheduled. */
   readonly node: string | undefined;
   /** True if the node has stopped reporting, so it is unknown whether the pod still runs. */
@@ -171,7 +169,7 @@ export interface PodFacts {
   readonly startedAt: Millis | undefined;
   readonly templateHash: string | undefined;
   /** Why the pod does not run, as reported by the scheduler or the kubelet. */
-  readonly trouble: string | undefined;
+  readonly waitingReason: string | undefined;
   /**
    * True if the member's container has a memory limit that comes from a LimitRange or another admission plugin instead
    * of the spec.
@@ -212,7 +210,7 @@ export interface MemberService {
    * The external address. Without a host, the port is on the member's node. Undefined while the load balancer has no
    * address.
    */
-  readonly reachedAt: { readonly host?: string; readonly port: number } | undefined;
+  readonly externalAddress: { readonly host?: string; readonly port: number } | undefined;
 }
 
 /** A container termination, as the kubelet recorded it in the pod's status. */
@@ -221,13 +219,13 @@ export interface ContainerTermination {
   readonly reason: string | undefined;
   readonly exitCode: number;
   /** The cause, extracted from the termination message if the kubelet kept one. */
-  readonly lastWords: string | undefined;
+  readonly terminationMessage: string | undefined;
   /** True if the container has been ready since, so any current problem has another cause. */
   readonly recovered: boolean;
 }
 
 /** Only the facts about the pod's termination. Its member is neither polled nor counted. */
-export type PreviousPod = Pick<PodFacts, "name" | "ordinal" | "goneBy" | "nodeLost">;
+export type PreviousPod = Pick<PodFacts, "name" | "ordinal" | "deletionDeadline" | "nodeLost">;
 
 export interface ClaimFacts {
   readonly name: string;
@@ -243,7 +241,7 @@ export interface ClaimFacts {
   readonly requested: string | undefined;
   readonly stamp: ClaimRecord | undefined;
   /** True if an owner reference makes the garbage collector delete the PVC with the JetCluster. */
-  readonly tied: boolean;
+  readonly deletedWithCluster: boolean;
 }
 
 export type ClusterState = "ACTIVE" | "NO_MIGRATION" | "FROZEN" | "PASSIVE" | "IN_TRANSITION";
@@ -265,7 +263,7 @@ export type MemberFacts = { readonly pod: string; readonly podUid: string } & (
       /** The member's own view, in join order. The first entry is the master. */
       readonly view: readonly SeenMember[];
       /** Whether the member reports that it has joined. Undefined before 5.2, where the engine does not report it. */
-      readonly joinedByOwnWord: boolean | undefined;
+      readonly reportsJoined: boolean | undefined;
       readonly nodeState: string;
       readonly clusterState: ClusterState;
       readonly safe: boolean;
@@ -345,7 +343,7 @@ export interface JobFacts {
    * For a job that is neither running nor suspended: how long the operator has seen it in transition, and how long it
    * has made no progress. These are durations, because they are measured with a different clock than the observation's.
    */
-  readonly moving?: { readonly forMillis: Millis; readonly idleMillis: Millis } | undefined;
+  readonly transition?: { readonly forMillis: Millis; readonly idleMillis: Millis } | undefined;
   /**
    * The job's snapshot when it was last seen neither suspended nor being suspended. Undefined if this operator process
    * has never seen it so.

@@ -58,7 +58,7 @@ function isStalled(context: ClusterContext, step: Step): boolean {
  * merely restarting is waited for, because a rolling update would replace all members.
  */
 function hasUnstartablePod(context: ClusterContext): boolean {
-  return anyPodStuck(context) || replaceablePods(context).some((pod) => pod.trouble !== undefined);
+  return anyPodStuck(context) || replaceablePods(context).some((pod) => pod.waitingReason !== undefined);
 }
 
 function repairOrRemovePod(context: LedgerContext): Step | undefined {

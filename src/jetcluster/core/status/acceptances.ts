@@ -10,8 +10,8 @@ import { reportedLoss } from "./conditions/state-lost.ts";
 /** Lists what the user can accept now, each with the failed check or the condition that explains it. */
 export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances"> {
   const offers = [
-    ...assessment.unmet.map(({ check, accepts = [] }) => [check, accepts] as const),
-    ["StateLost", reportedLoss(assessment)?.unmet.accepts ?? []] as const,
+    ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
+    ["StateLost", reportedLoss(assessment)?.blocker.accepts ?? []] as const,
     ["JobsHealthy", acceptancesForJobs(assessment)] as const,
   ];
   const acceptances = offers.flatMap(([explainedBy, actions]) =>
@@ -24,10 +24,10 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
   return acceptances.length > 0 ? { acceptances } : {};
 }
 
-function acceptancesForJobs({ context, cluster, jobsAsBefore }: Assessment): AcceptedAction[] {
+function acceptancesForJobs({ context, cluster, keepsPreviousJobs }: Assessment): AcceptedAction[] {
   if (!hasLedger(context) || hasLoss(context, "Total")) return [];
   const { ledger } = context;
-  if (jobsAsBefore) {
+  if (keepsPreviousJobs) {
     const before = (cluster.status?.acceptances ?? []).filter(({ explainedBy }) => explainedBy === "JobsHealthy");
     return (["acknowledge-loss", "lose-data"] as const).filter((action) =>
       before.some((each) => each.action === action),

@@ -7,6 +7,7 @@ import type { View, Views } from "../model/membership/views.ts";
 import type { Observation } from "../model/observation.ts";
 import { withRejectedWrites } from "../plan/step/rejected-writes.ts";
 import type { Blocker, Step } from "../plan/step/step.ts";
+import type { ConditionResult } from "./condition-result.ts";
 import { observedWithOperation } from "./held-operation.ts";
 import { jobsMatchPreviousStatus, withPreviousCompleteness } from "./previous-status.ts";
 import { type Quorum, requiredQuorum } from "./required-quorum.ts";
@@ -22,26 +23,19 @@ export interface Assessment {
   readonly step: Step;
   readonly ledger: Ledger | undefined;
   /** The current operation, as the status reports it. */
-  readonly underWay: OperationRecord | undefined;
+  readonly currentOperation: OperationRecord | undefined;
   readonly views: Views;
   /** The size of the largest view among the members that responded. */
   readonly live: number;
   readonly quorum: Quorum | undefined;
   /** The failed checks that the cluster currently waits for or is blocked by. */
-  readonly unmet: readonly Blocker[];
+  readonly blockers: readonly Blocker[];
   /** True if the job list is not confirmed yet and nothing contradicts the jobs in the status. */
-  readonly jobsAsBefore: boolean;
-}
-
-export interface ConditionResult {
-  readonly type: string;
-  readonly status: "True" | "False" | "Unknown";
-  readonly reason: string;
-  readonly message: string;
+  readonly keepsPreviousJobs: boolean;
 }
 
 export function assess(observed: Observation, planned: Step): Assessment {
-  const { step, unmet } = withRejectedWrites(observed, planned);
+  const { step, blockers } = withRejectedWrites(observed, planned);
   const context = clusterContext(withPreviousCompleteness(observed));
   const { cluster, ledger, views } = context;
   return {
@@ -49,12 +43,12 @@ export function assess(observed: Observation, planned: Step): Assessment {
     cluster,
     step,
     ledger,
-    underWay: ledger && currentOperation(ledger),
+    currentOperation: ledger && currentOperation(ledger),
     views,
     live: largestView(views)?.members.length ?? 0,
     quorum: currentQuorum(context),
-    unmet,
-    jobsAsBefore: jobsMatchPreviousStatus(context, ledger),
+    blockers,
+    keepsPreviousJobs: jobsMatchPreviousStatus(context, ledger),
   };
 }
 
@@ -75,13 +69,13 @@ export function largestView(views: Views): View | undefined {
 }
 
 /** Formats a failed check as a message with what was observed, what is needed and the remedy. */
-export function explainCheck(unmet: Blocker): string {
-  return `${capitalizeSentence(unmet.observed)}. Needed: ${unmet.needed}. ${capitalizeSentence(unmet.remedy)}.`;
+export function explainCheck(blockers: Blocker): string {
+  return `${capitalizeSentence(blockers.observed)}. Needed: ${blockers.needed}. ${capitalizeSentence(blockers.remedy)}.`;
 }
 
 /** Like `explainCheck`, but also names the operation that is on hold. */
-export function explainCheckWithOperation(assessment: Assessment, unmet: Blocker): string {
-  return explainCheck({ ...unmet, observed: observedWithOperation(assessment, unmet) });
+export function explainCheckWithOperation(assessment: Assessment, blockers: Blocker): string {
+  return explainCheck({ ...blockers, observed: observedWithOperation(assessment, blockers) });
 }
 
 /**

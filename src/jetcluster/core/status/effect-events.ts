@@ -57,7 +57,7 @@ const reasonByEffectKind: {
   SuspendJob: () => "SuspendJob",
   ResumeJob: () => "ResumeJob",
   SetJobProtection: () => "SetJobProtection",
-  CreateArchiveJob: ({ task }) => (task.does === "save" ? "BackupStarted" : "RestoreStarted"),
+  CreateArchiveJob: ({ task }) => (task.kind === "save" ? "BackupStarted" : "RestoreStarted"),
   DeleteArchiveJob: () => undefined,
   AddFinalizer: () => undefined,
   RemoveFinalizer: () => undefined,

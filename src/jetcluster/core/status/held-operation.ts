@@ -17,12 +17,12 @@ interface PlanningState {
  * Returns what a failed check observed, prefixed with the operation that it holds up: `Scaling down to 3 members is on
  * hold: …`.
  */
-export function observedWithOperation({ context, step }: PlanningState, unmet: Blocker): string {
-  if (step.kind === "wait" && step.for === unmet && !isStoppingOrStarting(context.ledger)) {
-    return prefixWithOperation(describePendingOperation(context), "waits", unmet);
+export function observedWithOperation({ context, step }: PlanningState, blocker: Blocker): string {
+  if (step.kind === "wait" && step.for === blocker && !isStoppingOrStarting(context.ledger)) {
+    return prefixWithOperation(describePendingOperation(context), "waits", blocker);
   }
-  const isHeld = step.kind === "blocked" && step.by[0] === unmet;
-  return isHeld ? prefixWithOperation(describePendingOperation(context), "is on hold", unmet) : unmet.observed;
+  const isHeld = step.kind === "blocked" && step.by[0] === blocker;
+  return isHeld ? prefixWithOperation(describePendingOperation(context), "is on hold", blocker) : blocker.observed;
 }
 
 /** A stop or a start mostly waits for its own work, so its waits get no prefix. */

@@ -4,7 +4,8 @@ import { withoutSecrets } from "../../../lib/secrets.ts";
 import { jobById, unfinishedJobs } from "../model/jobs/jobs.ts";
 import { findLoss } from "../model/loss/losses.ts";
 import { type MissingJob, missingJobs, vanishedStatus } from "../model/loss/lost-jobs.ts";
-import type { JobFacts, Millis } from "../model/observation.ts";
+import type { Millis } from "../model/millis.ts";
+import type { JobFacts } from "../model/observation.ts";
 import { isStopRequested } from "../model/spec/spec-diff.ts";
 import type { Assessment } from "./assessment.ts";
 import { toApiTimestamp, truncateText } from "./text.ts";
@@ -16,7 +17,7 @@ import { toApiTimestamp, truncateText } from "./text.ts";
  */
 export function jobsStatus(assessment: Assessment): Pick<JetClusterStatus, "jobs" | "jobsListedAt" | "jobsSummary"> {
   const { context } = assessment;
-  if (assessment.jobsAsBefore) return previousJobFields(assessment.cluster.status);
+  if (assessment.keepsPreviousJobs) return previousJobFields(assessment.cluster.status);
   if (!isListFromThisCluster(assessment)) return lastReportedJobs(assessment);
   const jobsListedAt = refreshDaily(assessment.cluster.status?.jobsListedAt, context.now);
   const active = unfinishedJobs(context);

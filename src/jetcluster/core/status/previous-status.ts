@@ -7,7 +7,8 @@ import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isLongUnchecked } from "../model/jobs/snapshot-completeness.ts";
 import type { JobFacts, Observation, SnapshotCompleteness } from "../model/observation.ts";
-import type { ConditionResult } from "./assessment.ts";
+
+import type { ConditionResult } from "./condition-result.ts";
 
 /**
  * Returns whether the jobs in the status are still valid. After an operator restart or a master change there is only

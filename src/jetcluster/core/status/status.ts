@@ -12,7 +12,8 @@ import { acceptCommand, ineffectiveAcceptance } from "../model/spec/acceptance.t
 import { currentClusterSize } from "../model/spec/replicas.ts";
 import type { Blocker } from "../plan/step/step.ts";
 import { acceptancesStatus } from "./acceptances.ts";
-import { type Assessment, type ConditionResult, largestView } from "./assessment.ts";
+import { type Assessment, largestView } from "./assessment.ts";
+import type { ConditionResult } from "./condition-result.ts";
 import { allStateKept, notKeptStatus } from "./conditions/all-state-kept.ts";
 import { archiveBytesPerSecond } from "./conditions/archive-ready.ts";
 import { backedUp, backupInBucketStatus, lastBackupFailureStatus } from "./conditions/backed-up.ts";
@@ -123,13 +124,13 @@ function toCondition(assessment: Assessment, conditionResult: ConditionResult): 
 
 function blockedByStatus(assessment: Assessment): BlockedBy[] {
   const previous = assessment.cluster.status?.blockedBy ?? [];
-  return assessment.unmet.map((unmet) => ({
-    check: unmet.check,
-    observed: truncateText(observedWithOperation(assessment, unmet), statusLimit.text),
-    needed: truncateText(unmet.needed, statusLimit.text),
-    remedy: truncateText(withIneffectiveAcceptanceNote(assessment, unmet.remedy), statusLimit.text),
-    ...commandField(assessment, unmet),
-    since: previous.find((p) => p.check === unmet.check)?.since ?? toApiTimestamp(assessment.context.now),
+  return assessment.blockers.map((blocker) => ({
+    check: blocker.check,
+    observed: truncateText(observedWithOperation(assessment, blocker), statusLimit.text),
+    needed: truncateText(blocker.needed, statusLimit.text),
+    remedy: truncateText(withIneffectiveAcceptanceNote(assessment, blocker.remedy), statusLimit.text),
+    ...commandField(assessment, blocker),
+    since: previous.find((p) => p.check === blocker.check)?.since ?? toApiTimestamp(assessment.context.now),
   }));
 }
 
@@ -147,10 +148,10 @@ const checksResolvedByEdit: readonly string[] = [
  * Returns the command that resolves a failed check. A command that is too long is omitted, because a truncated one
  * could do something else.
  */
-function commandField({ context }: Assessment, { check, ...unmet }: Blocker): Pick<BlockedBy, "command"> {
-  const [accepted] = unmet.accepts ?? [];
+function commandField({ context }: Assessment, { check, ...blocker }: Blocker): Pick<BlockedBy, "command"> {
+  const [accepted] = blocker.accepts ?? [];
   const edit = checksResolvedByEdit.includes(check) ? editCommand("jetcluster", context.cluster.metadata) : undefined;
-  const command = unmet.command ?? (accepted ? acceptCommand(context, accepted) : edit);
+  const command = blocker.command ?? (accepted ? acceptCommand(context, accepted) : edit);
   return command === undefined || command.length > statusLimit.text ? {} : { command };
 }
 
@@ -217,9 +218,9 @@ function updatedMembers(assessment: Assessment): number {
 }
 
 function operationStatus(assessment: Assessment): Pick<JetClusterStatus, "operation" | "lastOperation"> {
-  const running = assessment.underWay;
+  const running = assessment.currentOperation;
   const last = assessment.ledger?.lastOperation;
-  const first = assessment.unmet[0];
+  const first = assessment.blockers[0];
   return {
     ...(running && {
       operation: {

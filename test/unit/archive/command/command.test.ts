@@ -12,10 +12,10 @@ import { freshVolume, type SavedGeneration, saveGeneration } from "../volume/vol
 const parent = temporaryDirectory();
 
 async function runArchive(...argv: string[]) {
-  const [printed, complained]: [string[], string[]] = [[], []];
-  const output: Output = { print: (text) => printed.push(text), printError: (text) => complained.push(text) };
+  const [printed, errors]: [string[], string[]] = [[], []];
+  const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
   const code = await runCommand(argv, output);
-  return { code, printed: printed.join(""), complained: complained.join("") };
+  return { code, printed: printed.join(""), errors: errors.join("") };
 }
 
 function damageFirstFile({ directory, manifest }: SavedGeneration): string {
@@ -30,8 +30,8 @@ describe("archive list", () => {
     await saveGeneration(volume);
     await saveGeneration(volume, { verified: false });
     await createGeneration(volume);
-    const { code, printed, complained } = await runArchive("list", volume);
-    expect({ code, complained }).toEqual({ code: 0, complained: "" });
+    const { code, printed, errors } = await runArchive("list", volume);
+    expect({ code, errors }).toEqual({ code: 0, errors: "" });
     const lines = printed.split("\n");
     expect(lines[0]).toContain("demo/orders");
     expect(lines.slice(2, 6).map((line) => line.split(/ {2,}/).slice(0, 8))).toEqual([
@@ -58,7 +58,7 @@ describe("archive list", () => {
     expect(await runArchive("list", await freshVolume(parent))).toEqual({
       code: 0,
       printed: naming(/^.*demo\/orders.*\n$/),
-      complained: "",
+      errors: "",
     });
     // A volume has no owner file before the first save.
     expect(await runArchive("list", mkdtempSync(join(parent, "new-")))).toMatchObject({
@@ -132,9 +132,9 @@ describe("archive show", () => {
     const volume = await freshVolume(parent);
     await saveGeneration(volume);
     await createGeneration(volume);
-    const { code, complained } = await runArchive("show", volume, "--generation", number);
+    const { code, errors } = await runArchive("show", volume, "--generation", number);
     expect(code).toBe(1);
-    expect(complained).toMatch(message);
+    expect(errors).toMatch(message);
   });
 
   test("requires the nonce when two generations have the same number", async () => {
@@ -142,9 +142,9 @@ describe("archive show", () => {
     const { directory, nonce } = await saveGeneration(volume);
     const other = "ffffffffffffffff";
     cpSync(directory, join(volume, `generation-1-${other}`), { recursive: true });
-    const { code, complained } = await runArchive("show", volume, "--generation", "1");
+    const { code, errors } = await runArchive("show", volume, "--generation", "1");
     expect(code).toBe(2);
-    expect(complained).toEqual(naming(/^--generation 1 matches several /, `1-${other}, 1-${nonce}`));
+    expect(errors).toEqual(naming(/^--generation 1 matches several /, `1-${other}, 1-${nonce}`));
     expect((await runArchive("show", volume, "--generation", `1-${nonce}`)).code).toBe(0);
   });
 });
@@ -157,7 +157,7 @@ describe("archive verify", () => {
     expect(await runArchive("verify", volume)).toEqual({
       code: 0,
       printed: naming(/^\D+2\D*\n\D+1\b.* 3 .* 4 .* 48 B\n$/),
-      complained: "",
+      errors: "",
     });
   });
 
@@ -187,7 +187,7 @@ describe("archive verify", () => {
     expect(await runArchive("verify", volume)).toEqual({
       code: 1,
       printed: "",
-      complained: naming(`${volume}: `),
+      errors: naming(`${volume}: `),
     });
     await createGeneration(volume);
     expect((await runArchive("verify", volume)).code).toBe(1);
@@ -198,7 +198,7 @@ describe("archive verify", () => {
     await saveGeneration(volume);
     renameSync(volume, `${volume}-moved`);
     expect((await runArchive("verify", `${volume}-moved`)).code).toBe(0);
-    expect((await runArchive("verify", volume)).complained).toEqual(naming(`${volume}: `, "ENOENT"));
+    expect((await runArchive("verify", volume)).errors).toEqual(naming(`${volume}: `, "ENOENT"));
   });
 });
 
@@ -214,9 +214,9 @@ describe("archive arguments", () => {
     [["show", "/a", "--generation"], "Option '--generation <value>' argument missing"],
     [["verify", "/a/generation-3-00112233445566ff"], /"\/a\/generation-3-00112233445566ff".* --generation 3\b/],
   ])("rejects %j with exit code 2, the reason and the usage", async (argv, message) => {
-    const { code, printed, complained } = await runArchive(...argv);
+    const { code, printed, errors } = await runArchive(...argv);
     expect({ code, printed }).toEqual({ code: 2, printed: "" });
-    expect(complained).toEqual(naming(message, "archive <command> <directory>"));
+    expect(errors).toEqual(naming(message, "archive <command> <directory>"));
   });
 
   test("--help prints the usage", async () => {

@@ -18,12 +18,12 @@ function jobArguments(task: ArchiveTask, archive: object = {}): string[] {
 
 describe("the arguments of the archive Job", () => {
   test("are parsed as the operator writes them for a save", () => {
-    const task: ArchiveTask = { does: "save", nonce, ...cluster, size: 3, members: ["10.0.0.1", "fd00::2"] };
+    const task: ArchiveTask = { kind: "save", nonce, ...cluster, size: 3, members: ["10.0.0.1", "fd00::2"] };
     const [subcommand, ...rest] = jobArguments(task, { keep: 4, maps: { exclude: ["scratch", "tmp*"] } });
     expect(subcommand).toBe("save");
     expect(parseTask("save", rest)).toMatchObject({
       ...{
-        does: "save",
+        kind: "save",
         nonce,
         clusterName: "orders",
         size: 3,
@@ -43,7 +43,7 @@ describe("the arguments of the archive Job", () => {
 
   test("are parsed as the operator writes them for a restore", () => {
     const task: ArchiveTask = {
-      does: "restore",
+      kind: "restore",
       nonce,
       ...cluster,
       size: 5,
@@ -53,19 +53,19 @@ describe("the arguments of the archive Job", () => {
     };
     const [subcommand, ...rest] = jobArguments(task);
     expect(subcommand).toBe("restore");
-    expect(parseTask("restore", rest)).toMatchObject({ does: "restore", nonce, generation: 7, digest });
+    expect(parseTask("restore", rest)).toMatchObject({ kind: "restore", nonce, generation: 7, digest });
     expect(parseTask("restore", rest)).not.toHaveProperty("mostQuorum");
-    const [check, ...read] = jobArguments({ ...task, does: "check", members: [] });
+    const [check, ...read] = jobArguments({ ...task, kind: "check", members: [] });
     expect(check).toBe("check");
-    expect(parseTask("check", read)).toMatchObject({ does: "check", nonce, generation: 7, digest, members: [] });
+    expect(parseTask("check", read)).toMatchObject({ kind: "check", nonce, generation: 7, digest, members: [] });
     const [, ...lowered] = jobArguments({ ...task, mostQuorum: 2 });
-    expect(parseTask("restore", lowered)).toMatchObject({ does: "restore", mostQuorum: 2 });
+    expect(parseTask("restore", lowered)).toMatchObject({ kind: "restore", mostQuorum: 2 });
     expect(parseTask("restore", [...rest, "--jobs=AsSnapshots"])).toMatchObject({ jobs: "AsSnapshots" });
   });
 
   test("set the rate limit of a backup", () => {
-    const [, ...save] = jobArguments({ does: "save", nonce, ...cluster, size: 3, members: ["10.0.0.1"] });
-    expect(parseTask("backup", save)).toMatchObject({ does: "backup", nonce, size: 3, keep: 2 });
+    const [, ...save] = jobArguments({ kind: "save", nonce, ...cluster, size: 3, members: ["10.0.0.1"] });
+    expect(parseTask("backup", save)).toMatchObject({ kind: "backup", nonce, size: 3, keep: 2 });
     expect(parseTask("backup", save)).not.toHaveProperty("bytesPerSecond");
     const limited = [...save, "--bytes-per-second=5000000"];
     expect(parseTask("backup", limited)).toMatchObject({ bytesPerSecond: 5_000_000 });
@@ -76,7 +76,7 @@ describe("the arguments of the archive Job", () => {
   test("give a restore the deadline that the user configured", () => {
     const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" }, deadlineSeconds: 77 } };
     const task: ArchiveTask = {
-      does: "restore",
+      kind: "restore",
       nonce,
       ...cluster,
       size: 3,
@@ -88,7 +88,7 @@ describe("the arguments of the archive Job", () => {
   });
 
   const validArguments = jobArguments({
-    does: "restore",
+    kind: "restore",
     nonce,
     ...cluster,
     size: 3,

@@ -13,7 +13,7 @@ export interface Attempt {
   /** The number of requests to the member before the task became ready or failed. */
   readonly asked: number;
   /** Why the task ended. The task is aborted as soon as it is ready. */
-  readonly says: string;
+  readonly message: string;
 }
 
 const owner = { namespace: "demo", name: "orders" };
@@ -27,7 +27,7 @@ export const commonTaskOptions = {
 
 export function attemptSave(directory: string, overrides: Partial<SaveTask> = {}): Promise<Attempt> {
   const task = {
-    does: "save",
+    kind: "save",
     uid: "uid-1",
     size: 1,
     keep: 2,
@@ -35,7 +35,7 @@ export function attemptSave(directory: string, overrides: Partial<SaveTask> = {}
     include: [],
     busy: [],
     unwritten: "Fail",
-    storePatienceMillis: 1_000,
+    storeTimeoutMillis: 1_000,
     clients: "Gone",
     snapshots: "Whole",
     mapStores: {},
@@ -48,7 +48,7 @@ export function attemptSave(directory: string, overrides: Partial<SaveTask> = {}
 export function attemptRestore(directory: string, archiveName: ArchiveName, overrides: Partial<RestoreTask> = {}) {
   const { number: generation, nonce: saved, digest } = archiveName;
   const task = {
-    does: "restore",
+    kind: "restore",
     generation,
     nonce: saved,
     digest,
@@ -80,13 +80,13 @@ async function attempt(
   };
   const reached = { clusterName: "orders", members: [member.address] };
   const access = { ...reached, addresses: podOrLoopbackAddresses() };
-  const says = await work(
+  const message = await work(
     { directory, owner, ...reached, healthPort: 0 },
     { access, health, signal: abortController.signal },
   )
     .then(() => "done")
     .catch((error: Error) => error.message);
-  return { ready: requestsWhenReady !== undefined, asked: requestsWhenReady ?? member.asked.length, says };
+  return { ready: requestsWhenReady !== undefined, asked: requestsWhenReady ?? member.asked.length, message };
 }
 
 /** Starts the only member of a cluster without jobs. It handles the requests that a save sends before it is ready. */

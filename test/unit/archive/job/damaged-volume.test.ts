@@ -62,18 +62,18 @@ describe("a restore", () => {
   test.each(cases)("refuses a $kind $name and reports its path", async ({ kind, damage }) => {
     const { volume, newest, files } = await volumeWithArchives();
     damage(...files[kind]);
-    const { says, ...seen } = await attemptRestore(volume, newest);
+    const { message, ...seen } = await attemptRestore(volume, newest);
     expect(seen).toEqual(nothingStarted);
-    expect(says).toContain(files[kind][0]);
+    expect(message).toContain(files[kind][0]);
   });
 
   test.each(cases)("also detects a $kind $name in check-only mode", async ({ kind, damage }) => {
     const { volume, newest, files } = await volumeWithArchives();
-    expect(await attemptRestore(volume, newest, { does: "check" })).toEqual({ ...nothingStarted, says: "done" });
+    expect(await attemptRestore(volume, newest, { kind: "check" })).toEqual({ ...nothingStarted, message: "done" });
     damage(...files[kind]);
-    const { says, ...seen } = await attemptRestore(volume, newest, { does: "check" });
+    const { message, ...seen } = await attemptRestore(volume, newest, { kind: "check" });
     expect(seen).toEqual(nothingStarted);
-    expect(says).toContain(files[kind][0]);
+    expect(message).toContain(files[kind][0]);
   });
 
   test("refuses an archive with a flipped byte in any file and reports the path", async () => {
@@ -87,9 +87,9 @@ describe("a restore", () => {
         const bad = Buffer.from(good);
         flip(bad, at);
         writeFileSync(path, bad);
-        const { says, ...seen } = await attemptRestore(volume, newest);
+        const { message, ...seen } = await attemptRestore(volume, newest);
         expect(seen, `${path}, byte ${at}`).toEqual(nothingStarted);
-        expect(says, `byte ${at}`).toContain(path);
+        expect(message, `byte ${at}`).toContain(path);
       }
       writeFileSync(path, good);
     }
@@ -109,9 +109,9 @@ describe("a save", () => {
     async (about) => {
       const { volume, files } = await volumeWithArchives();
       about.damage(...files["volume.json"]);
-      const { says, ...seen } = await attemptSave(volume);
+      const { message, ...seen } = await attemptSave(volume);
       expect(seen).toEqual(nothingStarted);
-      expect(says).toContain(files["volume.json"][0]);
+      expect(message).toContain(files["volume.json"][0]);
     },
   );
 

@@ -73,7 +73,7 @@ describe("a job that is submitted after the others were recorded, but before cli
     if (seen === "seen") await waitForPoll(cluster);
     stop(cluster);
     using volume = temporaryVolume();
-    const request = saveRequest({ noted: await waiting });
+    const request = saveRequest({ recordedJobs: await waiting });
     const { jobs } = await copyFrom(open, request, await createGeneration(volume.path));
     expect(Object.fromEntries(jobs.map(({ id, statusBefore }) => [id, statusBefore]))).toEqual({
       [runningJobId]: "RUNNING",

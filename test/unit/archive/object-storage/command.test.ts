@@ -8,7 +8,8 @@ import { runStorageCommand } from "../../../../src/archive/object-storage/comman
 import { openGeneration } from "../../../../src/archive/volume/generation-lifecycle.ts";
 import { listGenerations } from "../../../../src/archive/volume/generations.ts";
 import { volumeOwner } from "../../../../src/archive/volume/volume.ts";
-import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/archive-result.ts";
 import { naming } from "../../../naming.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";
 import { freshVolume, saveGeneration } from "../volume/volume-fixture.ts";
@@ -27,13 +28,13 @@ beforeEach(async () => {
 });
 
 async function runCapturingOutput(...argv: string[]) {
-  const [printed, complained]: [string[], string[]] = [[], []];
-  const output: Output = { print: (text) => printed.push(text), printError: (text) => complained.push(text) };
-  const lastWords = join(emptyDirectory(), "termination-log");
-  writeFileSync(lastWords, "");
-  const code = await runStorageCommand(argv, { output, signal, lastWords });
-  const words = readFileSync(lastWords, "utf8");
-  return { code, printed: printed.join(""), complained: complained.join(""), words };
+  const [printed, errors]: [string[], string[]] = [[], []];
+  const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
+  const terminationMessagePath = join(emptyDirectory(), "termination-log");
+  writeFileSync(terminationMessagePath, "");
+  const code = await runStorageCommand(argv, { output, signal, terminationMessagePath });
+  const words = readFileSync(terminationMessagePath, "utf8");
+  return { code, printed: printed.join(""), errors: errors.join(""), words };
 }
 
 let directoryCount = 0;
@@ -51,7 +52,7 @@ test("upload, list and download print JSON with everything that a restore needs"
   await saveGeneration(volume, { verified: false });
   const uploaded = await runCapturingOutput("upload", bucketUrl, `--directory=${volume}`, ...storeFlags, "--json");
   const name = { generation: 2, nonce, digest };
-  expect(uploaded).toMatchObject({ code: 0, complained: "" });
+  expect(uploaded).toMatchObject({ code: 0, errors: "" });
   const location = `${bucketUrl}/generation-2-${nonce}`;
   expect(JSON.parse(uploaded.printed)).toMatchObject({ ...name, jobs: 1, entries: 4, removed: 0, location });
   expect(JSON.parse(uploaded.words)).toEqual(JSON.parse(uploaded.printed));
@@ -186,14 +187,14 @@ test("reads credentials from a mounted Secret", async () => {
     authorization: naming("Credential=AKIAMOUNTED/"),
     "x-amz-security-token": "a-token",
   });
-  const { code, complained } = await runCapturingOutput(
+  const { code, errors } = await runCapturingOutput(
     "list",
     bucketUrl,
     ...storeFlags,
     "--credentials",
     emptyDirectory(),
   );
-  expect({ code, complained }).toEqual({ code: 1, complained: naming("AWS_ACCESS_KEY_ID: ") });
+  expect({ code, errors }).toEqual({ code: 1, errors: naming("AWS_ACCESS_KEY_ID: ") });
 });
 
 test("the archive entry point dispatches these commands", async () => {
@@ -207,13 +208,15 @@ test("the archive entry point dispatches these commands", async () => {
 
 describe("exits with 1", () => {
   test("and writes a termination message for any error", async () => {
-    const lastWords = join(emptyDirectory(), "termination-log");
+    const terminationMessagePath = join(emptyDirectory(), "termination-log");
     const print = () => {
       throw new Error("nobody reads this");
     };
     const output = { print, printError: () => {} };
-    expect(await runStorageCommand(["list", bucketUrl, ...storeFlags], { output, signal, lastWords })).toBe(1);
-    expect(readFileSync(lastWords, "utf8")).toBe("nobody reads this");
+    expect(
+      await runStorageCommand(["list", bucketUrl, ...storeFlags], { output, signal, terminationMessagePath }),
+    ).toBe(1);
+    expect(readFileSync(terminationMessagePath, "utf8")).toBe("nobody reads this");
   });
 
   test("when there is nothing to transfer", async () => {
@@ -225,12 +228,12 @@ describe("exits with 1", () => {
       ...storeFlags,
     );
     const message = naming(/no generation/);
-    expect(nothing).toEqual({ code: 1, printed: "", complained: message, words: message });
+    expect(nothing).toEqual({ code: 1, printed: "", errors: message, words: message });
     expect(
       await runCapturingOutput("download", bucketUrl, "--directory", emptyDirectory(), ...storeFlags),
     ).toMatchObject({
       code: 1,
-      complained: naming(bucketUrl),
+      errors: naming(bucketUrl),
     });
     expect(await runCapturingOutput("upload", bucketUrl, "--directory", emptyDirectory(), ...storeFlags)).toMatchObject(
       { code: 1 },
@@ -241,7 +244,7 @@ describe("exits with 1", () => {
     const volume = await freshVolume(parent);
     const { directory } = await saveGeneration(volume, { verified: false });
     const refused = await runCapturingOutput("upload", bucketUrl, "--directory", volume, ...storeFlags);
-    expect(refused).toMatchObject({ code: 1, complained: naming(`${directory}: `) });
+    expect(refused).toMatchObject({ code: 1, errors: naming(`${directory}: `) });
     expect(fake.count("put")).toBe(0);
   });
 
@@ -258,7 +261,7 @@ describe("exits with 1", () => {
       "--owner",
       "demo/prices",
     );
-    expect(refused).toMatchObject({ code: 1, complained: naming("demo/orders", "demo/prices") });
+    expect(refused).toMatchObject({ code: 1, errors: naming("demo/orders", "demo/prices") });
   });
 });
 
@@ -278,7 +281,7 @@ test.each([
   [["download", bucketUrl, "--directory=/archive", "--owner", "orders"], '--owner "orders"'],
   [["list", bucketUrl, "--endpoint", "store:9000"], "--endpoint"],
 ])("%j exits with 2 and names the invalid argument", async (argv, named) => {
-  const { code, complained, words } = await runCapturingOutput(...argv);
+  const { code, errors, words } = await runCapturingOutput(...argv);
   const problem = naming(named);
-  expect({ code, problem: complained.split("\n")[0], words }).toEqual({ code: 2, problem, words: problem });
+  expect({ code, problem: errors.split("\n")[0], words }).toEqual({ code: 2, problem, words: problem });
 });

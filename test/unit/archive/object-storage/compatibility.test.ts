@@ -160,7 +160,7 @@ describe("a bucket in another region", () => {
     const errors: string[] = [];
     const output = { print: () => {}, printError: (text: string) => errors.push(text) };
     const argv = ["upload", "s3://backups/demo/orders", "--path-style", `--directory=${volume}`];
-    await runStorageCommand(argv, { output, signal, lastWords: undefined });
+    await runStorageCommand(argv, { output, signal, terminationMessagePath: undefined });
     expect(errors).toEqual([]);
     expect(store.asked.filter((asked) => !isSignedForBucket(asked))).toHaveLength(1);
   });

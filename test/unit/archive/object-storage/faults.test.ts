@@ -35,8 +35,8 @@ async function uploadNewest(extraArgs: readonly string[] = [], stop = signal) {
   const output = { print: () => {}, printError: (text: string) => said.push(text) };
   const place = ["s3://backups/demo/orders", "--endpoint", fake.endpoint, "--path-style"];
   const argv = ["upload", ...place, `--directory=${volume}`, "--keep=1", ...extraArgs];
-  const code = await runStorageCommand(argv, { output, signal: stop, lastWords: undefined });
-  return { code, said: said.join("") };
+  const code = await runStorageCommand(argv, { output, signal: stop, terminationMessagePath: undefined });
+  return { code, output: said.join("") };
 }
 
 /** Downloads and verifies the backup that a new cluster would restore, and returns its number. */
@@ -57,7 +57,7 @@ test.each(rejections)(
   "reports $code for $file, keeps the previous backup, and succeeds on the next attempt",
   async (rejection) => {
     fake.fault = ({ operation, key }) => (operation === "put" && key.endsWith(rejection.file) ? rejection : undefined);
-    expect(await uploadNewest()).toEqual({ code: 1, said: naming(rejection.code, rejection.remedy) });
+    expect(await uploadNewest()).toEqual({ code: 1, output: naming(rejection.code, rejection.remedy) });
     expect(await downloadNewest()).toBe(1);
     fake.fault = () => undefined;
     expect(await uploadNewest()).toMatchObject({ code: 0 });
@@ -98,7 +98,7 @@ test("uses credentials that are rotated during an upload from the next request o
     if (operation === "uploads") renew("AKIANEW");
     return undefined;
   };
-  expect(await uploadNewest(["--credentials", secret])).toEqual({ code: 0, said: "" });
+  expect(await uploadNewest(["--credentials", secret])).toEqual({ code: 0, output: "" });
   expect(valid).toBe("AKIANEW");
 });
 

@@ -9,6 +9,6 @@ export async function runCommand(endpoint: string, command: string, ...extraArgs
     printError: (chunk: string) => (text.stderr += chunk),
   };
   const argv = [command, "s3://backups/demo/orders", "--endpoint", endpoint, "--path-style", "--json", ...extraArgs];
-  const code = await runStorageCommand(argv, { output, signal, lastWords: undefined });
+  const code = await runStorageCommand(argv, { output, signal, terminationMessagePath: undefined });
   return { code, error: text.stderr.split("\n")[0], result: text.stdout === "" ? undefined : JSON.parse(text.stdout) };
 }

@@ -47,11 +47,15 @@ describe("inventory", () => {
 
   test("fails for a bucket that does not exist", async () => {
     await using fake = await FakeS3.start();
-    let [printed, complained] = ["", ""];
-    const output = { print: (text: string) => (printed += text), printError: (text: string) => (complained += text) };
+    let [printed, errors] = ["", ""];
+    const output = { print: (text: string) => (printed += text), printError: (text: string) => (errors += text) };
     const argv = ["inventory", "s3://missing/demo", "--endpoint", fake.endpoint, "--path-style"];
-    const code = await runStorageCommand(argv, { output, signal: new AbortController().signal, lastWords: undefined });
-    expect({ code, printed, complained }).toEqual({ code: 1, printed: "", complained: naming("s3://missing") });
+    const code = await runStorageCommand(argv, {
+      output,
+      signal: new AbortController().signal,
+      terminationMessagePath: undefined,
+    });
+    expect({ code, printed, errors }).toEqual({ code: 1, printed: "", errors: naming("s3://missing") });
   });
 });
 

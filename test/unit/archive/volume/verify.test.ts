@@ -21,12 +21,12 @@ const filePaths = (saved: SavedGeneration) =>
 const cases: {
   readonly name: string;
   damage(saved: SavedGeneration, other: SavedGeneration): void;
-  says(path: string, saved: SavedGeneration, other: SavedGeneration): readonly string[];
+  message(path: string, saved: SavedGeneration, other: SavedGeneration): readonly string[];
 }[] = [
   {
     name: "a file that is missing",
     damage: (saved) => rmSync(filePaths(saved)[0]!),
-    says: (path) => [path, "ENOENT"],
+    message: (path) => [path, "ENOENT"],
   },
   {
     name: "a directory in a file's place",
@@ -35,22 +35,22 @@ const cases: {
       cpSync(saved.directory, `${saved.directory}-copy`, { recursive: true });
       renameSync(`${saved.directory}-copy`, filePaths(saved)[0]!);
     },
-    says: (path) => [path, "EISDIR"],
+    message: (path) => [path, "EISDIR"],
   },
   {
     name: "a file of another generation",
     damage: (saved, other) => cpSync(filePaths(other)[0]!, filePaths(saved)[0]!),
-    says: (path, saved, other) => [path, other.nonce, saved.nonce],
+    message: (path, saved, other) => [path, other.nonce, saved.nonce],
   },
   {
     name: "a file of another map",
     damage: (saved) => cpSync(filePaths(saved)[1]!, filePaths(saved)[0]!),
-    says: (path) => [path, '"prices"', '"__jet.records"'],
+    message: (path) => [path, '"prices"', '"__jet.records"'],
   },
   {
     name: "a file that is empty",
     damage: (saved) => truncateSync(filePaths(saved)[0]!, 0),
-    says: (path) => [path, " 0:", " 16 "],
+    message: (path) => [path, " 0:", " 16 "],
   },
   {
     name: "a file of another format",
@@ -59,17 +59,17 @@ const cases: {
       bytes.writeUInt32LE(9, 8);
       writeFileSync(filePaths(saved)[0]!, bytes);
     },
-    says: (path) => [path, " 9 ", " 1:"],
+    message: (path) => [path, " 9 ", " 1:"],
   },
   {
     name: "a file that is not an archive file",
     damage: (saved) => writeFileSync(filePaths(saved)[0]!, "PK zip file of somebody, and long enough".repeat(10)),
-    says: (path) => [path, " 0:"],
+    message: (path) => [path, " 0:"],
   },
   {
     name: "an extra file",
     damage: (saved) => writeFileSync(join(saved.directory, "9999-0.entries"), ""),
-    says: (_, saved) => [`${join(saved.directory, "9999-0.entries")}: `],
+    message: (_, saved) => [`${join(saved.directory, "9999-0.entries")}: `],
   },
 ];
 
@@ -85,7 +85,7 @@ describe("verification", () => {
     await requireVerified(saved, saved.manifest);
   });
 
-  test.each(cases)("reports $name", async ({ damage, says }) => {
+  test.each(cases)("reports $name", async ({ damage, message: says }) => {
     const volume = await freshVolume(parent);
     const [saved, other] = [await saveGeneration(volume), await saveGeneration(volume)];
     const path = filePaths(saved)[0]!;

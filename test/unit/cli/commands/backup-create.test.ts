@@ -37,8 +37,8 @@ test("creates a Job that the CronJob owns, shows its progress and waits for the 
     () => setPod(api, { archive: copied, upload: uploaded }),
   ]);
   expect(outcome).toMatchObject({ code: 0, printed: naming("backup-7", "20 entries", location) });
-  expect(outcome.complained).toMatch(/copying: 5 of 20 entries.*\nUploading/);
-  expect(outcome.complained).not.toContain("\u001b");
+  expect(outcome.errors).toMatch(/copying: 5 of 20 entries.*\nUploading/);
+  expect(outcome.errors).not.toContain("\u001b");
   expect(currentJob(api)?.metadata?.ownerReferences).toMatchObject([{ uid: "uid-cron", controller: true }]);
 });
 
@@ -51,25 +51,25 @@ test("prints the full ID as JSON", async () => {
 test("reports why the copy failed", async () => {
   install(api);
   const outcome = await create([() => failJob({ archive: terminatedState(1, "no space left") })]);
-  expect(outcome).toMatchObject({ code: 1, printed: "", complained: naming("no space left") });
+  expect(outcome).toMatchObject({ code: 1, printed: "", errors: naming("no space left") });
 });
 
 test("fails if only the upload failed, and reports that the backup is on the volume", async () => {
   install(api);
   const outcome = await create([() => failJob({ archive: copied, upload: terminatedState(1, "AccessDenied") })]);
-  expect(outcome).toMatchObject({ code: 1, complained: naming("backup-7 is on the volume", "AccessDenied") });
+  expect(outcome).toMatchObject({ code: 1, errors: naming("backup-7 is on the volume", "AccessDenied") });
 });
 
 test("fails if the Job is deleted", async () => {
   install(api);
   const outcome = await create([() => api.objects["jobs"]?.pop()]);
-  expect(outcome).toMatchObject({ code: 1, complained: naming("deleted") });
+  expect(outcome).toMatchObject({ code: 1, errors: naming("deleted") });
 });
 
 test("stops waiting for a pod that does not start", async () => {
   install(api);
   const outcome = await create([() => setPod(api, { archive: { waiting: { message: "image not found" } } })]);
-  expect(outcome).toMatchObject({ code: 1, complained: naming("image not found", "kubectl describe") });
+  expect(outcome).toMatchObject({ code: 1, errors: naming("image not found", "kubectl describe") });
 }, 60_000);
 
 test.each([
@@ -83,6 +83,6 @@ test.each([
   ],
 ])("refuses if %s", async (_, arrange, message) => {
   arrange();
-  expect(await create()).toMatchObject({ code: 1, complained: naming(message) });
+  expect(await create()).toMatchObject({ code: 1, errors: naming(message) });
   expect(writes(api)).toEqual([]);
 });

@@ -12,7 +12,7 @@ export const withBucket = { backup: { to: { s3: { bucket: "backups", credentials
 export function install(api: ApiServer, spec: object = withBucket, state: "running" | "busy" = "running"): JetCluster {
   const orders = cluster("orders", {}, spec);
   const clusterId = state === "running" && !orders.spec.suspend ? "cluster-id" : undefined;
-  const source = { clusterName: "orders", mapStores: {}, clusterId, noted: undefined };
+  const source = { clusterName: "orders", mapStores: {}, clusterId, retainedNonce: undefined };
   const cronJob = backupCronJob({ ...desiredContext(), cluster: orders }, source);
   const stored = { name: "orders-backup", namespace: "shop", resourceVersion: "1", uid: "uid-cron" };
   api.objects["jetclusters"] = [orders];

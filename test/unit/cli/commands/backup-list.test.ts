@@ -51,7 +51,7 @@ test("merges the volume and the bucket, newest first, and deletes its Job", asyn
     ["backup-1", "bucket"],
     ["backup-9", "volume (unreadable)"],
   ]);
-  expect(result).toMatchObject({ code: 0, complained: naming("bad JSON") });
+  expect(result).toMatchObject({ code: 0, errors: naming("bad JSON") });
   expect(api.objects["jobs"]).toEqual([]);
 });
 
@@ -88,7 +88,7 @@ test("reads the bucket of a stopped cluster, whose CronJob has no upload contain
   install(api, { ...withBucket, suspend: true });
   const { pod } = await list(() => finishListing(api, []));
   expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({
-    does: "inventory",
+    kind: "inventory",
     location: { bucket: "backups" },
   });
   expect(pod?.volumes?.map(({ name }) => name)).toEqual(["archive", "tmp", "credentials"]);
@@ -117,6 +117,6 @@ test.each([
   install(api);
   api.logs["helper"] = '{"inventory":[';
   const result = await list(() => setPod(api, states));
-  expect(result).toMatchObject({ code: 1, printed: "", complained: naming(message) });
+  expect(result).toMatchObject({ code: 1, printed: "", errors: naming(message) });
   expect(api.objects["jobs"]).toEqual([]);
 });

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../src/api/jetcluster/names.ts";
-import { type Ledger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { writeLedger } from "../../../../src/jetcluster/core/ledger/annotation.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { currentRestoreRequest } from "../../../../src/jetcluster/core/model/archive/restore-request.ts";
 import { naming } from "../../../naming.ts";
 import { savedArchive } from "../../jetcluster/core/archive-fixture.ts";
@@ -85,7 +86,7 @@ test("does not start a stopped cluster before the operator has fulfilled the req
 test("reports a failed verification, and continues without another listing when it is run again", async () => {
   const orders = install(api);
   const failed = await restore([() => setCondition(orders, "Stalled", "RestoreFailed")], "backup-2");
-  expect(failed).toMatchObject({ code: 1, complained: naming("RestoreFailed", "kubectl jet start orders") });
+  expect(failed).toMatchObject({ code: 1, errors: naming("RestoreFailed", "kubectl jet start orders") });
   expect(orders.spec.suspend).toBe(true);
   const before = writes(api).length;
   const again = await restore([() => fulfillRequest(orders), () => setCondition(orders, "Ready")], "backup-2");
@@ -103,7 +104,7 @@ test("keeps waiting during a long download", async () => {
 test("only waits when it is run again during the start", async () => {
   const orders = install(api);
   const steps = [() => fulfillRequest(orders), () => setCondition(orders, "Stalled", "TooFewForJobs")];
-  expect(await restore(steps, "backup-2")).toMatchObject({ code: 1, complained: naming("TooFewForJobs") });
+  expect(await restore(steps, "backup-2")).toMatchObject({ code: 1, errors: naming("TooFewForJobs") });
   const before = writes(api).length;
   expect(await restore([() => setCondition(orders, "Ready")], "backup-2")).toMatchObject({ code: 0 });
   expect(writes(api).slice(before)).toEqual([]);
@@ -112,7 +113,7 @@ test("only waits when it is run again during the start", async () => {
 test("leaves the cluster stopped if the spec is edited meanwhile", async () => {
   const orders = install(api);
   const result = await restore([() => bumpVersion(api.objects["jetclusters"]![0]!, true)], "backup-2");
-  expect(result).toMatchObject({ code: 1, complained: naming("was changed") });
+  expect(result).toMatchObject({ code: 1, errors: naming("was changed") });
   expect(orders.spec.suspend).toBe(true);
 });
 
@@ -123,7 +124,7 @@ test.each([
   ["backup-5", /no verified copy/],
 ])("does not stop the cluster for %s, which it cannot restore", async (id, message) => {
   const orders = install(api);
-  expect(await restore([], id)).toMatchObject({ code: 1, complained: naming(message) });
+  expect(await restore([], id)).toMatchObject({ code: 1, errors: naming(message) });
   expect(orders.spec.suspend).toBe(false);
 });
 
@@ -137,6 +138,6 @@ test.each([
   ["is paused", () => Object.assign(install(api).metadata, { annotations: { [annotation.paused]: "true" } }), "paused"],
 ])("changes nothing if the cluster %s", async (_, arrange, message) => {
   arrange();
-  expect(await restore([], "backup-2")).toMatchObject({ code: 1, complained: naming(message) });
+  expect(await restore([], "backup-2")).toMatchObject({ code: 1, errors: naming(message) });
   expect(writes(api)).toEqual([]);
 });

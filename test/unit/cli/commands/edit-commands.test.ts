@@ -23,7 +23,7 @@ describe("stop and start", () => {
     const orders = storeCluster(cluster("orders"));
     const stopped = await api.plugin("stop", "orders");
     expect(stopped).toMatchObject({ code: 0, printed: naming(/^shop\/orders: /) });
-    expect(stopped.complained).toContain("kubectl wait jetcluster orders -n shop --for=condition=Suspended");
+    expect(stopped.errors).toContain("kubectl wait jetcluster orders -n shop --for=condition=Suspended");
     expect(orders.spec.suspend).toBe(true);
     expect((await api.plugin("start", "jetcluster.jet-operator.io/orders")).code).toBe(0);
     expect(orders.spec.suspend).toBe(false);
@@ -45,7 +45,7 @@ describe("stop and start", () => {
   test("start requires --replicas for a cluster that was scaled to 0, and suggests the previous size", async () => {
     const orders = storeCluster(cluster("orders", {}, { replicas: 0 }));
     const refused = await api.plugin("start", "orders");
-    expect(refused).toMatchObject({ code: 1, complained: expect.stringContaining("--replicas=3") });
+    expect(refused).toMatchObject({ code: 1, errors: expect.stringContaining("--replicas=3") });
     expect(await api.plugin("start", "orders", "--replicas", "3")).toMatchObject({ code: 0 });
     expect(orders.spec.replicas).toBe(3);
   });
@@ -55,7 +55,7 @@ describe("stop and start", () => {
     const refused = await api.plugin("start", "orders", "--replicas=5", "--context=test");
     expect(refused).toMatchObject({
       code: 1,
-      complained: expect.stringContaining("kubectl --context=test scale jetcluster orders -n shop --replicas=5"),
+      errors: expect.stringContaining("kubectl --context=test scale jetcluster orders -n shop --replicas=5"),
     });
     expect(writes()).toEqual([]);
   });
@@ -63,7 +63,7 @@ describe("stop and start", () => {
   test("warn that a paused cluster is not reconciled", async () => {
     const orders = cluster("orders");
     storeCluster({ ...orders, metadata: { ...orders.metadata, annotations: { [annotation.paused]: "true" } } });
-    expect((await api.plugin("stop", "orders")).complained).toContain("jet-operator.io/paused-");
+    expect((await api.plugin("stop", "orders")).errors).toContain("jet-operator.io/paused-");
   });
 });
 
@@ -102,7 +102,7 @@ describe("a concurrent edit between the plugin's read and write", () => {
     });
     expect(await api.plugin("restart", "orders")).toMatchObject({
       code: 1,
-      complained: expect.stringContaining("kubectl jet start orders"),
+      errors: expect.stringContaining("kubectl jet start orders"),
     });
     expect(orders.metadata.annotations).toBeUndefined();
   });
@@ -111,7 +111,7 @@ describe("a concurrent edit between the plugin's read and write", () => {
     const orders = editConcurrently(100, () => {});
     expect(await api.plugin("stop", "orders")).toMatchObject({
       code: 1,
-      complained: naming("shop/orders"),
+      errors: naming("shop/orders"),
     });
     expect(orders.spec.suspend).toBe(false);
   });
@@ -123,7 +123,7 @@ describe("a concurrent edit between the plugin's read and write", () => {
     });
     expect(await api.plugin("stop", "orders")).toMatchObject({
       code: 1,
-      complained: naming("shop/orders"),
+      errors: naming("shop/orders"),
     });
     expect(orders.spec.suspend).toBe(false);
   });
@@ -175,7 +175,7 @@ describe("accept", () => {
     ["the status describes an earlier spec", edited, "lose-data", "stock"],
   ])("does not accept in advance when %s", async (_, jetCluster, action, named) => {
     storeCluster(jetCluster);
-    expect(await api.plugin("accept", "stock", action)).toMatchObject({ code: 1, complained: naming(named) });
+    expect(await api.plugin("accept", "stock", action)).toMatchObject({ code: 1, errors: naming(named) });
     expect(writes()).toEqual([]);
   });
 

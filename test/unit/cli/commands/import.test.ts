@@ -2,13 +2,13 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { fixture, importText, runImport } from "../import/run-import.ts";
 
-const parseSpec = ({ printed, complained }: { printed: string; complained: string }) => {
-  expect(printed, complained).not.toBe("");
+const parseSpec = ({ printed, errors }: { printed: string; errors: string }) => {
+  expect(printed, errors).not.toBe("");
   return parse(printed, { version: "1.1" }).spec;
 };
 /** Returns the kind and the key of each note. */
-const parseNotes = ({ complained }: { complained: string }) =>
-  complained.split("\n").map((line) => line.split(": ")[0]?.replace(/ +/, " "));
+const parseNotes = ({ errors }: { errors: string }) =>
+  errors.split("\n").map((line) => line.split(": ")[0]?.replace(/ +/, " "));
 
 describe("a hazelcast.yaml", () => {
   test("becomes a JetCluster, with a note for every key that was moved, changed or dropped", async () => {
@@ -172,7 +172,7 @@ describe("an error names the key and prints no manifest", () => {
     ["image: {repository: example.com/engine, tag: stable}", /image\.tag: .*--engine-version/],
     ["hazelcast: {existingConfigMap: mine}", /existingConfigMap: /],
   ])("%j", async (text, message) => {
-    expect(await importText(text)).toEqual({ code: 1, printed: "", complained: expect.stringMatching(message) });
+    expect(await importText(text)).toEqual({ code: 1, printed: "", errors: expect.stringMatching(message) });
   });
 
   test("for all errors of a file at once", async () => {

@@ -99,19 +99,19 @@ describe("logs", () => {
 
   test("reports a pod without logs and shows the others", async () => {
     delete api.logs["orders-0"];
-    const { code, printed, complained } = await api.plugin("logs", "orders", "-f");
-    expect({ code, complained }).toEqual({
+    const { code, printed, errors } = await api.plugin("logs", "orders", "-f");
+    expect({ code, errors }).toEqual({
       code: 0,
-      complained: expect.stringMatching(/^orders-0: .*waiting to start/),
+      errors: expect.stringMatching(/^orders-0: .*waiting to start/),
     });
     expect(printed).toContain("orders-1  second\n");
   });
 
   test("exits with 1 for a pod outside the cluster and lists the cluster's pods", async () => {
-    const { code, complained } = await api.plugin("logs", "orders", "jet-operator-abc");
-    expect({ code, complained }).toEqual({
+    const { code, errors } = await api.plugin("logs", "orders", "jet-operator-abc");
+    expect({ code, errors }).toEqual({
       code: 1,
-      complained: expect.stringContaining("orders-0, orders-1, orders-10"),
+      errors: expect.stringContaining("orders-0, orders-1, orders-10"),
     });
   });
 });
@@ -133,8 +133,8 @@ describe("report", () => {
   }
 
   test("contains the spec, status, events, pods and logs, including the operator's", async () => {
-    const { code, printed, complained, file, files } = await runReport();
-    expect({ code, printed, complained }).toEqual({ code: 0, printed: `${file}\n`, complained: "" });
+    const { code, printed, errors, file, files } = await runReport();
+    expect({ code, printed, errors }).toEqual({ code: 0, printed: `${file}\n`, errors: "" });
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect(Object.keys(files)).toEqual(
       expect.arrayContaining([
@@ -173,15 +173,15 @@ describe("report", () => {
       if (forbidden) sendError(response, 403, "Forbidden", "not yours");
       return forbidden;
     };
-    const { code, complained, files } = await runReport();
+    const { code, errors, files } = await runReport();
     expect(code).toBe(0);
-    expect(complained).toMatch(/^.*\bstatefulsets: .*not yours\n.*\boperator: .*not yours\n$/);
+    expect(errors).toMatch(/^.*\bstatefulsets: .*not yours\n.*\boperator: .*not yours\n$/);
     expect(files["about.txt"]).toContain("statefulsets: ");
     expect(files["logs/orders-0.log"]).toContain("last");
   });
 
   test("fails when it cannot write the file", async () => {
-    const { code, complained } = await api.plugin("report", "orders", "--file", join(api.directory, "none", "report"));
-    expect({ code, complained }).toEqual({ code: 1, complained: expect.stringContaining("ENOENT") });
+    const { code, errors } = await api.plugin("report", "orders", "--file", join(api.directory, "none", "report"));
+    expect({ code, errors }).toEqual({ code: 1, errors: expect.stringContaining("ENOENT") });
   });
 });

@@ -5,7 +5,8 @@ import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, finalizer, label, managedBy } from "../../../../src/api/jetcluster/names.ts";
 import { desiredHashes } from "../../../../src/jetcluster/core/desired/desired-hashes.ts";
 import { statefulSet } from "../../../../src/jetcluster/core/desired/stateful-set.ts";
-import { type Ledger, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { writeLedger } from "../../../../src/jetcluster/core/ledger/annotation.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { engineCapabilities } from "../../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { withOperationRecord } from "../../jetcluster/core/legacy-ledger-fixture.ts";
 import { formedLedger } from "../../jetcluster/core/observation-fixture.ts";
@@ -135,10 +136,10 @@ describe("plan", () => {
 
   test("fails and names the annotation if the last applied manifest is unreadable", async () => {
     storeRunningCluster().metadata.annotations = { "kubectl.kubernetes.io/last-applied-configuration": "{" };
-    const { code, complained } = await plan(manifest({ replicas: 3 }));
-    expect({ code, complained }).toEqual({
+    const { code, errors } = await plan(manifest({ replicas: 3 }));
+    expect({ code, errors }).toEqual({
       code: 1,
-      complained: expect.stringContaining("last-applied-configuration"),
+      errors: expect.stringContaining("last-applied-configuration"),
     });
   });
 
@@ -195,7 +196,7 @@ describe("plan", () => {
     storeRunningCluster().metadata.deletionTimestamp = "2026-01-01T12:00:00Z";
     expect(await plan(manifest())).toMatchObject({
       code: 1,
-      complained: expect.stringContaining("shop/orders"),
+      errors: expect.stringContaining("shop/orders"),
     });
   });
 
@@ -216,8 +217,8 @@ describe("plan", () => {
       if (method === "PUT") sendError(response, 422, "Invalid", "spec.replicas: 99 is too many");
       return method === "PUT";
     };
-    const { code, complained } = await plan(manifest({ replicas: 99 }));
-    expect({ code, complained }).toEqual({ code: 1, complained: expect.stringContaining("99 is too many") });
+    const { code, errors } = await plan(manifest({ replicas: 99 }));
+    expect({ code, errors }).toEqual({ code: 1, errors: expect.stringContaining("99 is too many") });
   });
 
   test("exits with 1 and names a required kind that the API server lacks", async () => {
@@ -229,7 +230,7 @@ describe("plan", () => {
     };
     expect(await plan(manifest())).toMatchObject({
       code: 1,
-      complained: expect.stringMatching(/\bpoddisruptionbudgets\b.*policy\/v1/),
+      errors: expect.stringMatching(/\bpoddisruptionbudgets\b.*policy\/v1/),
     });
   });
 
@@ -253,18 +254,18 @@ describe("exits with 2 and describes valid input", () => {
   test("for a manifest that is not a JetCluster", async () => {
     expect(await plan("kind: Deployment")).toMatchObject({
       code: 2,
-      complained: expect.stringContaining("JetCluster"),
+      errors: expect.stringContaining("JetCluster"),
     });
     expect(api.requests).toEqual([]);
   });
 
   test("for a namespace that differs from -n", async () => {
     const input = manifest({}, { metadata: { name: "orders", namespace: "shop" } });
-    expect(await plan(input, "-n", "store")).toMatchObject({ code: 2, complained: expect.stringContaining('"store"') });
+    expect(await plan(input, "-n", "store")).toMatchObject({ code: 2, errors: expect.stringContaining('"store"') });
   });
 
   test("for an omitted or missing file", async () => {
-    expect(await api.plugin("plan")).toMatchObject({ code: 2, complained: expect.stringContaining("-f FILE") });
+    expect(await api.plugin("plan")).toMatchObject({ code: 2, errors: expect.stringContaining("-f FILE") });
     expect(await api.plugin("plan", "-f", join(api.directory, "none"))).toMatchObject({ code: 2 });
   });
 });

@@ -15,8 +15,8 @@ afterEach(() => api.stop());
 
 describe("status", () => {
   test("shows the members, quorum and jobs of one cluster, tab-separated without a terminal", async () => {
-    const { code, printed, complained } = await api.plugin("status", "orders");
-    expect({ code, complained }).toEqual({ code: 0, complained: "" });
+    const { code, printed, errors } = await api.plugin("status", "orders");
+    expect({ code, errors }).toEqual({ code: 0, errors: "" });
     const lines = printed.split("\n");
     expect(lines[0]).toBe("shop/orders: Ready");
     expect(printed).toMatch(/\t3\D+3\D+2\b.*$/m);
@@ -65,7 +65,7 @@ describe("status", () => {
     expect(await api.plugin("status")).toEqual({
       code: 0,
       printed: "",
-      complained: naming(/\bshop\b.*\n$/),
+      errors: naming(/\bshop\b.*\n$/),
     });
   });
 });
@@ -185,9 +185,9 @@ describe("why", () => {
 
 describe("a failed request", () => {
   test("for a missing cluster lists the existing clusters", async () => {
-    const { code, complained } = await api.plugin("status", "order");
+    const { code, errors } = await api.plugin("status", "order");
     expect(code).toBe(1);
-    expect(complained).toEqual(naming('"order"', /\bshop\b/, "orders, stock"));
+    expect(errors).toEqual(naming('"order"', /\bshop\b/, "orders, stock"));
   });
 
   test("for a missing permission shows the API server's message", async () => {
@@ -195,8 +195,8 @@ describe("a failed request", () => {
       sendError(response, 403, "Forbidden", 'User "me" cannot list resource "jetclusters"');
       return true;
     };
-    const { code, complained } = await api.plugin("jobs");
-    expect({ code, complained }).toEqual({ code: 1, complained: expect.stringContaining('User "me" cannot list') });
+    const { code, errors } = await api.plugin("jobs");
+    expect({ code, errors }).toEqual({ code: 1, errors: expect.stringContaining('User "me" cannot list') });
   });
 
   test("reports a missing CRD if the operator was never installed", async () => {
@@ -204,7 +204,7 @@ describe("a failed request", () => {
       response.writeHead(404).end("404 page not found\n");
       return true;
     };
-    expect((await api.plugin("status")).complained).toContain("CustomResourceDefinition");
+    expect((await api.plugin("status")).errors).toContain("CustomResourceDefinition");
   });
 
   test("without a response names the API server", async () => {
@@ -212,10 +212,10 @@ describe("a failed request", () => {
       request.socket.destroy();
       return true;
     };
-    const { code, complained } = await api.plugin("status");
-    expect({ code, complained }).toEqual({
+    const { code, errors } = await api.plugin("status");
+    expect({ code, errors }).toEqual({
       code: 1,
-      complained: naming(/\bAPI server\b/),
+      errors: naming(/\bAPI server\b/),
     });
   });
 

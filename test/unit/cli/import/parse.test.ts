@@ -21,8 +21,8 @@ describe("a file is read correctly", () => {
     ["as JSON", JSON.stringify(parse(sample))],
     ["with the heading of helm get values", `USER-SUPPLIED VALUES:\n${sample}`],
   ])("%s", async (_, variant) => {
-    const { printed, complained } = await importText(variant);
-    expect(printed, complained).toContain("bücher:\n          backup-count: 2");
+    const { printed, errors } = await importText(variant);
+    expect(printed, errors).toContain("bücher:\n          backup-count: 2");
     expect(printed).toBe((await importText(sample)).printed);
   });
 
@@ -57,13 +57,13 @@ describe("a file is rejected with the cause", () => {
     ["that is nested too deeply through keys", `map: ${"{a: ".repeat(100_000)}`, /32 levels/],
     ["with too many values", `map: [${"1,".repeat(400_000)}]`, /20000 values/],
   ])("%s", async (_, text, cause) => {
-    expect(await importText(text)).toEqual({ code: 2, printed: "", complained: expect.stringMatching(cause) });
+    expect(await importText(text)).toEqual({ code: 2, printed: "", errors: expect.stringMatching(cause) });
   });
 
   test("that does not exist", async () => {
     expect(await runImport(["missing.yaml"])).toMatchObject({
       code: 2,
-      complained: expect.stringMatching(/missing\.yaml.*ENOENT/),
+      errors: expect.stringMatching(/missing\.yaml.*ENOENT/),
     });
   });
 
@@ -71,7 +71,7 @@ describe("a file is rejected with the cause", () => {
     function* endless() {
       for (;;) yield Buffer.alloc(65_536, "# a\n");
     }
-    expect(await runImport(["-"], endless())).toMatchObject({ code: 2, complained: expect.stringContaining("1 MiB") });
+    expect(await runImport(["-"], endless())).toMatchObject({ code: 2, errors: expect.stringContaining("1 MiB") });
   });
 });
 

@@ -6,7 +6,7 @@ export const fixture = (name: string) => join(import.meta.dirname, "../../../fix
 
 /** Runs `kubectl jet import` without a kubeconfig. */
 export async function runImport(args: readonly string[], input: Iterable<Uint8Array> = []) {
-  const output = { printed: "", complained: "" };
+  const output = { printed: "", errors: "" };
   const terminal = {
     columns: undefined,
     colors: false,
@@ -14,7 +14,7 @@ export async function runImport(args: readonly string[], input: Iterable<Uint8Ar
       output.printed += text;
     },
     printError(text: string) {
-      output.complained += text;
+      output.errors += text;
     },
     input: () => Readable.from(input),
   };

@@ -17,7 +17,7 @@ const clusterName = "orders";
 const silent = () => {};
 
 describe("a job list request to a server that", () => {
-  const servers: [says: string, serve: (socket: Socket) => void, reason: RegExp][] = [
+  const servers: [message: string, serve: (socket: Socket) => void, reason: RegExp][] = [
     ["sends nothing", silent, /^NoAnswer: .*\b500 ms\b/],
     ["closes", (s) => s.end(), /^NoAnswer: \D+$/],
     ["resets", (s) => s.resetAndDestroy(), /^NoAnswer: \D+$/],
@@ -58,7 +58,7 @@ function endlessFrames(socket: Socket): void {
 
 describe("after authentication, a member that", () => {
   const silentReply: Reply = { raw: silent };
-  const broken: [says: string, reply: Reply, reason: RegExp][] = [
+  const broken: [message: string, reply: Reply, reason: RegExp][] = [
     [
       "responds with the wrong type",
       { raw: (s, q) => s.write(encodeFrames(replyFrames({ ...q, type: 1 }, [], []))) },

@@ -20,7 +20,7 @@ test("reuses one connection until it is closed, and ignores stale events from an
   members = [memberUuid, clusterId];
   expect(await jobs.list(target, signal)).toMatchObject({ value: { members } });
   expect(member.asked).toEqual([authenticate, listen, list, listen, list]);
-  jobs.hangUp(member.address);
+  jobs.closeConnection(member.address);
   await member.allClosed();
 });
 

@@ -37,99 +37,99 @@ function flood(socket: Socket, head: string, chunk: Buffer): void {
 
 const megabyte = Buffer.alloc(1024 * 1024, 0x20);
 
-const servers: { says: string; serve: (socket: Socket) => void; reason: RegExp }[] = [
+const servers: { message: string; serve: (socket: Socket) => void; reason: RegExp }[] = [
   {
-    says: "a gigabyte with a Content-Length",
+    message: "a gigabyte with a Content-Length",
     serve: (s) => flood(s, "HTTP/1.1 200 OK\r\nContent-Length: 1073741824\r\n\r\n", megabyte),
     reason: /^Malformed: .*\b65536\b/,
   },
   {
-    says: "a gigabyte without a Content-Length",
+    message: "a gigabyte without a Content-Length",
     serve: (s) => flood(s, "HTTP/1.1 200 OK\r\n\r\n", megabyte),
     reason: /^Malformed: .*\b65536\b/,
   },
   {
-    says: "endless chunks",
+    message: "endless chunks",
     serve: (s) =>
       flood(s, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", Buffer.from(`1000\r\n${" ".repeat(4096)}\r\n`)),
     reason: /^Malformed: .*\b65536\b/,
   },
   {
-    says: "a gzip bomb",
+    message: "a gzip bomb",
     serve: (s) => s.end(httpReply("200 OK", gzipSync(Buffer.alloc(20_000_000)), { "Content-Encoding": "gzip" })),
     reason: /^Malformed: /,
   },
   {
-    says: "its header one byte at a time",
+    message: "its header one byte at a time",
     serve: (s) => trickle(s, "HTTP/1.1 200 OK\r\nX-A: ", "a"),
     reason: /^NoAnswer: .*\b500 ms\b/,
   },
   {
-    says: "its body one byte at a time",
+    message: "its body one byte at a time",
     serve: (s) => trickle(s, "HTTP/1.1 200 OK\r\nContent-Length: 4000\r\n\r\n", " "),
     reason: /^NoAnswer: .*\b500 ms\b/,
   },
   {
-    says: "nothing at all",
+    message: "nothing at all",
     serve: () => {},
     reason: /^NoAnswer: .*\b500 ms\b/,
   },
   {
-    says: "a header of 17 kilobytes",
+    message: "a header of 17 kilobytes",
     serve: (s) => s.end(`HTTP/1.1 200 OK\r\nX-A: ${"a".repeat(17_000)}\r\n\r\n`),
     reason: /^Malformed: /,
   },
   {
-    says: "endless headers",
+    message: "endless headers",
     serve: (s) => flood(s, "HTTP/1.1 200 OK\r\n", Buffer.from("X-A: aaaaaaaaaaaaaaaa\r\n".repeat(200))),
     reason: /^Malformed: /,
   },
   {
-    says: "endless informational responses",
+    message: "endless informational responses",
     serve: (s) => flood(s, "", Buffer.from("HTTP/1.1 102 Processing\r\n\r\n".repeat(50))),
     reason: /^Malformed: /,
   },
   {
-    says: "a protocol upgrade",
+    message: "a protocol upgrade",
     serve: (s) => s.write("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n"),
     reason: /^Malformed: /,
   },
   {
-    says: "the response of a TLS server to plain text",
+    message: "the response of a TLS server to plain text",
     serve: (s) => s.end(Buffer.from([0x15, 0x03, 0x01, 0x00, 0x02, 0x02, 0x46])),
     reason: /^Malformed: .*HTTP/,
   },
   {
-    says: "a banner of another service",
+    message: "a banner of another service",
     serve: (s) => s.end("SSH-2.0-OpenSSH_9.2\r\n"),
     reason: /^Malformed: .*HTTP/,
   },
-  { says: "a bare close", serve: (s) => s.end(), reason: /^NotEnabled: / },
-  { says: "a reset", serve: (s) => s.resetAndDestroy(), reason: /^NoAnswer: \D+$/ },
+  { message: "a bare close", serve: (s) => s.end(), reason: /^NotEnabled: / },
+  { message: "a reset", serve: (s) => s.resetAndDestroy(), reason: /^NoAnswer: \D+$/ },
   {
-    says: "a body shorter than its Content-Length",
+    message: "a body shorter than its Content-Length",
     serve: (s) =>
       s.end(`HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 300\r\n\r\n${validHealthJson}`),
     reason: /^Malformed: /,
   },
   {
-    says: "a page with status 200",
+    message: "a page with status 200",
     serve: (s) => s.end(httpReply("200 OK", "<html>welcome</html>", { "Content-Type": "text/html" })),
     reason: /^Malformed: .*JSON/,
   },
   {
-    says: "the right JSON under another content type",
+    message: "the right JSON under another content type",
     serve: (s) => s.end(httpReply("200 OK", validHealthJson, { "Content-Type": "text/plain" })),
     reason: /^Malformed: .*JSON/,
   },
-  { says: "an empty 200", serve: (s) => s.end(httpReply("200 OK", "")), reason: /^Malformed: / },
+  { message: "an empty 200", serve: (s) => s.end(httpReply("200 OK", "")), reason: /^Malformed: / },
   {
-    says: "an error page with a secret in it",
+    message: "an error page with a secret in it",
     serve: (s) => s.end(httpReply("500 Internal Server Error", "db password=hunter2 failed")),
     reason: /^Malformed: [^=]*\b500$/,
   },
   {
-    says: "an error of the engine's shape with a secret in it",
+    message: "an error of the engine's shape with a secret in it",
     serve: (s) =>
       s.end(
         httpReply(

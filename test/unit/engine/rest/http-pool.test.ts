@@ -73,12 +73,12 @@ class KeepAliveMember implements AsyncDisposable {
     for (const socket of this.#open) socket.write(unsolicited);
   }
 
-  hangUp(): void {
+  closeConnection(): void {
     for (const socket of this.#open) socket.destroy();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.hangUp();
+    this.closeConnection();
     await new Promise((resolve) => this.#server.close(resolve));
   }
 }
@@ -91,7 +91,7 @@ test("reuses one connection while the responses change, until it is closed", asy
   member.size = 2;
   expect(await member.asked(5, port)).toEqual(Array(5).fill(2));
   expect(member.connections).toBe(1);
-  member.rest.hangUp({ host: "127.0.0.1", port });
+  member.rest.closeConnection({ host: "127.0.0.1", port });
   await vi.waitUntil(() => member.open === 0);
 });
 
@@ -158,7 +158,7 @@ test("does not reconnect for queued requests after the connection was closed", a
   const { address, kept, heard } = await poolConnectedTo(member);
   const [first, ...queued] = [heard(), heard(), heard()];
   await first;
-  kept.hangUp(address);
+  kept.closeConnection(address);
   expect(await Promise.all(queued)).toEqual([undefined, undefined]);
   await vi.waitUntil(() => member.open === 0);
   expect(member.connections).toBe(1);

@@ -22,7 +22,11 @@ function createHarness() {
   const states = statesWith();
   let status: JetClusterStatus | undefined;
   const currentObservation = () =>
-    observe({ spec: { replicas: 3 }, namesTaken: states.get("shop/orders").nameConflicts, ...(status && { status }) });
+    observe({
+      spec: { replicas: 3 },
+      nameConflicts: states.get("shop/orders").nameConflicts,
+      ...(status && { status }),
+    });
   const client = {
     async get({ resource, name }: ObjectRef) {
       const controller = { kind: "JetCluster", uid: currentObservation().cluster.metadata.uid, controller: true };

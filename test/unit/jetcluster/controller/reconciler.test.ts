@@ -6,7 +6,8 @@ import type { PerClusterState } from "../../../../src/jetcluster/controller/clus
 import { rejectionFacts } from "../../../../src/jetcluster/controller/observe/cached-observation.ts";
 import type { ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconcile-context.ts";
 import { createReconciler } from "../../../../src/jetcluster/controller/reconciler.ts";
-import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { capturePreconditions } from "../../../../src/jetcluster/core/plan/step/effect.ts";
@@ -66,7 +67,7 @@ test("creates no pods while a child is rejected, reports it in the status, and r
   const checks: (string | undefined)[] = [];
   const nextObservation = () => {
     now += 70_000;
-    return { ...observe({}), now, refused: rejectionFacts(rejectedWrites.current()) };
+    return { ...observe({}), now, rejectedRequests: rejectionFacts(rejectedWrites.current()) };
   };
   const dependencies = {
     client: {
@@ -211,7 +212,7 @@ test("switches to health polling only if nothing is pending that polling the mem
   const healthy = observe({ size: 3 });
   expect(await resyncDelay(healthy)).toBeGreaterThan(0);
   expect(await resyncDelay({ ...healthy, jobs: { known: false, reason: "no answer" } })).toBeUndefined();
-  const unscheduled = { address: undefined, ready: false, trouble: "Unschedulable" };
+  const unscheduled = { address: undefined, ready: false, waitingReason: "Unschedulable" };
   expect(await resyncDelay(observe({ size: 3, pod: { 2: unscheduled } }))).toBeUndefined();
   const claim = { name: "orders-archive", bound: false, createdAt: now - 20_000 } as ArchiveFacts["claim"];
   expect(await resyncDelay({ ...healthy, archive: { claim, work: undefined } })).toBeUndefined();
@@ -228,7 +229,7 @@ test("requeues soon when the job list still needs confirmation, even in the stea
 test("does not clear a rejection from the status after an operator restart until it has retried the write", async () => {
   const blockerFields = { observed: "", needed: "", remedy: "", since: "2026-01-01T11:00:00Z" };
   const refused = { observedGeneration: 1, blockedBy: [{ check: "ChildRefused", ...blockerFields }] };
-  const observed = { ...observe({ size: 3, status: refused }), refused: [] };
+  const observed = { ...observe({ size: 3, status: refused }), rejectedRequests: [] };
   let written = 0;
   const client = {
     async apply() {
@@ -385,8 +386,8 @@ describe("the log of a reconcile", () => {
     const step = {
       kind: "effect",
       effect: { kind: "AddFinalizer" },
-      because: capturePreconditions(clusterContext(observation)),
-      says: "added",
+      preconditions: capturePreconditions(clusterContext(observation)),
+      message: "added",
     };
     const { lines, run } = logged({ plan: () => step, observer });
     await run();

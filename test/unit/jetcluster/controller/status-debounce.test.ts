@@ -48,9 +48,9 @@ test("does not defer the status for a write that is rejected or that waits for a
   const isDeferred = (step: Step, rejection: RejectedRequest) =>
     debounceStatus({}, observe({ status: ready("False"), refused: [rejection] }), step, changedStatus).write ===
     "Later";
-  expect(isDeferred(createStep, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(false);
-  expect(isDeferred(apiWriteStep, { object: "JetCluster/orders", effect: "AddFinalizer", says: "no" })).toBe(false);
-  expect(isDeferred(apiWriteStep, { object: "NetworkPolicy/orders", says: "over quota" })).toBe(true);
+  expect(isDeferred(createStep, { object: "NetworkPolicy/orders", message: "over quota" })).toBe(false);
+  expect(isDeferred(apiWriteStep, { object: "JetCluster/orders", effect: "AddFinalizer", message: "no" })).toBe(false);
+  expect(isDeferred(apiWriteStep, { object: "NetworkPolicy/orders", message: "over quota" })).toBe(true);
 });
 
 const forming: Case = {
@@ -76,8 +76,8 @@ test("reports the progress of the first pods within 10 s, and requests a reconci
 });
 
 test.each<[string, Case]>([
-  ["a pod's trouble", { ...forming, pod: { 0: { trouble: "ImagePullBackOff" } } }],
-  ["what events say", { ...forming, troubles: [{ object: "Pod/orders-1", says: "exceeded quota" }] }],
+  ["a pod's trouble", { ...forming, pod: { 0: { waitingReason: "ImagePullBackOff" } } }],
+  ["what events say", { ...forming, warningEvents: [{ object: "Pod/orders-1", message: "exceeded quota" }] }],
   [
     "what a cluster waits for that had formed",
     { size: 3, pod: { 0: { ready: false } }, status: ready("False", "Forming") },

@@ -2,7 +2,8 @@ import type { Archive } from "../../../../src/jetcluster/core/ledger/archive-sch
 import { beginRestore, enterLoading } from "../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep } from "../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import type { ArchiveProgress } from "../../../../src/jetcluster/core/model/archive/progress.ts";
 import { type Case, formedLedger, uuidAt } from "./observation-fixture.ts";
 
@@ -17,7 +18,7 @@ export const claim: NonNullable<ArchiveFacts["claim"]> = {
   bound: true,
   deleting: false,
   requested: "1Gi",
-  tied: false,
+  deletedWithCluster: false,
   stamp: undefined,
 };
 
@@ -32,18 +33,18 @@ export const savedArchive: Archive = {
   jobs: [{ id: "r", name: "payments", ran: true, quorum: 2 }],
 };
 
-function factsWithJob(does: "save" | "restore", more: Partial<ArchiveJobFacts>): ArchiveFacts {
+function factsWithJob(kind: "save" | "restore", more: Partial<ArchiveJobFacts>): ArchiveFacts {
   return {
     claim,
     work: {
       name: "orders-archive",
       uid: "j1",
-      run: `${does}/${nonce}`,
+      run: `${kind}/${nonce}`,
       phase: "Ready",
       deleting: false,
       address: "10.0.0.9",
       endedAt: undefined,
-      trouble: undefined,
+      problem: undefined,
       result: undefined,
       ...more,
     },

@@ -1,9 +1,7 @@
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
-import type {
-  ArchiveFacts,
-  ArchiveJobFacts,
-  ArchiveResult,
-} from "../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveResult } from "../../../../src/jetcluster/core/model/archive/archive-result.ts";
 import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "./archive-fixture.ts";
 import { type Case, formedLedger, observe } from "./observation-fixture.ts";
@@ -35,7 +33,7 @@ export function succeededBackups(...results: readonly Partial<ArchiveResult>[]):
       deleting: false,
       address: undefined,
       endedAt: undefined,
-      trouble: undefined,
+      problem: undefined,
       result: { ...result, ...more },
     }),
   );

@@ -5,8 +5,10 @@ import {
   jetClusterSpec,
 } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterKind } from "../../../../src/api/jetcluster/names.ts";
-import { type Ledger, type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
-import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/annotation.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import type {
   BudgetFacts,
   ClaimFacts,
@@ -55,10 +57,10 @@ export interface Case {
   /** Overrides by ordinal: fields of the member's response, or the reason why it did not respond. */
   readonly member?: Readonly<Record<number, Partial<KnownMember> | string>>;
   readonly claims?: readonly Partial<ClaimFacts>[];
-  readonly namesTaken?: readonly string[];
-  readonly refused?: Observation["refused"];
-  readonly troubles?: Observation["troubles"];
-  readonly bindLater?: Observation["bindLater"];
+  readonly nameConflicts?: readonly string[];
+  readonly refused?: Observation["rejectedRequests"];
+  readonly warningEvents?: Observation["warningEvents"];
+  readonly claimsAwaitingPod?: Observation["claimsAwaitingPod"];
   readonly specHash?: string;
   readonly restartHash?: string;
   readonly sharedChanges?: readonly SharedSettingChange[];
@@ -106,7 +108,7 @@ export function observe(scenario: Case = {}): Observation {
     earlierPods: Object.entries(scenario.earlierPods ?? {}).map(([ordinal, given]) => ({
       name: `orders-${ordinal}`,
       ordinal: Number(ordinal),
-      goneBy: now + 30_000,
+      deletionDeadline: now + 30_000,
       nodeLost: false,
       ...given,
     })),
@@ -120,16 +122,16 @@ export function observe(scenario: Case = {}): Observation {
         ? { known: true, clusterId: "cluster-id", jobs: [] }
         : buildJobList(scenario.jobs, scenario.otherSerialization),
     sides: (scenario.sides ?? []).map((side) => ({ members: side.of.map(uuidAt), jobs: buildJobList(side.jobs) })),
-    budget: { maxUnavailable: 0, inForce: true, ...scenario.budget },
+    budget: { maxUnavailable: 0, observedByController: true, ...scenario.budget },
     deletionSeenAt: scenario.deletionSeenAt,
     namespaceTerminating: scenario.namespaceTerminating ?? false,
-    namesTaken: scenario.namesTaken ?? [],
-    refused: scenario.refused ?? [],
-    troubles: scenario.troubles ?? [],
-    bindLater: scenario.bindLater ?? [],
+    nameConflicts: scenario.nameConflicts ?? [],
+    rejectedRequests: scenario.refused ?? [],
+    warningEvents: scenario.warningEvents ?? [],
+    claimsAwaitingPod: scenario.claimsAwaitingPod ?? [],
     restartHash: scenario.restartHash ?? "restart",
     sharedChanges: scenario.sharedChanges ?? [],
-    savedWith: scenario.savedWith ?? { running: {}, wanted: {} },
+    savedWith: scenario.savedWith ?? { running: {}, desired: {} },
     ...(scenario.config && { config: scenario.config }),
     specHash: scenario.specHash ?? "spec",
     // A different spec produces a different template, unless the case sets the template hash.
@@ -191,14 +193,14 @@ function buildPod(ordinal: number, scenario: Case): PodFacts {
     address: addressAt(ordinal),
     ready: true,
     terminating: false,
-    goneBy: undefined,
+    deletionDeadline: undefined,
     node: `10.0.0.${ordinal}`,
     nodeLost: false,
     down: false,
     createdAt: now - 3_600_000,
     startedAt: now - 3_600_000,
     templateHash: "template",
-    trouble: undefined,
+    waitingReason: undefined,
     limitedElsewhere: false,
     ended: undefined,
     ...scenario.pod?.[ordinal],
@@ -215,7 +217,7 @@ function buildMember(pod: PodFacts, all: readonly number[], scenario: Case): Mem
     known: true,
     uuid: uuidAt(pod.ordinal),
     view: viewWith(...island),
-    joinedByOwnWord: true,
+    reportsJoined: true,
     nodeState: "ACTIVE",
     clusterState: "ACTIVE",
     safe: true,
@@ -260,7 +262,7 @@ function buildPvc(claim: Partial<ClaimFacts>, ordinal: number): ClaimFacts {
     deleting: false,
     requested: "10Gi",
     stamp: undefined,
-    tied: false,
+    deletedWithCluster: false,
     ...claim,
   };
 }

@@ -26,7 +26,7 @@ function setUp(reconcile: Reconcile, workers = 1) {
       added: nothing,
       depth: nothing,
       waited: nothing,
-      worked: nothing,
+      recordWorkDuration: nothing,
       retried: nothing,
       activeWorkers: nothing,
       reconciled: (result) => results.push(result),

@@ -10,7 +10,7 @@ function setUp() {
     added: () => told.push("added"),
     depth: () => undefined,
     waited: (seconds) => told.push(`waited ${seconds}`),
-    worked: (seconds) => told.push(`worked ${seconds}`),
+    recordWorkDuration: (seconds) => told.push(`worked ${seconds}`),
     retried: () => told.push("retried"),
   };
   const queue = createWorkqueue({ clock, observer, limiter: createRateLimiter({ clock, baseMillis: 100 }) });

@@ -2,7 +2,8 @@ import type { V1Job } from "@kubernetes/client-node";
 import type { MapStores } from "../../../../api/jetcluster/maps/map-stores.ts";
 import { annotation, archiveContainerName, childNames, port } from "../../../../api/jetcluster/names.ts";
 import type { DeclaredNames } from "../../../../hazelcast/structure-config.ts";
-import { type ArchiveJobKind, archiveRunId } from "../../model/archive/archive.ts";
+import { archiveRunId } from "../../model/archive/archive.ts";
+import type { ArchiveJobKind } from "../../model/archive/archive-facts.ts";
 import type { RestoreRequest } from "../../model/archive/restore-request.ts";
 import type { DesiredContext } from "../context.ts";
 import { childMetadata } from "../metadata.ts";
@@ -12,7 +13,7 @@ import { storageArguments } from "./object-storage.ts";
 import { downloadStep, pinArguments } from "./requested-restore.ts";
 
 export interface ArchiveTask {
-  readonly does: ArchiveJobKind;
+  readonly kind: ArchiveJobKind;
   readonly nonce: string;
   /** The Hazelcast cluster name that the members use. */
   readonly clusterName: string;
@@ -30,7 +31,7 @@ export interface ArchiveTask {
   /** Jobs are restored only as exported snapshots, because they were saved by another minor version of the engine. */
   readonly asSnapshots?: true;
   /** For a save: the nonce of the archive that the ledger refers to. That archive is retained regardless of `keep`. */
-  readonly noted?: string;
+  readonly retainedNonce?: string;
   /** For a save: the IDs of jobs that do not suspend. They are saved with their last complete snapshot. */
   readonly busy?: readonly string[];
   /**
@@ -76,7 +77,7 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
       // Include the user's labels, because a Job queueing system selects its Jobs by label.
       labels: { ...podAdmission(cluster.spec).labels, ...metadata.labels },
       annotations: {
-        [annotation.archiveRun]: archiveRunId(task.does, task.nonce),
+        [annotation.archiveRun]: archiveRunId(task.kind, task.nonce),
         [annotation.admissionHash]: podAdmissionHash(cluster.spec),
       },
     },
@@ -84,7 +85,7 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
       backoffLimit: 0,
       completions: 1,
       parallelism: 1,
-      activeDeadlineSeconds: archive.deadlineSeconds + (task.does === "save" ? suspendWaitSeconds : 0),
+      activeDeadlineSeconds: archive.deadlineSeconds + (task.kind === "save" ? suspendWaitSeconds : 0),
       template: archivePod(context, buildStep(context, task)),
     },
   };
@@ -93,11 +94,11 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
 function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
   if (task.requested) {
     const { number: generation, nonce, digest } = task.requested;
-    const args = taskArguments(context, { ...task, does: "check", generation, nonce, digest });
+    const args = taskArguments(context, { ...task, kind: "check", generation, nonce, digest });
     return downloadStep(context, task.requested) ?? { name: archiveContainerName, args };
   }
   const { restoreFrom } = context.cluster.spec;
-  if (task.does !== "fetch" || !restoreFrom) return { name: archiveContainerName, args: taskArguments(context, task) };
+  if (task.kind !== "fetch" || !restoreFrom) return { name: archiveContainerName, args: taskArguments(context, task) };
   const { namespace, name } = context.cluster.metadata;
   const args = [
     "download",
@@ -123,12 +124,12 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
     ...(archive.maps.include ?? []).map((name) => `--include=${name}`),
     ...task.members.map((host) => `--member=${host.includes(":") ? `[${host}]` : host}:${port.member}`),
   ];
-  if (task.does !== "save") {
+  if (task.kind !== "save") {
     const quorumArguments = task.mostQuorum === undefined ? [] : [`--most-quorum=${task.mostQuorum}`];
     const archiveArguments = [`--generation=${task.generation}`, `--digest=${task.digest}`];
     const skipArguments = task.skipsUnrestorable ? ["--unrestorable=Skip"] : [];
     return [
-      task.does,
+      task.kind,
       ...common,
       ...archiveArguments,
       ...quorumArguments,
@@ -142,7 +143,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
     `--uid=${context.cluster.metadata.uid}`,
     `--size=${task.size}`,
     `--keep=${archive.keep}`,
-    ...(task.noted === undefined ? [] : [`--noted=${task.noted}`]),
+    ...(task.retainedNonce === undefined ? [] : [`--noted=${task.retainedNonce}`]),
     ...pinArguments(context),
     ...archive.maps.exclude.map((name) => `--exclude=${name}`),
     ...(task.busy ?? []).map((id) => `--busy=${id}`),

@@ -104,12 +104,12 @@ function backupSteps(context: DesiredContext, source: BackupSource): [...Archive
 }
 
 /** Returns the retention arguments, which are the same for the volume and the bucket. */
-function retentionArguments(context: DesiredContext, { noted }: BackupSource): string[] {
+function retentionArguments(context: DesiredContext, { retainedNonce }: BackupSource): string[] {
   const { keep = 1, keepDays } = context.cluster.spec.backup ?? {};
   return [
     `--keep=${keep}`,
     ...(keepDays === undefined ? [] : [`--keep-days=${keepDays}`]),
-    ...(noted === undefined ? [] : [`--noted=${noted}`]),
+    ...(retainedNonce === undefined ? [] : [`--noted=${retainedNonce}`]),
     ...pinArguments(context),
   ];
 }

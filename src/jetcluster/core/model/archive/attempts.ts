@@ -3,7 +3,8 @@
 import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import { type ArchiveJobFacts, archiveRunId } from "./archive.ts";
+import { archiveRunId } from "./archive.ts";
+import type { ArchiveJobFacts } from "./archive-facts.ts";
 
 /** One attempt to save or restore, as defined by the operation that it belongs to. */
 export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapStores">;
@@ -11,10 +12,10 @@ export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapS
 /** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
 export function findArchiveJob(
   { archive }: ClusterContext,
-  { does, nonce }: ArchiveAttempt,
+  { kind, nonce }: ArchiveAttempt,
 ): ArchiveJobFacts | undefined {
   const { work } = archive ?? {};
-  return work && !work.deleting && work.run === archiveRunId(does, nonce) ? work : undefined;
+  return work && !work.deleting && work.run === archiveRunId(kind, nonce) ? work : undefined;
 }
 
 /**
@@ -26,7 +27,7 @@ export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
 }
 
 export const saveTask = ({ archive = "", from }: StopOperation): ArchiveAttempt => ({
-  does: "save",
+  kind: "save",
   nonce: archive,
   size: from,
 });

@@ -3,7 +3,9 @@
 import type { V1ContainerStatus, V1Job, V1PersistentVolumeClaim, V1Pod } from "@kubernetes/client-node";
 import { annotation, archiveContainerName, uploadContainerName } from "../../../../api/jetcluster/names.ts";
 import { isNodeLost, readClaimRecord } from "../pods/kubernetes-objects.ts";
-import { type ArchiveFacts, type ArchiveJobFacts, readArchiveResult, readRefusal, reportsNoBackup } from "./archive.ts";
+import { readRefusal, reportsNoBackup } from "./archive.ts";
+import type { ArchiveFacts, ArchiveJobFacts } from "./archive-facts.ts";
+import { readArchiveResult } from "./archive-result.ts";
 
 /** Returns the facts about the PVC that stores the archives. */
 export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: string): ArchiveFacts["claim"] {
@@ -21,7 +23,7 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     requested: claim.spec?.resources?.requests?.["storage"],
     stamp,
     ...(stamp?.archive && !sharesIdentity && { hasLegacyOwner: true }),
-    tied: (claim.metadata?.ownerReferences ?? []).some((owner) => owner.uid === clusterUid),
+    deletedWithCluster: (claim.metadata?.ownerReferences ?? []).some((owner) => owner.uid === clusterUid),
   };
 }
 
@@ -52,7 +54,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
     address: pod?.status?.podIP,
     endedAt:
       toMillis(failed?.lastTransitionTime) ?? toMillis(ended?.finishedAt) ?? toMillis(job.status?.completionTime),
-    trouble:
+    problem:
       ended && ended.exitCode !== 0
         ? messageOrReason(ended.reason, ended.message)
         : (failed?.message ?? jobWaitingReason(job, pod)),
@@ -64,7 +66,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
 
 /**
  * Returns the facts about a backup Job. The Job copies the running cluster and, if a bucket is configured, uploads the
- * copy from the same pod. It retries with a new pod each time. Until the Job ends, `trouble` explains the most recent
+ * copy from the same pod. It retries with a new pod each time. Until the Job ends, `problem` explains the most recent
  * failure.
  */
 export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobFacts {
@@ -85,12 +87,12 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobFacts
     phase: hasFailedForGood ? "Failed" : isDone ? "Succeeded" : "Starting",
     endedAt: work.endedAt ?? toMillis(sent?.finishedAt),
     // Every pod waits briefly for its node and volume, so waiting is not reported as a problem with the backup.
-    trouble: isDone
+    problem: isDone
       ? undefined
       : failure
         ? messageOrReason(failure.reason, failure.message)
         : hasFailedForGood
-          ? work.trouble
+          ? work.problem
           : undefined,
     ...(failedIn && !isDone && { failedIn }),
     result: result && { ...result, ...(location !== undefined && { location }) },

@@ -2,40 +2,9 @@ import { requiredFreeBytes } from "../../../../api/jetcluster/archive-free-space
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/name-patterns.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
-import type { UnderReplicatedStructure } from "../membership/under-replicated.ts";
 import { isEngineMap, type MapStats, mapsWithStore } from "./map-stats.ts";
-import { hasUnsavedStateChanged, type UnsavedItem } from "./unsaved-state.ts";
-
-/** An estimate of what a stop would have to save. */
-export interface StateSize {
-  /**
-   * The approximate bytes of keys and values in job state and user maps, without partition backups. Rounded to two
-   * significant digits.
-   */
-  readonly bytes: number;
-  /** The non-empty maps that an archive omits although the spec does not exclude them. */
-  readonly lacking: readonly OmittedMap[];
-  /** True if the state includes entries of user maps, which have their own backup counts. */
-  readonly users: boolean;
-  /** What a stop would lose, apart from jobs and event journals. Absent if the members did not report it. */
-  readonly notKept?: readonly UnsavedItem[];
-  readonly fewBackups?: readonly UnderReplicatedStructure[];
-  /** The number of mappings, views and other objects in the SQL catalog. */
-  readonly sqlObjects?: number;
-}
-
-interface OmittedMap {
-  readonly name: string;
-  readonly reason: string;
-}
-
-export type StateSizeFacts = (
-  | ({ readonly known: true } & StateSize)
-  | { readonly known: false; readonly reason: string }
-) & {
-  /** True if the spec or the members have changed since this was read, and a new reading is in progress. */
-  readonly outdated?: true;
-};
+import type { StateSize } from "./state-size-facts.ts";
+import { hasUnsavedStateChanged } from "./unsaved-state.ts";
 
 /** The engine's measured overhead per entry, beyond key and value. See docs/decisions/0024-archive-estimate.md. */
 const entryOverheadBytes = 100;

@@ -18,18 +18,7 @@ import { unfinishedJobs } from "../jobs/jobs.ts";
 import type { ConfigFacts, Observation } from "../observation.ts";
 import type { Engine } from "../spec/engine-capabilities.ts";
 import { type MapStats, mapsWithStore } from "./map-stats.ts";
-
-/** An item in the members' memory that does not survive a stop of all members. */
-export interface UnsavedItem {
-  /** One of the kinds in `src/api/jetcluster/loss-kinds.ts`, such as `job` or `queue`. */
-  readonly kind: string;
-  readonly name: string;
-  /**
-   * The number of entries, items or tasks, or the value of a counter, rounded to two significant digits. Absent if
-   * unknown.
-   */
-  readonly amount?: number;
-}
+import type { UnsavedItem } from "./state-size-facts.ts";
 
 /** The maps and other objects that the members report. */
 export interface ClusterContents {

@@ -1,6 +1,7 @@
 import type { ClusterContext } from "../cluster-context.ts";
 import { majorityOf } from "../membership/quorum.ts";
-import type { JobFacts, Millis, Observation } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import type { JobFacts, Observation } from "../observation.ts";
 
 /**
  * Returns the jobs that have not ended. COMPLETING jobs are included, because a job that is being suspended also has

@@ -3,7 +3,8 @@
  * were stored.
  */
 
-import type { Millis, SnapshotCompleteness } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import type { SnapshotCompleteness } from "../observation.ts";
 
 /**
  * The number of in-flight operations on one member at which the engine may lose snapshot entries. It is a constant of
@@ -58,14 +59,14 @@ export interface SnapshotTally {
   readonly comparedAt: Millis | undefined;
   readonly last: SnapshotComparison | undefined;
   /** The number of complete snapshots since the last loss. */
-  readonly inARow: number;
+  readonly consecutiveComplete: number;
   /**
    * The largest recent loss. It is kept instead of the latest one, because its numbers appear in the status, which
    * should not change needlessly.
    */
   readonly loss: SnapshotComparison | undefined;
   /** Why the last attempt to compare produced no result. */
-  readonly trouble: string | undefined;
+  readonly problem: string | undefined;
 }
 
 export interface SnapshotSize {
@@ -84,9 +85,9 @@ export function newTally({ chunks, members }: SnapshotSize, now: Millis): Snapsh
     since: now,
     comparedAt: undefined,
     last: undefined,
-    inARow: 0,
+    consecutiveComplete: 0,
     loss: undefined,
-    trouble: undefined,
+    problem: undefined,
   };
 }
 
@@ -100,13 +101,17 @@ export function tallyApplies(tally: SnapshotTally, { chunks, members }: Snapshot
 
 export function addComparison(tally: SnapshotTally, comparison: SnapshotComparison, now: Millis): SnapshotTally {
   const { emitted, stored, snapshots } = comparison;
-  const next = { ...tally, comparedAt: now, last: comparison, trouble: undefined };
+  const next = { ...tally, comparedAt: now, last: comparison, problem: undefined };
   if (stored < emitted) {
     const greater = emitted - stored > lostEntryCount(tally.loss);
-    return { ...next, inARow: 0, loss: greater ? comparison : tally.loss };
+    return { ...next, consecutiveComplete: 0, loss: greater ? comparison : tally.loss };
   }
-  const inARow = tally.inARow + snapshots;
-  return { ...next, inARow, loss: inARow >= requiredCompleteSnapshots ? undefined : tally.loss };
+  const consecutiveComplete = tally.consecutiveComplete + snapshots;
+  return {
+    ...next,
+    consecutiveComplete,
+    loss: consecutiveComplete >= requiredCompleteSnapshots ? undefined : tally.loss,
+  };
 }
 
 /**
@@ -118,7 +123,7 @@ export function addFinalSnapshot(tally: SnapshotTally, storedLast: number): Snap
   const emitted = Math.round(tally.last.emitted / tally.last.snapshots);
   if (storedLast >= emitted * minFinalSnapshotFraction || emitted - storedLast <= lostEntryCount(tally.loss))
     return tally;
-  return { ...tally, inARow: 0, loss: { emitted, stored: storedLast, snapshots: 1 } };
+  return { ...tally, consecutiveComplete: 0, loss: { emitted, stored: storedLast, snapshots: 1 } };
 }
 
 /** Returns whether the snapshots have been unchecked for so long that waiting will not help. */
@@ -132,14 +137,14 @@ function lostEntryCount(loss: SnapshotComparison | undefined): number {
 
 /** Derives the current completeness from the tally. */
 export function completenessFromTally(tally: SnapshotTally, now: Millis): SnapshotCompleteness {
-  const { chunks, last, loss, comparedAt, since, inARow } = tally;
+  const { chunks, last, loss, comparedAt, since, consecutiveComplete } = tally;
   if (loss) return { kind: "Incomplete", chunks, emitted: loss.emitted, stored: loss.stored };
   const old = comparedAt === undefined || now - comparedAt > comparisonValidMillis;
-  if (last && inARow >= requiredCompleteSnapshots && !old) {
+  if (last && consecutiveComplete >= requiredCompleteSnapshots && !old) {
     return { kind: "Complete", chunks, emitted: last.emitted, stored: last.stored };
   }
   const why =
-    tally.trouble ??
-    (old ? "not compared yet" : `${inARow} of ${requiredCompleteSnapshots} snapshots compared, all whole`);
+    tally.problem ??
+    (old ? "not compared yet" : `${consecutiveComplete} of ${requiredCompleteSnapshots} snapshots compared, all whole`);
   return { kind: "Unchecked", chunks, why, since: old && comparedAt !== undefined ? comparedAt : since };
 }

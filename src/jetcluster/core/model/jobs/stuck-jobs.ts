@@ -2,7 +2,8 @@
 
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import type { JobFacts, Millis } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import type { JobFacts } from "../observation.ts";
 import { stopPolicy } from "../spec/stop-policy.ts";
 import { unfinishedJobs } from "./jobs.ts";
 
@@ -22,13 +23,13 @@ const snapshotDurationFactor = 5;
 const minJobTimeoutMillis: Millis = 10_000;
 
 /** Whether the job is neither running nor suspended, and its timeout has expired. */
-export function isJobStuck(context: ClusterContext, { moving, snapshot }: JobFacts): boolean {
-  if (!moving) return false;
+export function isJobStuck(context: ClusterContext, { transition, snapshot }: JobFacts): boolean {
+  if (!transition) return false;
   const { cluster } = context;
-  if (!stopPolicy(context).waitsFullJobTimeout) return moving.forMillis > minJobTimeoutMillis;
+  if (!stopPolicy(context).waitsFullJobTimeout) return transition.forMillis > minJobTimeoutMillis;
   const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
   const lastSnapshotMillis = snapshot ? snapshot.endedAt - snapshot.startedAt : 0;
-  return moving.idleMillis > Math.max(jobTimeoutSeconds * 1_000, snapshotDurationFactor * lastSnapshotMillis);
+  return transition.idleMillis > Math.max(jobTimeoutSeconds * 1_000, snapshotDurationFactor * lastSnapshotMillis);
 }
 
 /** Returns the jobs that a stop would not wait for if it began now. */
@@ -61,5 +62,5 @@ const suspectedStuckMillis: Millis = 60_000;
 
 /** Whether any job has been idle for so long that its transition may never finish. */
 export function mayBeStuck(context: ClusterContext): boolean {
-  return unfinishedJobs(context).some(({ moving }) => moving && moving.idleMillis > suspectedStuckMillis);
+  return unfinishedJobs(context).some(({ transition }) => transition && transition.idleMillis > suspectedStuckMillis);
 }

@@ -1,5 +1,6 @@
 import type { WaitingJob } from "../../ledger/job-schemas.ts";
-import type { JobFacts, Millis } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import type { JobFacts } from "../observation.ts";
 
 /**
  * The engine suspends a job without auto-scaling when a member or the master is lost. It reports the same cause as for

@@ -1,7 +1,8 @@
 import type { LedgerJobRecords } from "../../ledger/job-schemas.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../cluster-context.ts";
 import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../jobs/jobs.ts";
-import { type Millis, observationTime } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import { observationTime } from "../observation.ts";
 import { findLoss } from "./losses.ts";
 
 /**
@@ -57,7 +58,7 @@ function expectedJobs({ cluster: { status }, now, ledger: { jobs } }: LedgerCont
   const isOld = status?.jobsListedAt !== undefined && now - Date.parse(status.jobsListedAt) > maxStatusAgeMillis;
   const reported = isOld ? [] : (status?.jobs ?? []).filter((job) => job.status !== vanishedStatus);
   const stopped = (jobs?.stopped ?? []).filter(({ id }) => !reported.some((job) => job.id === id));
-  return [...reported, ...stopped].filter(({ id }) => !jobs?.vanished.some((noted) => noted.id === id));
+  return [...reported, ...stopped].filter(({ id }) => !jobs?.vanished.some((retainedNonce) => retainedNonce.id === id));
 }
 
 /** The number of jobs that fit into the status. */

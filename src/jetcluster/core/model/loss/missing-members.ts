@@ -9,7 +9,8 @@ import { memberOfPod } from "../membership/member-of-pod.ts";
 import { replicasInGroups } from "../membership/partition-groups.ts";
 import { effectiveBackupCount, formatFewBackups } from "../membership/partition-replicas.ts";
 import { memberIp, membersMissingFrom, undividedView } from "../membership/views.ts";
-import { type Millis, observationTime } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import { observationTime } from "../observation.ts";
 
 /**
  * Returns the lowest number of partition backups that protects any data. `backupCount` applies to the state of jobs,

@@ -14,7 +14,7 @@ export interface PartialLoss {
    * shut down gracefully.
    */
   readonly certain: boolean;
-  readonly says: string;
+  readonly message: string;
 }
 
 /**
@@ -27,7 +27,7 @@ export function partialLossSinceArchive(context: ClusterContext): PartialLoss | 
   const isStopped = stopped || operation?.step === "Halting";
   if (isStopped || !usesArchive(context)) return undefined;
   const partLost = findLoss(context, "Partial");
-  if (!archive) return partLost?.certain ? partLost : undefined;
+  if (!archive) return partLost?.certain ? { certain: true, message: partLost.says } : undefined;
   if (hasLoss(context, "Total")) return undefined;
   const vanished = findLoss(context, "VanishedJobs")?.jobs ?? [];
   const gone = vanished.filter(({ at }) => Date.parse(at) > Date.parse(archive.at)).map(nameAndId);
@@ -40,5 +40,5 @@ export function partialLossSinceArchive(context: ClusterContext): PartialLoss | 
     ...(lost ? [lost.says] : []),
   ];
   if (findings.length === 0) return undefined;
-  return { certain: gone.length > 0 || damaged.length > 0 || lost?.certain === true, says: findings.join("; ") };
+  return { certain: gone.length > 0 || damaged.length > 0 || lost?.certain === true, message: findings.join("; ") };
 }

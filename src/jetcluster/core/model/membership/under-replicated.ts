@@ -1,15 +1,7 @@
 import { structures } from "../../../../api/jetcluster/data-structures.ts";
 import { configSectionForKind, createConfigLookup, isInternal } from "../../../../hazelcast/structure-config.ts";
+import type { UnderReplicatedStructure } from "../archive/state-size-facts.ts";
 import { type ClusterContents, nonEmptyStructures } from "../archive/unsaved-state.ts";
-
-/** A data structure that has fewer partition backups than job state has. */
-export interface UnderReplicatedStructure {
-  readonly kind: string;
-  readonly name: string;
-  readonly backups: number;
-  /** The configuration that applies to it, such as `map.default`. */
-  readonly configuredBy: string;
-}
 
 /** Hazelcast's default for every partitioned data structure. */
 const defaultBackups = 1;

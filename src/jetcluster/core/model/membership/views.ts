@@ -5,7 +5,8 @@
 
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format.ts";
-import type { KnownMember, MemberFacts, Millis, Observation, PodFacts, SeenMember } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import type { KnownMember, MemberFacts, Observation, PodFacts, SeenMember } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { canonicalAddress } from "../pods/ip-families.ts";
 
@@ -57,7 +58,7 @@ export function membershipViews(observation: Observation): Views {
  */
 export function isJoining(member: MemberFacts, observation: Observation): boolean {
   if (!member.known) return false;
-  if (member.joinedByOwnWord !== undefined) return !member.joinedByOwnWord;
+  if (member.reportsJoined !== undefined) return !member.reportsJoined;
   const alone = member.view.length === 1 && (observation.statefulSet?.replicas ?? 0) > 1;
   if (alone && hasJoinedBefore(member, observation)) return false;
   const pod = observation.pods.find((p) => p.uid === member.podUid);

@@ -4,8 +4,8 @@ import type { V1PersistentVolumeClaim, V1Pod, V1PodDisruptionBudget, V1StatefulS
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { readMapStores } from "../../../../api/jetcluster/maps/map-stores.ts";
 import { annotation, engineContainerName } from "../../../../api/jetcluster/names.ts";
+import { readLedger } from "../../ledger/annotation.ts";
 import { type ClaimRecord, parseClaimRecord } from "../../ledger/claim-record.ts";
-import { readLedger } from "../../ledger/ledger.ts";
 import { extractTerminationCause } from "../../messages/termination-message.ts";
 import type { BudgetFacts, ClaimFacts, ContainerTermination, PodFacts, StatefulSetFacts } from "../observation.ts";
 import { memberAddress, memberFamily, podFamilies } from "./ip-families.ts";
@@ -70,14 +70,14 @@ function computePodFacts(pod: Raw<V1Pod>, ordinal: number): PodFacts {
     ipFamilies: podFamilies(pod),
     ready: running && pod.status?.conditions?.find((c) => c.type === "Ready")?.status === "True",
     terminating,
-    goneBy: terminating ? Date.parse(String(pod.metadata?.deletionTimestamp)) : undefined,
+    deletionDeadline: terminating ? Date.parse(String(pod.metadata?.deletionTimestamp)) : undefined,
     node: pod.status?.hostIP,
     nodeLost: isNodeLost(pod),
     down: isEngineDown(pod) || failsBeforeEngine,
     createdAt: Date.parse(String(pod.metadata?.creationTimestamp ?? "")),
     startedAt,
     templateHash: pod.metadata?.annotations?.[annotation.templateHash],
-    trouble: terminating ? undefined : (podWaitingReason(pod) ?? beforeEngine),
+    waitingReason: terminating ? undefined : (podWaitingReason(pod) ?? beforeEngine),
     limitedElsewhere: hasMemoryLimit(pod),
     ended: lastTermination(pod),
     otherContainer: other,
@@ -109,7 +109,7 @@ export function budgetFacts(budget: Raw<V1PodDisruptionBudget> | undefined): Bud
   const { maxUnavailable } = budget.spec ?? {};
   return {
     maxUnavailable: typeof maxUnavailable === "number" ? maxUnavailable : Number.POSITIVE_INFINITY,
-    inForce:
+    observedByController:
       budget.metadata?.generation !== undefined && budget.status?.observedGeneration === budget.metadata.generation,
   };
 }
@@ -136,7 +136,7 @@ function lastTermination(pod: Raw<V1Pod>): ContainerTermination | undefined {
   return {
     reason: end.reason,
     exitCode: end.exitCode,
-    lastWords: extractTerminationCause(end.message),
+    terminationMessage: extractTerminationCause(end.message),
     recovered: engine.ready || changedAt > (engineStartTime(pod) ?? Number.NaN) + readyAfterMillis,
   };
 }
@@ -191,7 +191,9 @@ export function claimFacts(cluster: JetCluster, claims: readonly Raw<V1Persisten
           deleting: claim.metadata?.deletionTimestamp !== undefined,
           requested: claim.spec?.resources?.requests?.["storage"],
           stamp: readClaimRecord(claim),
-          tied: (claim.metadata?.ownerReferences ?? []).some((owner) => owner.uid === cluster.metadata.uid),
+          deletedWithCluster: (claim.metadata?.ownerReferences ?? []).some(
+            (owner) => owner.uid === cluster.metadata.uid,
+          ),
         },
       ];
     })

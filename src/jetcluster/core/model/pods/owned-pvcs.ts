@@ -1,5 +1,6 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { ArchiveFacts } from "../archive/archive.ts";
+
+import type { ArchiveFacts } from "../archive/archive-facts.ts";
 import { isStampedByThisCluster } from "../membership/recovered-state.ts";
 import type { ClaimFacts, Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";

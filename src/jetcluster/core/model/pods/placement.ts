@@ -46,7 +46,7 @@ export function memberServiceFacts(cluster: string, services: readonly V1Service
     const host = ingress?.ip ?? ingress?.hostname;
     const isBalanced = spec?.type === "LoadBalancer";
     const reached = isBalanced ? host && port && { host, port: port.port } : port?.nodePort && { port: port.nodePort };
-    return [{ name, ordinal, type: spec?.type, reachedAt: reached || undefined }];
+    return [{ name, ordinal, type: spec?.type, externalAddress: reached || undefined }];
   });
 }
 
@@ -54,10 +54,10 @@ export function memberServiceFacts(cluster: string, services: readonly V1Service
  * Returns the member's external address, or undefined if it has none yet. The address of a Service whose type is about
  * to change does not count.
  */
-export function reachedAt({ cluster, placement }: Observation, ordinal: number): MemberService["reachedAt"] {
+export function reachedAt({ cluster, placement }: Observation, ordinal: number): MemberService["externalAddress"] {
   const service = placement?.services.find((each) => each.ordinal === ordinal);
   const { type = service?.type } = cluster.spec.externalAccess ?? {};
-  return service?.type === type ? service?.reachedAt : undefined;
+  return service?.type === type ? service?.externalAddress : undefined;
 }
 
 export function formatAddress(host: string, port: number): string {
@@ -105,9 +105,9 @@ const remedies: Record<Placement, string> = {
 export function placementError(observation: Observation, pod: PodFacts, what: Placement): PlacementProblem {
   if (what === "public-address" && !reachedAt(observation, pod.ordinal))
     return explainMissingAddress(observation, [pod.ordinal]);
-  const rejectionMessage = observation.refused.find(
+  const rejectionMessage = observation.rejectedRequests.find(
     ({ object }) => object === placementRejectionKey(pod.name, what),
-  )?.says;
+  )?.message;
   const placementName = what.replace("-", " ");
   if (rejectionMessage === undefined) return { observed: `is about to be told its ${placementName}` };
   return { observed: `cannot be told its ${placementName}: ${rejectionMessage}`, remedy: remedies[what] };

@@ -1,5 +1,6 @@
 import { inSomeView, type Views } from "../membership/views.ts";
-import type { Millis, Observation, PodFacts } from "../observation.ts";
+import type { Millis } from "../millis.ts";
+import type { Observation, PodFacts } from "../observation.ts";
 import { findWarningEvent } from "./warning-events.ts";
 
 /** Longer than a pod normally takes to start, and longer than members take to notice that one of them is gone. */
@@ -59,7 +60,7 @@ export function podPhase(pod: PodFacts, now: Millis): SlotPhase {
   const recent = now - pod.createdAt <= podStartMillis;
   if (pod.address === undefined && !pod.terminating && !recent) return "CannotStart";
   if (pod.down) return "Crashing";
-  if (pod.trouble === undefined && !pod.ready && recent) return "Starting";
+  if (pod.waitingReason === undefined && !pod.ready && recent) return "Starting";
   return pod.address === undefined ? "Pending" : "Running";
 }
 
@@ -71,7 +72,9 @@ function lacksVolumeSource({ name, uid, address, terminating }: PodFacts, observ
 
 /** After one pod is rejected, Kubernetes does not try to create the other missing pods and emits no events for them. */
 function missingPodPhase(ordinal: number, observation: Observation): SlotPhase {
-  const { cluster, troubles } = observation;
+  const { cluster, warningEvents } = observation;
   if (findWarningEvent(observation, `Pod/${cluster.metadata.name}-${ordinal}`) !== undefined) return "CannotStart";
-  return troubles.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/")) ? "Pending" : "Starting";
+  return warningEvents.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/"))
+    ? "Pending"
+    : "Starting";
 }

@@ -44,7 +44,7 @@ function whyNotReady(observation: Observation, ordinal: number): UnreadyPod | un
   const cause = explainLastTermination(pod, observation, ref) ?? explainNonEngineCause(pod, observation, ref);
   if (cause) return { pod: name, ...cause };
   const messages = [
-    pod.trouble,
+    pod.waitingReason,
     findWarningEvent(observation, `Pod/${name}`, pod.uid),
     explainUnboundPvc(observation, ordinal),
   ];
@@ -85,8 +85,8 @@ function explainWithRemedy(ref: PodRef, why: string, inspectCommand: string): Un
  * Explains a member that terminated and has not been ready since. CrashLoopBackOff is only a consequence, so it does
  * not count as another cause.
  */
-function explainLastTermination({ ended, trouble, name, uid }: PodFacts, observation: Observation, ref: PodRef) {
-  const hasAnotherCause = trouble !== undefined && !trouble.startsWith("CrashLoopBackOff");
+function explainLastTermination({ ended, waitingReason, name, uid }: PodFacts, observation: Observation, ref: PodRef) {
+  const hasAnotherCause = waitingReason !== undefined && !waitingReason.startsWith("CrashLoopBackOff");
   if (!ended || ended.recovered || hasAnotherCause) return undefined;
   return explainTermination(ended, observation.cluster.spec, ref, findWarningEvent(observation, `Pod/${name}`, uid));
 }

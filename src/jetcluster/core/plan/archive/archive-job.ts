@@ -9,12 +9,14 @@ import { podAdmissionHash } from "../../desired/pod/pod-admission.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { remediesFor, remedyCommandFor } from "../../messages/remedies.ts";
-import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
 import { type ArchiveAttempt, isArchiveBeingChecked } from "../../model/archive/attempts.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/views.ts";
-import type { KnownMember, Millis } from "../../model/observation.ts";
+import type { Millis } from "../../model/millis.ts";
+import type { KnownMember } from "../../model/observation.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
 import { userAccepted } from "../../model/spec/acceptance.ts";
 import { runningClusterName } from "../../model/spec/spec-diff.ts";
@@ -44,7 +46,7 @@ export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, m
     const running = {
       clusterName: runningClusterName(context),
       mapStores: context.statefulSet?.mapStores ?? mapStoresFromSpec(context.cluster.spec),
-      ...(work.does === "save" && declared && { declared }),
+      ...(work.kind === "save" && declared && { declared }),
     };
     return planEffect(context, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, message);
   }
@@ -127,11 +129,11 @@ const inspectPodRemedy = "check the pod's events and log: kubectl describe job, 
  */
 export function archiveJobNotReady(context: ClusterContext): Blocker {
   const { archive, archiveProgress } = context;
-  const { trouble, pod, name, uid } = archive?.work ?? {};
+  const { problem, pod, name, uid } = archive?.work ?? {};
   const warning = pod
     ? findWarningEvent(context, `Pod/${pod.name}`, pod.uid)
     : findWarningEvent(context, `Job/${name}`, uid);
-  const obstacle = trouble ?? warning;
+  const obstacle = problem ?? warning;
   const reading = archiveProgress?.known ? formatProgress(archiveProgress) : undefined;
   if (!obstacle && reading) {
     const needed = "the whole archive read and verified as intact";

@@ -11,7 +11,8 @@ import {
   withSkipped,
 } from "../../ledger/start-transitions.ts";
 import { finishOperation } from "../../ledger/transitions.ts";
-import { type ArchiveJobFacts, archivedJobs } from "../../model/archive/archive.ts";
+import { archivedJobs } from "../../model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/attempts.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -69,7 +70,7 @@ const restoreTask = (
   { generation, nonce, digest }: Archive,
   { to, mostQuorum, asSnapshots, skipsUnrestorable }: StartOperation,
 ): ArchiveAttempt => ({
-  does: "restore",
+  kind: "restore",
   size: to,
   generation,
   nonce,
@@ -175,7 +176,7 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
     if (work.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
     if (mayRetry(context, work))
       return deleteArchiveJob(context, "retrying the restore") ?? waitFor(archiveJobNotReady(context));
-    return waitOrBlocked(restoreFailed(work.trouble, archive));
+    return waitOrBlocked(restoreFailed(work.problem, archive));
   }
   if (work.phase !== "Succeeded")
     return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(context) : archiveJobNotReady(context));

@@ -5,12 +5,8 @@ import type { Archive } from "../../ledger/archive-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { StopOperation } from "../../ledger/operation.ts";
 import { beginSaving, enterHalting, recordArchive } from "../../ledger/stop-transitions.ts";
-import {
-  type ArchivedJobFacts,
-  type ArchiveJobFacts,
-  archivedJobs,
-  toArchiveRecord,
-} from "../../model/archive/archive.ts";
+import { type ArchivedJobFacts, archivedJobs, toArchiveRecord } from "../../model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
 import { findArchiveJob, saveTask } from "../../model/archive/attempts.ts";
 import { formatProgress } from "../../model/archive/progress.ts";
 import { droppedByStop } from "../../model/archive/unsaved-state.ts";
@@ -67,7 +63,7 @@ export function awaitArchive(context: LedgerContext, operation: StopOperation): 
       from: operation.from,
       to: 0,
       ledger: enterHalting(ledger, stop, at),
-      provided: quiescedState(operation),
+      requiredState: quiescedState(operation),
     },
     `archive ${saved.generation} is written and verified (${saved.entries} entries, ${formatCount(saved.jobs, "job")}): stopping ${formatAllMembers(operation.from)}`,
   );

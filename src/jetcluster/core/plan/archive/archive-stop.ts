@@ -103,7 +103,7 @@ export function prepareArchive(context: LedgerContext, operation: StopOperation)
   const work = findSaveJob(context, operation);
   if (!work) return startSaveJob(context, operation);
   if (work.phase === "Failed" || work.phase === "Succeeded") {
-    return abortStop(context, work.trouble ?? "the Job that saves ended before it was asked to");
+    return abortStop(context, work.problem ?? "the Job that saves ended before it was asked to");
   }
   if (work.phase !== "Ready") return waitOrBlocked(archiveJobNotReady(context));
   const blocker = firstBlocker(context, [...readyToArchive(operation.because), jobsSuspendable]);
@@ -135,7 +135,7 @@ export function startSaveJob(context: LedgerContext, operation: StopOperation): 
   const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
   // The Job must keep the recorded archive. The user can go back to it until the stop has finished, and a deletion
   // saves what is left after a loss next to it.
-  const task = { ...saveTask(operation), ...(archive && { noted: archive.nonce }), ...(busy && { busy }) };
+  const task = { ...saveTask(operation), ...(archive && { retainedNonce: archive.nonce }), ...(busy && { busy }) };
   const dropsUnwritten = operation.dropsUnwritten === true || !stopPolicy(context).requiresWrittenEntries;
   return startArchiveJob(
     context,

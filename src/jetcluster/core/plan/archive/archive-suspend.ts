@@ -48,7 +48,7 @@ function suspendRemainingJobs(context: LedgerContext, operation: StopOperation):
   if (moving.length > 0) return waitFor(notSuspended(moving));
   return suspendListedJobs(context, from, {
     gates: [readyToSave],
-    isLeft: (job) => isSkippedAsStuck(job, operation),
+    isSkipped: (job) => isSkippedAsStuck(job, operation),
   });
 }
 

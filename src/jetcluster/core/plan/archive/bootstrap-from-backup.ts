@@ -43,7 +43,7 @@ export function bootstrapFromBackup(
     if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the backup download");
     return blocked({
       check: "RestoreFailed",
-      observed: `the backup cannot be downloaded from ${bucketUrl(spec.restoreFrom)}: ${work.trouble ?? "the download Job failed"}`,
+      observed: `the backup cannot be downloaded from ${bucketUrl(spec.restoreFrom)}: ${work.problem ?? "the download Job failed"}`,
       needed: "a complete backup on the cluster's volume",
       remedy:
         "the operator retries every minute: fix the reported cause; or delete this JetCluster, which holds no data yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
@@ -72,7 +72,7 @@ export function startsWithoutBackup(context: ClusterContext): boolean {
 }
 
 function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveAttempt {
-  return { does: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) };
+  return { kind: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) };
 }
 
 /**

@@ -63,7 +63,7 @@ function consumeObsoleteAcceptance(context: LedgerContext): Step | undefined {
 function verifyArchiveReadable(context: ClusterContext, archive: Archive): Step | undefined {
   const { generation, nonce, digest } = archive;
   const task: ArchiveAttempt = {
-    does: "check",
+    kind: "check",
     size: context.replicas,
     generation,
     nonce,
@@ -76,7 +76,7 @@ function verifyArchiveReadable(context: ClusterContext, archive: Archive): Step 
   if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the archive verification");
   return waitOrBlocked({
     check: "RestoreFailed",
-    observed: `archive ${generation} cannot be read: ${work.trouble ?? "the Job that reads it failed"}`,
+    observed: `archive ${generation} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
     needed: "a complete archive, before the remaining members are stopped",
     remedy: `nothing was stopped, and the operator retries every minute: fix the reported cause; or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],

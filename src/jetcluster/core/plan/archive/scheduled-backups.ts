@@ -3,7 +3,9 @@ import { formatCount } from "../../../../lib/format.ts";
 import type { BackupSource } from "../../desired/context.ts";
 import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { recordArchive } from "../../ledger/stop-transitions.ts";
-import { type ArchiveJobFacts, type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
+import { toArchiveRecord } from "../../model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
+import type { ArchiveResult } from "../../model/archive/archive-result.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { findLoss, hasLoss } from "../../model/loss/losses.ts";
 import { missingJobs } from "../../model/loss/lost-jobs.ts";
@@ -25,7 +27,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId: isRunningNormally && !isLost ? ledger.clusterId : undefined,
-    noted: ledger.archive?.nonce,
+    retainedNonce: ledger.archive?.nonce,
   };
 }
 

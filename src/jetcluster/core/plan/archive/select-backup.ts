@@ -4,7 +4,8 @@ import { contentHash } from "../../desired/hash.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
-import { type ArchiveResult, toArchiveRecord } from "../../model/archive/archive.ts";
+import { toArchiveRecord } from "../../model/archive/archive.ts";
+import type { ArchiveResult } from "../../model/archive/archive-result.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/attempts.ts";
 import {
   currentRestoreRequest,
@@ -50,12 +51,12 @@ function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
   if (request.source === "bucket" && !spec.backup?.to)
     return blocked(restoreFailed(request, "spec.backup.to is not set"));
   const value = restoreValue(metadata, request);
-  const task: ArchiveAttempt = { does: "select", size: 0, nonce: contentHash(value), requested: request };
+  const task: ArchiveAttempt = { kind: "select", size: 0, nonce: contentHash(value), requested: request };
   const work = findArchiveJob(context, task);
   if (!work) return startArchiveJob(context, task, `verifying ${describeRequest(request)} before it is restored`);
   if (work.phase === "Ready" && request.source === "bucket") return waitFor(downloading(request));
   if (work.phase === "Starting" || work.phase === "Ready") return waitFor(archiveJobNotReady(context));
-  const { result, phase, trouble } = work;
+  const { result, phase, problem } = work;
   if (result?.digest === request.digest) {
     const next = startingFrom(context.ledger, archiveFrom(context, result), value, observationTime(context));
     const message = `${describeRequest(request)} is verified, and the next start restores it`;
@@ -67,7 +68,7 @@ function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
       deleteArchiveJob(context, `verifying ${describeRequest(request)} again`) ?? waitFor(archiveJobNotReady(context))
     );
   }
-  const cause = result ? `its digest is ${result.digest}, not ${request.digest}` : (trouble ?? "the Job failed");
+  const cause = result ? `its digest is ${result.digest}, not ${request.digest}` : (problem ?? "the Job failed");
   return blocked(restoreFailed(request, cause));
 }
 

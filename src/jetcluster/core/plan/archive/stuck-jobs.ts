@@ -39,8 +39,10 @@ export function isMeantToRun(context: LedgerContext, { id, status }: JobFacts): 
   const isOurs = context.ledger.operation?.jobs?.some((job) => job.id === id);
   if (isOurs || context.ledger.jobs?.waiting.some((job) => job.id === id && wasSuspensionRequestedByStop(job)))
     return true;
-  const refusal = context.refused.find(({ effect: what, says }) => what === "SuspendJob" && says.includes(id));
-  return refusal && / in mode: ?RESTART/.test(refusal.says);
+  const refusal = context.rejectedRequests.find(
+    ({ effect: what, message }) => what === "SuspendJob" && message.includes(id),
+  );
+  return refusal && / in mode: ?RESTART/.test(refusal.message);
 }
 
 /**
@@ -70,9 +72,9 @@ export function updateStuckJobs(context: LedgerContext, operation: StopOperation
     observationTime(context),
   );
   const write = { kind: "WriteLedger", ledger: next } as const;
-  const says = describeSkippedJobs(next.operation?.busy);
-  if (!says) return planEffect(context, write, "all jobs are suspended after all: saving their latest state");
-  return planEffect(context, write, `saving the cluster without waiting any longer: ${says}`, "JobLeftBehind");
+  const message = describeSkippedJobs(next.operation?.busy);
+  if (!message) return planEffect(context, write, "all jobs are suspended after all: saving their latest state");
+  return planEffect(context, write, `saving the cluster without waiting any longer: ${message}`, "JobLeftBehind");
 }
 
 /**
@@ -80,8 +82,8 @@ export function updateStuckJobs(context: LedgerContext, operation: StopOperation
  * now, it is suspended like all others.
  */
 function probeTargetState(context: ClusterContext, job: JobFacts): Step {
-  const says = `asking the engine whether ${nameAndId(job)} is being restarted, or was suspended or cancelled`;
-  return planEffect(context, { kind: "SuspendJob", job: job.id }, says);
+  const message = `asking the engine whether ${nameAndId(job)} is being restarted, or was suspended or cancelled`;
+  return planEffect(context, { kind: "SuspendJob", job: job.id }, message);
 }
 
 /** Describes the skipped jobs, which will repeat the work that they have done since their last snapshot. */

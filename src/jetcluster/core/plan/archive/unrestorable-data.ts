@@ -1,6 +1,7 @@
 import type { StartOperation } from "../../ledger/operation.ts";
 import { skipUnrestorable } from "../../ledger/start-transitions.ts";
-import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
 import { planEffect } from "../step/effect.ts";
@@ -26,7 +27,7 @@ export function handleRejectedData(
   }
   return blocked({
     check: "RestoreFailed",
-    observed: work.trouble ?? "the members rejected a part of the archive",
+    observed: work.problem ?? "the members rejected a part of the archive",
     needed: "members that accept all data of the archive",
     remedy: `correct the spec, and the operator starts again with it. To start without this data, which is lost for good once later stops have replaced archive ${context.ledger.archive?.generation}: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],

@@ -63,7 +63,7 @@ export const noLossSinceArchive: Gate = (context) => {
     : "";
   return {
     check: "StatePartlyLost",
-    observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.says}`,
+    observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.message}`,
     needed: `your decision, before ${archive ? `a new archive replaces archive ${archive.generation}` : "anything is saved"}`,
     remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],

@@ -5,7 +5,8 @@ import { formatCount } from "../../../../lib/format.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { Millis, PodFacts, PreviousPod } from "../../model/observation.ts";
+import type { Millis } from "../../model/millis.ts";
+import type { PodFacts, PreviousPod } from "../../model/observation.ts";
 import { expectedPodSlots, replaceablePods } from "../../model/pods/slot-queries.ts";
 import { type UnreadyPod, unreadyPods } from "../../model/pods/unready-pods.ts";
 import { needsFullRestart } from "../../model/spec/spec-diff.ts";
@@ -111,7 +112,7 @@ export function expectedPods(context: ClusterContext, excused: readonly PodFacts
 const unreachableAfterMillis: Millis = 60_000;
 
 export function isOnUnreachableNode(pod: PreviousPod, { now }: ClusterContext): boolean {
-  return pod.nodeLost || (pod.goneBy !== undefined && now > pod.goneBy + unreachableAfterMillis);
+  return pod.nodeLost || (pod.deletionDeadline !== undefined && now > pod.deletionDeadline + unreachableAfterMillis);
 }
 
 function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterContext): Blocker {
@@ -131,7 +132,7 @@ function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterConte
  * member while the operator removes one.
  */
 export const evictionsBlocked: Gate = ({ budget }) => {
-  if (budget?.maxUnavailable === 0 && budget.inForce) return undefined;
+  if (budget?.maxUnavailable === 0 && budget.observedByController) return undefined;
   return {
     check: "BudgetOpen",
     observed: budget ? "the PodDisruptionBudget may still allow an eviction" : "there is no PodDisruptionBudget yet",
@@ -160,11 +161,11 @@ export const allPodsGone: Gate = (context) => {
  * without that setting.
  */
 export const noRestartBehindStuckPods: Gate = (context) => {
-  const stuck = replaceablePods(context).filter((pod) => pod.trouble !== undefined);
+  const stuck = replaceablePods(context).filter((pod) => pod.waitingReason !== undefined);
   if (stuck.length === 0 || !needsFullRestart(context)) return undefined;
   return {
     check: "RestartWaits",
-    observed: `${stuck.map((pod) => `${pod.name}: ${pod.trouble}`).join("; ")}, while the spec requires a restart of all members`,
+    observed: `${stuck.map((pod) => `${pod.name}: ${pod.waitingReason}`).join("; ")}, while the spec requires a restart of all members`,
     needed: "every pod running before the full restart",
     remedy:
       "revert the settings that all members share (clusterName, backupCount, the partition count, the minor version) and keep the change that lets the pod run; change them again when all pods are running",

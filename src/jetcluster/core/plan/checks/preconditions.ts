@@ -29,10 +29,10 @@ export const namesFree: Gate = (context) => checkNamesFree(context, (name) => !i
 export const backupNameFree: Gate = (context) => checkNamesFree(context, isBackupObject);
 
 function checkNamesFree(
-  { namesTaken, cluster }: ClusterContext,
+  { nameConflicts, cluster }: ClusterContext,
   isRelevant: (name: string) => boolean,
 ): Blocker | undefined {
-  const taken = namesTaken.filter(isRelevant);
+  const taken = nameConflicts.filter(isRelevant);
   const [first] = taken;
   if (first === undefined) return undefined;
   const [kind = "", name] = first.split("/");

@@ -9,7 +9,7 @@ import type { Blocker } from "../step/step.ts";
  * alone does not end this wait. A PVC is skipped only if the API server has also rejected the write.
  */
 export function claimsReady(context: ClusterContext, isOverdue: boolean): Blocker | undefined {
-  const refused = context.refused.map(({ object }) => object);
+  const refused = context.rejectedRequests.map(({ object }) => object);
   const claims = ownedPvcs(context).filter(
     ({ name }) => !isOverdue || !refused.includes(`PersistentVolumeClaim/${name}`),
   );
@@ -21,7 +21,9 @@ export function claimsReady(context: ClusterContext, isOverdue: boolean): Blocke
 /** A PVC that is owned by the JetCluster is garbage collected with it, whatever the retention policy says by now. */
 function checkRetentionPolicy({ cluster }: ClusterContext, claims: readonly AnyPvc[]): Blocker | undefined {
   const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
-  const others = claims.filter(({ tied }) => tied !== (whenDeleted === "Delete")).map(({ name }) => name);
+  const others = claims
+    .filter(({ deletedWithCluster }) => deletedWithCluster !== (whenDeleted === "Delete"))
+    .map(({ name }) => name);
   if (others.length === 0) return undefined;
   return {
     check: "RetentionPending",

@@ -12,14 +12,14 @@ export function runningProtectionMet(size: number): Gate {
 
 /** The same check for the configuration that new members will get. */
 export function desiredProtectionMet(size: number): Gate {
-  return ({ config }) => belowMinimum(config?.wanted?.protection, size);
+  return ({ config }) => belowMinimum(config?.desired?.protection, size);
 }
 
 /** Refuses an edit that raises the minimum above the size of the cluster. An edit that does not raise it is harmless. */
 export function protectionNotRaisedAbove(context: ClusterContext, size: number): Blocker | undefined {
-  const { running, wanted } = context.config ?? {};
-  const isRaised = (wanted?.protection?.minimum ?? 0) > (running?.protection?.minimum ?? 0);
-  return isRaised ? belowMinimum(wanted?.protection, size) : undefined;
+  const { running, desired } = context.config ?? {};
+  const isRaised = (desired?.protection?.minimum ?? 0) > (running?.protection?.minimum ?? 0);
+  return isRaised ? belowMinimum(desired?.protection, size) : undefined;
 }
 
 function belowMinimum(protection: StructureProtection | undefined, size: number): Blocker | undefined {

@@ -16,7 +16,8 @@ import {
   jobsExpectedAfterStart,
 } from "../../model/loss/lost-jobs.ts";
 import { membersMissingFrom, undividedView, type View } from "../../model/membership/views.ts";
-import { type JobFacts, type Millis, observationTime } from "../../model/observation.ts";
+import type { Millis } from "../../model/millis.ts";
+import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
 import { isHealthy } from "../checks/health.ts";
 import { consumeEarlierAcceptance } from "../loss/partial-loss.ts";

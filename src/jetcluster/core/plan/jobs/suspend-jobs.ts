@@ -58,7 +58,7 @@ export function suspendBeforeMemberLeaves(
   if (jobs.every((job) => listed.some(({ id, refresh }) => id === job.id && refresh === job.refresh))) {
     return suspendListedJobs(context, size, {
       gates: [],
-      isLeft: ({ status }) => status === "NOT_RUNNING",
+      isSkipped: ({ status }) => status === "NOT_RUNNING",
     });
   }
   const next = recordMembershipChange(
@@ -74,11 +74,14 @@ export function suspendBeforeMemberLeaves(
 export function suspendListedJobs(
   context: LedgerContext,
   size: number,
-  { gates, isLeft = () => false }: { readonly gates: readonly Gate[]; readonly isLeft?: (job: JobFacts) => boolean },
+  {
+    gates,
+    isSkipped = () => false,
+  }: { readonly gates: readonly Gate[]; readonly isSkipped?: (job: JobFacts) => boolean },
 ): Step | undefined {
   const blocker = firstBlocker(context, [...gates, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
-  const jobs = listed(context).flatMap(({ facts }) => (facts && !isLeft(facts) ? [facts] : []));
+  const jobs = listed(context).flatMap(({ facts }) => (facts && !isSkipped(facts) ? [facts] : []));
   // Check jobs that are being suspended first, because a job that the user resumed may precede them in the list.
   for (const job of [...jobs.filter(isBeingSuspended), ...jobs]) {
     const step = suspendOneJob(context, job, size);
@@ -131,18 +134,18 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
  * A job that the engine has suspended because of a damaged snapshot is left alone, because it would be suspended again
  * immediately, every time. A resumed job that does not reach RUNNING, for example because of an unavailable source or
  * its quorum, is not waited for, because the operation would block any fix. The JobsHealthy condition reports it.
- * @param isLeft selects jobs that are being suspended but are not waited for. The caller records them.
+ * @param isSkipped selects jobs that are being suspended but are not waited for. The caller records them.
  */
 export function resumeNextJob(
   context: LedgerContext,
-  isLeft: (job: JobFacts) => boolean = () => false,
+  isSkipped: (job: JobFacts) => boolean = () => false,
 ): Step | undefined {
   const blocker = firstBlocker(context, [jobsKnown]);
   if (blocker) return waitFor(blocker);
   const jobs = listed(context).flatMap(({ facts }) => facts ?? []);
   const next = jobs.find((job) => job.status === "SUSPENDED" && !job.suspension);
   if (next) return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
-  const moving = jobs.find((job) => isBeingSuspended(job) && !isLeft(job));
+  const moving = jobs.find((job) => isBeingSuspended(job) && !isSkipped(job));
   return moving && waitFor(jobInTransition(moving, "SUSPENDED"));
 }
 

@@ -78,10 +78,15 @@ const describeLostJobs = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs
  * record, and the next JetCluster of the same name reports it.
  */
 function recordUnsavedState(context: LedgerContext): Step | undefined {
-  const { ledger, cluster, namespaceTerminating, refused, stateSize } = context;
+  const { ledger, cluster, namespaceTerminating, rejectedRequests, stateSize } = context;
   const isSaved = ledger.formedSize === undefined || ledger.stopped !== undefined || toClaimRecord(ledger, "").stopped;
   const isReported = hasLoss(context, "Unsaved", "Total") || namespaceTerminating;
-  if (!usesArchive(context) || isSaved || isReported || refused.some(({ effect: what }) => what === "WriteLedger"))
+  if (
+    !usesArchive(context) ||
+    isSaved ||
+    isReported ||
+    rejectedRequests.some(({ effect: what }) => what === "WriteLedger")
+  )
     return undefined;
   const jobs = context.jobs?.known ? unfinishedJobs(context) : (cluster.status?.jobs ?? []);
   const names = jobs.map(({ id, name }) => nameAndId({ id, name }));

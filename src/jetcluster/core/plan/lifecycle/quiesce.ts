@@ -36,8 +36,11 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
   // Check the deadline before any of the waits below, because clients cannot write to a quiesced cluster.
   const late = operation.step === "Saving" ? checkSaveDeadline(context, operation) : undefined;
   if (late) return abortQuiescedStop(context, late);
-  const unmet = firstBlocker(context, [...(saves ? [readyToSaveQuiesced] : membershipCompleteGates), evictionsBlocked]);
-  if (unmet) return waitFor(unmet);
+  const blocker = firstBlocker(context, [
+    ...(saves ? [readyToSaveQuiesced] : membershipCompleteGates),
+    evictionsBlocked,
+  ]);
+  if (blocker) return waitFor(blocker);
   if (!areAllMembersQuiesced(context, operation)) {
     const state = quiescedState(operation);
     if (operation.step === "Saving" && state === "PASSIVE") return abortQuiescedStop(context, leftPassiveState);
@@ -55,7 +58,7 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
       from: size,
       to: 0,
       ledger: enterHalting(ledger, stop, observationTime(context)),
-      provided: "PASSIVE",
+      requiredState: "PASSIVE",
     },
     `every member is PASSIVE: stopping ${formatAllMembers(size)}`,
   );

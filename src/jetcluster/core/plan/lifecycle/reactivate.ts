@@ -24,12 +24,12 @@ export function reactivate(context: LedgerContext): Step {
   if (hasChanged) return resumeAfterAbort(context);
   const active = ensureActive(context);
   if (active) return active;
-  const unmet = checkMajorityActive(context) ?? firstBlocker(context, [jobsKnown, noPassivePending]);
-  if (unmet?.check === "JobMoving" && mayBeStuck(context) && !context.ledger.operation?.clientsIn) {
+  const blocker = checkMajorityActive(context) ?? firstBlocker(context, [jobsKnown, noPassivePending]);
+  if (blocker?.check === "JobMoving" && mayBeStuck(context) && !context.ledger.operation?.clientsIn) {
     const message = "the last snapshot of a job makes no progress: clients can connect meanwhile";
     return planEffect(context, { kind: "WriteLedger", ledger: recordClientsAllowed(context.ledger) }, message);
   }
-  if (unmet) return waitOrBlocked(unmet);
+  if (blocker) return waitOrBlocked(blocker);
   return planEffect(
     context,
     { kind: "ChangeClusterState", to: "NO_MIGRATION" },

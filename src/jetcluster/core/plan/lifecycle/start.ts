@@ -136,8 +136,8 @@ function startRollbackReason(
  * hangs.
  */
 function hasFailingPod(context: ClusterContext): boolean {
-  const { pods, troubles } = context;
-  return pods.some((pod) => pod.trouble !== undefined) || troubles.length > 0 || anyCannotStart(context);
+  const { pods, warningEvents } = context;
+  return pods.some((pod) => pod.waitingReason !== undefined) || warningEvents.length > 0 || anyCannotStart(context);
 }
 
 /**
@@ -199,7 +199,7 @@ function resolvePassiveSplit(context: LedgerContext, size: number): Step {
   const next = enterHalting(context.ledger, { size, lossless: true, because: "Suspend" }, observationTime(context));
   return planEffect(
     context,
-    { kind: "Scale", from: size, to: 0, ledger: next, provided: "PASSIVE" },
+    { kind: "Scale", from: size, to: 0, ledger: next, requiredState: "PASSIVE" },
     "the members formed separate clusters, which never merge while PASSIVE: stopping all, to start them again",
   );
 }

@@ -51,8 +51,8 @@ export function stop(context: LedgerContext, because: StopReason): Step {
   const { requiresCompleteSnapshots } = stopPolicy(context);
   const reliance = { size, snapshots: "Together" } as const;
   const kept = requiresCompleteSnapshots ? [noUnacceptedSnapshotLoss(reliance)] : [];
-  const unmet = firstBlocker(context, [healthy, memberVolumesExist(size), ...kept, evictionsBlocked]);
-  if (unmet) return waitOrBlocked(unmet);
+  const blocker = firstBlocker(context, [healthy, memberVolumesExist(size), ...kept, evictionsBlocked]);
+  if (blocker) return waitOrBlocked(blocker);
   const accepted = requiresCompleteSnapshots ? snapshotLossAcceptance(context, reliance) : undefined;
   return planEffect(
     context,
@@ -104,11 +104,11 @@ function prepareStop(context: LedgerContext, operation: StopOperation): Step {
 }
 
 function awaitTermination(context: LedgerContext, operation: StopOperation): Step {
-  const unmet = firstBlocker(context, [allPodsGone]);
-  if (unmet)
+  const blocker = firstBlocker(context, [allPodsGone]);
+  if (blocker)
     return waitOrBlocked({
-      ...unmet,
-      ...(unmet.check === "PodsLeaving" && slowTerminationRemedy(context, operation)),
+      ...blocker,
+      ...(blocker.check === "PodsLeaving" && slowTerminationRemedy(context, operation)),
     });
   const dropped = operation.dropped && `dropped by the stop: ${operation.dropped.join(", ")}`;
   const message = [describeSkippedJobs(operation.busy), dropped].filter((text) => text !== undefined).join("; ");

@@ -21,11 +21,11 @@ export function detectPartialLoss(context: LedgerContext): Step | undefined {
   if (isBeingPopulated || operation?.step === "Halting") return undefined;
   // Scaling or a rolling update brings new members of its own.
   const replaced = changing ? undefined : restartedWhilePassive(context);
-  const says = replaced ?? lostAtOnce(context);
-  if (says === undefined) return undefined;
-  const loss = { at: observationTime(context), says, certain: replaced !== undefined };
+  const message = replaced ?? lostAtOnce(context);
+  if (message === undefined) return undefined;
+  const loss = { at: observationTime(context), says: message, certain: replaced !== undefined };
   const next = { ...withPartialLoss(context.ledger, loss), ...consumeEarlierAcceptance(context) };
-  return planEffect(context, { kind: "WriteLedger", ledger: next }, says);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
 /**

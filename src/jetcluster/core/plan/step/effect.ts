@@ -11,8 +11,8 @@ export function planEffect(context: ClusterContext, effect: Effect, message: str
   return {
     kind: "effect",
     effect,
-    because: capturePreconditions(context),
-    says: message,
+    preconditions: capturePreconditions(context),
+    message,
     ...(warning !== undefined && { warning }),
   };
 }

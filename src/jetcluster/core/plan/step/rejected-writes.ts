@@ -9,7 +9,7 @@ interface StepWithRejections {
   /** The resulting step. It is blocked if its effect was rejected, or if it depends on a rejected child object. */
   readonly step: Step;
   /** Everything that blocks the cluster, with the most informative blocker first. */
-  readonly unmet: readonly Blocker[];
+  readonly blockers: readonly Blocker[];
 }
 
 /**
@@ -20,20 +20,20 @@ interface StepWithRejections {
 export function withRejectedWrites(observation: Observation, step: Step): StepWithRejections {
   const effectKind = step.kind === "effect" ? step.effect.kind : undefined;
   // A failure to give a pod its placement is reported by the gate that waits for the placement.
-  const all = observation.refused.filter(
+  const all = observation.rejectedRequests.filter(
     ({ effect, object }) => (effect === undefined || effect === effectKind) && !object.startsWith("Placement/"),
   );
-  if (all.length === 0) return { step, unmet: stepBlockers(step) };
+  if (all.length === 0) return { step, blockers: stepBlockers(step) };
   const refused = rejectionBlocker(observation, all);
-  if (step.kind === "blocked") return { step, unmet: [...step.by, refused] };
-  const unmet = [refused, ...stepBlockers(step)];
-  if (all.every(isNonBlocking)) return { step: effectKind === "DeleteClaim" ? done : step, unmet };
+  if (step.kind === "blocked") return { step, blockers: [...step.by, refused] };
+  const blockers = [refused, ...stepBlockers(step)];
+  if (all.every(isNonBlocking)) return { step: effectKind === "DeleteClaim" ? done : step, blockers };
   const isBlocked =
     step.kind === "effect" && (all.some((r) => r.effect === effectKind) || waitsForChildren(step.effect, all));
-  if (!isBlocked && step.kind !== "done") return { step, unmet };
+  if (!isBlocked && step.kind !== "done") return { step, blockers };
   // A rejected job command is only a wait, because the job's state or the master may change in a moment. The user needs
   // to act only if it persists.
-  return { step: waitOrBlocked(refused), unmet: [refused] };
+  return { step: waitOrBlocked(refused), blockers: [refused] };
 }
 
 function stepBlockers(step: Step): readonly Blocker[] {
@@ -90,38 +90,38 @@ function rejectionBlocker(observation: Observation, refused: readonly RejectedRe
       ? clusterStateBlocker(byEngine)
       : jobCommandBlocker(observation, byEngine);
   const { namespace, name } = observation.cluster.metadata;
-  const commands = refused.map(({ says }) => remedyCommandFor(says, { namespace, name, cluster: name }));
+  const commands = refused.map(({ message }) => remedyCommandFor(message, { namespace, name, cluster: name }));
   return {
     check: "ChildRefused",
-    observed: refused.map(({ object, says }) => `${object}: ${says}`).join("; "),
+    observed: refused.map(({ object, message }) => `${object}: ${message}`).join("; "),
     needed: "the API server to accept what the operator writes",
     remedy: `${[...new Set(refused.map(rejectionRemedy))].join("; ")}; the operator retries at least once a minute`,
     command: commands.find((command) => command !== undefined),
   };
 }
 
-function jobCommandBlocker(observation: Observation, { says }: RejectedRequest): Blocker {
+function jobCommandBlocker(observation: Observation, { message }: RejectedRequest): Blocker {
   return {
     check: "JobCommandRefused",
-    observed: says,
+    observed: message,
     needed: "the engine to accept the operator's job request",
     remedy: `wait: the operator retries at least once a minute, and a new master finds its jobs within seconds; if this persists, change the cluster state and change it back, in one of the pods: ${changeStateCommand(observation, "no_migration")}, then ${changeStateCommand(observation, "active")}`,
     command: toggleStateExecCommand(observation),
   };
 }
 
-function clusterStateBlocker({ says }: RejectedRequest): Blocker {
+function clusterStateBlocker({ message }: RejectedRequest): Blocker {
   return {
     check: "StateRefused",
-    observed: says,
+    observed: message,
     needed: "every member to accept the cluster state that the operator requests",
     remedy: "read the members' logs; the operator retries at least once a minute; to end a stop, set suspend: false",
   };
 }
 
-function rejectionRemedy({ effect, says }: RejectedRequest): string {
-  if (effect === "DeleteClaim" && says.includes("cannot delete resource")) {
+function rejectionRemedy({ effect, message }: RejectedRequest): string {
+  if (effect === "DeleteClaim" && message.includes("cannot delete resource")) {
     return "set persistentVolumeClaims.allowDelete to true in the operator's Helm values, or delete the PVC yourself, or set persistentVolumeClaimRetentionPolicy.whenScaled to Retain";
   }
-  return remedyFor(says) ?? "correct the field that is rejected, or the policy that rejects it";
+  return remedyFor(message) ?? "correct the field that is rejected, or the policy that rejects it";
 }

@@ -29,7 +29,7 @@ export type RequestedClusterState = Extract<ClusterState, "ACTIVE" | "NO_MIGRATI
 export type Effect =
   | { readonly kind: "CreateStatefulSet"; readonly replicas: number; readonly ledger: Ledger }
   /**
-   * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas. `provided` is
+   * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas. `requiredState` is
    * the cluster state that every member must still report when it is queried right before the write.
    */
   | {
@@ -37,7 +37,7 @@ export type Effect =
       readonly from: number;
       readonly to: number;
       readonly ledger: Ledger;
-      readonly provided?: ClusterState;
+      readonly requiredState?: ClusterState;
     }
   | { readonly kind: "WriteLedger"; readonly ledger: Ledger }
   /** Writes the configuration files, then the pod template, the hashes and the ledger in one patch. */
@@ -85,8 +85,8 @@ export type Step =
   | {
       readonly kind: "effect";
       readonly effect: Effect;
-      readonly because: Preconditions;
-      readonly says: string;
+      readonly preconditions: Preconditions;
+      readonly message: string;
       readonly warning?: Warning;
     }
   /** Something is in progress and needs time. */

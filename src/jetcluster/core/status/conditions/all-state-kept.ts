@@ -4,16 +4,17 @@ import { matchesAnyPattern } from "../../../../api/jetcluster/maps/name-patterns
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
+import type { UnsavedItem } from "../../model/archive/state-size-facts.ts";
 import {
   jobsPossiblyWithoutSnapshots,
   jobsWithoutSnapshots,
-  type UnsavedItem,
   unsavedJournals,
 } from "../../model/archive/unsaved-state.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { truncateText } from "../text.ts";
 
 const type = "AllStateKept";
@@ -46,7 +47,7 @@ export function allStateKept(assessment: Assessment): ConditionResult {
   }
   if (unknown !== undefined) return { type, status: "Unknown", reason: "LossUnknown", message: unknown };
   // Jobs cannot be queried during a stop, so the earlier findings apply then.
-  if (!assessment.context.jobs?.known && !assessment.jobsAsBefore && !assessment.underWay) {
+  if (!assessment.context.jobs?.known && !assessment.keepsPreviousJobs && !assessment.currentOperation) {
     const message = "The jobs are not known now. Without a processing guarantee a job starts again from its beginning.";
     // This reason differs from LossUnknown, which persists until the members' contents are known.
     return { type, status: "Unknown", reason: "JobsUnknown", message };

@@ -2,12 +2,15 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { formatDuration, formatSize } from "../../../../lib/format.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
-import type { ArchiveFacts } from "../../model/archive/archive.ts";
-import { requiredArchiveCapacity, type StateSize } from "../../model/archive/state-size.ts";
+
+import type { ArchiveFacts } from "../../model/archive/archive-facts.ts";
+import { requiredArchiveCapacity } from "../../model/archive/state-size.ts";
+import type { StateSize } from "../../model/archive/state-size-facts.ts";
 import { findWarningEvent } from "../../model/pods/warning-events.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
 import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume.ts";
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { lossAtStop } from "./all-state-kept.ts";
 
 const type = "LosslessReady";
@@ -79,7 +82,7 @@ function volumeUnavailable(
   // Events expire after an hour. Keep the previous finding until new events show that the PVC only waits for its first
   // pod.
   const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
-  const stillApplies = previous?.reason === verdict.reason && !context.bindLater.includes(claim.name);
+  const stillApplies = previous?.reason === verdict.reason && !context.claimsAwaitingPod.includes(claim.name);
   return stillApplies ? { ...verdict, message: previous.message } : undefined;
 }
 

@@ -2,12 +2,14 @@ import { statusLimit } from "../../../../api/common/limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
-import type { ArchiveJobFacts } from "../../model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
 import { hasLoss } from "../../model/loss/losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { toApiTimestamp, truncateText } from "../text.ts";
 
 const type = "BackedUp";
@@ -84,16 +86,16 @@ function currentFailure(assessment: Assessment): Failure | undefined {
   const backupJobs = (assessment.context.archive?.backups ?? []).filter(({ deleting }) => !deleting);
   const notStarted = startFailure(assessment, backupJobs.filter(isBackupRunning));
   if (notStarted) return notStarted;
-  const stuck = backupJobs.find((backup) => isBackupRunning(backup) && backup.trouble !== undefined);
+  const stuck = backupJobs.find((backup) => isBackupRunning(backup) && backup.problem !== undefined);
   const [last] = backupJobs
     .filter((backup) => !isBackupRunning(backup))
     .sort((x, y) => (y.endedAt ?? 0) - (x.endedAt ?? 0));
   const failed = stuck ?? (last?.phase === "Failed" ? last : undefined);
   if (!failed) return undefined;
   const { namespace } = assessment.cluster.metadata;
-  const { name, trouble = "its pod is gone", failedIn } = failed;
+  const { name, problem = "its pod is gone", failedIn } = failed;
   return {
-    message: `${failed === stuck ? "A backup fails and is tried again" : "The last backup failed"}: ${trouble}`,
+    message: `${failed === stuck ? "A backup fails and is tried again" : "The last backup failed"}: ${problem}`,
     command: failedIn
       ? logCommand({ namespace, name: failedIn.pod }, failedIn.container)
       : describeCommand("job", { namespace, name }),
@@ -125,9 +127,9 @@ function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undef
       reason: blockingReason.check,
       message: `No backup is made: ${blockingReason.observed}. What helps: ${blockingReason.remedy}.`,
     };
-  const refused = context.refused.find(({ object }) => object.startsWith("CronJob/"));
+  const refused = context.rejectedRequests.find(({ object }) => object.startsWith("CronJob/"));
   if (!refused) return undefined;
-  const message = `The API server does not accept ${refused.object}, which makes the backups: ${refused.says}`;
+  const message = `The API server does not accept ${refused.object}, which makes the backups: ${refused.message}`;
   return { reason: "ChildRefused", message };
 }
 
@@ -135,7 +137,7 @@ function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefi
   if (hasLoss(context, "Total")) return { reason: "StateLost", message: "see StateLost" };
   const partLost = partialLossSinceArchive(context);
   if (!partLost) return undefined;
-  const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.says})`;
+  const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.message})`;
   return { reason: "StatePartlyLost", message };
 }
 

@@ -4,7 +4,8 @@ import type { PodFacts } from "../../model/observation.ts";
 import { formatAddress, placementInUse, reachedAt } from "../../model/pods/placement.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
 import { externalAddressesAssigned } from "../../plan/checks/placement.ts";
-import { type Assessment, type ConditionResult, explainCheck, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, explainCheck, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 const type = "ExternalAccessReady";
 

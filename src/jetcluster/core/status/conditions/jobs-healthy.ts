@@ -17,7 +17,8 @@ import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/acceptance.ts";
 import { resumeBlocker } from "../../plan/checks/resume.ts";
 import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/snapshots.ts";
-import { type Assessment, type ConditionResult, capitalizeSentence, explainCheck } from "../assessment.ts";
+import { type Assessment, capitalizeSentence, explainCheck } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { unlistedJobs } from "../jobs.ts";
 import { describeJobsToSubmit } from "../jobs-to-submit.ts";
 import { previousCondition } from "../previous-status.ts";
@@ -38,7 +39,7 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   }
   const gone = describeVanishedJobs(assessment);
   if (!context.jobs?.known) {
-    const before = assessment.jobsAsBefore ? previousCondition(assessment.cluster, type) : undefined;
+    const before = assessment.keepsPreviousJobs ? previousCondition(assessment.cluster, type) : undefined;
     if (before) return before;
     const reason = context.jobs?.reason ?? "no member has joined yet";
     const unknown = `The jobs are not known yet: ${reason}.`;
@@ -67,12 +68,12 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   // A suspended job may have lost part of its snapshot, which has never been compared.
   const part = partialLossSinceArchive(assessment.context);
   if (part) {
-    const message = `Every active job runs or is suspended on request, but ${part.says}: see StateLost.`;
+    const message = `Every active job runs or is suspended on request, but ${part.message}: see StateLost.`;
     return { type, status: "Unknown", reason: "StatePartlyLost", message };
   }
-  const moving = jobs.filter(isCompletingTooLong).map(nameAndId);
-  if (moving.length > 0) {
-    const message = `These jobs have been ending, restarting or stopping for more than a minute: ${moving.join(", ")}.`;
+  const transition = jobs.filter(isCompletingTooLong).map(nameAndId);
+  if (transition.length > 0) {
+    const message = `These jobs have been ending, restarting or stopping for more than a minute: ${transition.join(", ")}.`;
     return { type, status: "Unknown", reason: "JobMoving", message };
   }
   const doubt = uncertainSuspensions(assessment, jobs);
@@ -109,11 +110,11 @@ function uncertainSuspensions(
  * The engine does not report whether a COMPLETING job is ending, restarting or being suspended. Most leave that status
  * within a second.
  */
-function isCompletingTooLong({ status, moving }: JobFacts): boolean {
-  return status === "COMPLETING" && (moving?.forMillis ?? 0) > 60_000;
+function isCompletingTooLong({ status, transition }: JobFacts): boolean {
+  return status === "COMPLETING" && (transition?.forMillis ?? 0) > 60_000;
 }
 
-const sentence = ({ says }: JobProblem) => `${says}.`;
+const sentence = ({ message: says }: JobProblem) => `${says}.`;
 
 function jobProblems(context: ClusterContext): JobProblem[] {
   return unfinishedJobs(context).flatMap((job) => statusProblem(job) ?? hangProblem(job, context) ?? []);
@@ -137,13 +138,13 @@ function incompleteSnapshotMessage(job: JobFacts): string {
 }
 
 interface JobProblem {
-  readonly says: string;
+  readonly message: string;
   /** True if the engine found the job's snapshot incomplete or unreadable, so the job cannot resume automatically. */
   readonly damaged: boolean;
 }
 
 function statusProblem(job: JobFacts): JobProblem | undefined {
-  const unhealthy = (says: string, damaged = false) => ({ says: `Job ${nameAndId(job)} ${says}`, damaged });
+  const unhealthy = (says: string, damaged = false) => ({ message: `Job ${nameAndId(job)} ${says}`, damaged });
   switch (job.status) {
     case "NOT_RUNNING":
       return unhealthy(job.quorum ? `is not running (it needs ${job.quorum} members)` : "is not running");
@@ -171,7 +172,7 @@ function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undef
   const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
   const master = findMasterPod(context)?.name ?? `${name}-…`;
   const says = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: it may hang. If no data comes out of it, delete the master's pod${cost}, and the next master starts it again from there: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
-  return { says, damaged: false };
+  return { message: says, damaged: false };
 }
 
 function describeVanishedJobs({ context }: Assessment): string | undefined {
@@ -195,7 +196,7 @@ function describeWaitingJobs({ context }: Assessment): string[] {
     (job) => jobById(context, job.id)?.status === "SUSPENDED",
   );
   return waiting.map((job) => {
-    const unmet = resumeBlocker(context, job);
-    return `Job ${nameAndId(job)} is suspended, and not resumed yet. ${unmet ? explainCheck(unmet) : "The operator is about to resume it."}`;
+    const blocker = resumeBlocker(context, job);
+    return `Job ${nameAndId(job)} is suspended, and not resumed yet. ${blocker ? explainCheck(blocker) : "The operator is about to resume it."}`;
   });
 }

@@ -1,5 +1,6 @@
 import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { unlistedJobs } from "../jobs.ts";
 import { previousCondition } from "../previous-status.ts";
 
@@ -8,10 +9,10 @@ import { previousCondition } from "../previous-status.ts";
  * names those jobs.
  */
 export function jobsProtected(assessment: Assessment): ConditionResult {
-  const { context, cluster, jobsAsBefore } = assessment;
+  const { context, cluster, keepsPreviousJobs } = assessment;
   const type = "JobsProtected";
   if (!context.jobs?.known) {
-    const before = jobsAsBefore ? previousCondition(cluster, type) : undefined;
+    const before = keepsPreviousJobs ? previousCondition(cluster, type) : undefined;
     if (before) return before;
     return { type, status: "Unknown", reason: "JobsUnknown", message: "The jobs are not known." };
   }

@@ -1,7 +1,8 @@
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { archiveReady } from "./archive-ready.ts";
 
 const notTrusted = {

@@ -1,6 +1,7 @@
 import { groupBy } from "../../../../lib/group-by.ts";
 import type { PodFacts } from "../../model/observation.ts";
-import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 /**
  * False if members have been or are likely to be killed for lack of memory. Without a memory limit, each member's JVM

@@ -8,7 +8,8 @@ import { backupsForMinorityLoss } from "../../model/membership/quorum.ts";
 import { membersByZone } from "../../model/membership/zones.ts";
 import type { PodFacts } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 /**
  * False if losing the minority side of a split (observed on a real engine) or a single node could lose a job's record.

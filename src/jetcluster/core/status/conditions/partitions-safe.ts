@@ -3,7 +3,8 @@ import { formatCount } from "../../../../lib/format.ts";
 import { currentBackupCount } from "../../model/membership/partition-replicas.ts";
 import { membersByZone } from "../../model/membership/zones.ts";
 import { currentClusterSize } from "../../model/spec/replicas.ts";
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 /**
  * True if all partition backups are in place. Each member reports only its local state, so every member must respond.

@@ -1,7 +1,8 @@
 import { formatCount } from "../../../../lib/format.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 const checkPods = "Check the pods that are not ready, and the network between them.";
 

@@ -4,13 +4,8 @@ import { hasLoss } from "../../model/loss/losses.ts";
 import { currentClusterSize, desiredReplicas } from "../../model/spec/replicas.ts";
 import { healthy } from "../../plan/checks/health.ts";
 import type { Step } from "../../plan/step/step.ts";
-import {
-  type Assessment,
-  type ConditionResult,
-  capitalizeSentence,
-  explainCheck,
-  explainCheckWithOperation,
-} from "../assessment.ts";
+import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { reportedLoss } from "./state-lost.ts";
 
 const type = "Ready";
@@ -28,19 +23,19 @@ export function ready(assessment: Assessment): ConditionResult {
   if (!context.statefulSet && currentClusterSize(context) > 0 && assessment.step.kind === "effect")
     return aboutToAct(assessment.step);
   if (!context.statefulSet || context.statefulSet.replicas === 0) return readyWithoutMembers(assessment);
-  const unmet = healthy(context);
-  if (unmet) {
-    const status = unmet.check === "MembersUnknown" ? "Unknown" : "False";
-    if (assessment.underWay)
+  const blockers = healthy(context);
+  if (blockers) {
+    const status = blockers.check === "MembersUnknown" ? "Unknown" : "False";
+    if (assessment.currentOperation)
       return {
         type,
         status,
         reason: operationReason(assessment),
-        message: describeOperationProgress(assessment) ?? explainCheck(unmet),
+        message: describeOperationProgress(assessment) ?? explainCheck(blockers),
       };
-    return { type, status, reason: unmet.check, message: explainCheck(unmet) };
+    return { type, status, reason: blockers.check, message: explainCheck(blockers) };
   }
-  if (assessment.underWay) {
+  if (assessment.currentOperation) {
     const message = describeOperationProgress(assessment) ?? "The last step is being recorded.";
     return { type, status: "False", reason: operationReason(assessment), message };
   }
@@ -66,7 +61,7 @@ export function ready(assessment: Assessment): ConditionResult {
     return { type, status: "False", reason: refused.check, message: explainCheckWithOperation(assessment, refused) };
   }
   // The cluster works, so clients and `kubectl wait` can continue. The reason is what `kubectl get` shows as STATUS.
-  const loss = reportedLoss(assessment)?.unmet;
+  const loss = reportedLoss(assessment)?.blocker;
   if (loss) {
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
@@ -81,7 +76,7 @@ export function ready(assessment: Assessment): ConditionResult {
   };
 }
 
-function aboutToAct({ says }: Pick<Extract<Step, { kind: "effect" }>, "says">): ConditionResult {
+function aboutToAct({ message: says }: Pick<Extract<Step, { kind: "effect" }>, "message">): ConditionResult {
   return { type, status: "False", reason: "Reconciling", message: `About to act: ${says}.` };
 }
 
@@ -103,7 +98,7 @@ function hasDesiredSize({ cluster, context }: Assessment): boolean {
 }
 
 function readyWithoutMembers(assessment: Assessment): ConditionResult {
-  if (assessment.underWay) {
+  if (assessment.currentOperation) {
     return {
       type,
       status: "False",
@@ -114,7 +109,7 @@ function readyWithoutMembers(assessment: Assessment): ConditionResult {
   if (assessment.cluster.spec.suspend || assessment.cluster.spec.replicas === 0) {
     return { type, status: "False", reason: "Suspended", message: "Stopped on request." };
   }
-  const first = assessment.unmet[0];
+  const first = assessment.blockers[0];
   return {
     type,
     status: "False",
@@ -128,10 +123,10 @@ function readyWithoutMembers(assessment: Assessment): ConditionResult {
  * operation itself disturbs it.
  */
 function describeOperationProgress(assessment: Assessment): string | undefined {
-  const { unmet, step } = assessment;
-  const [first] = unmet;
+  const { blockers, step } = assessment;
+  const [first] = blockers;
   if (first) return explainCheckWithOperation(assessment, first);
-  return step.kind === "effect" ? `${capitalizeSentence(step.says)}.` : undefined;
+  return step.kind === "effect" ? `${capitalizeSentence(step.message)}.` : undefined;
 }
 
 const reasonByOperationKind: Record<OperationKind, string> = {
@@ -144,5 +139,5 @@ const reasonByOperationKind: Record<OperationKind, string> = {
 };
 
 function operationReason(assessment: Assessment): string {
-  return reasonByOperationKind[assessment.underWay?.kind ?? "Form"];
+  return reasonByOperationKind[assessment.currentOperation?.kind ?? "Form"];
 }

@@ -1,4 +1,5 @@
-import { type Assessment, type ConditionResult, capitalizeSentence, explainCheckWithOperation } from "../assessment.ts";
+import { type Assessment, capitalizeSentence, explainCheckWithOperation } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 import { explainPostponed } from "../pending-template.ts";
 
 /**
@@ -8,7 +9,7 @@ import { explainPostponed } from "../pending-template.ts";
 export function reconciling(assessment: Assessment): ConditionResult {
   const type = "Reconciling";
   if (assessment.step.kind === "effect")
-    return { type, status: "True", reason: "Acting", message: `${assessment.step.says}.` };
+    return { type, status: "True", reason: "Acting", message: `${assessment.step.message}.` };
   if (assessment.step.kind === "wait")
     return {
       type,

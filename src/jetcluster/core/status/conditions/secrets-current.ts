@@ -1,5 +1,6 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
-import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 const type = "SecretsCurrent";
 

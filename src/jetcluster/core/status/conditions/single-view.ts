@@ -1,7 +1,8 @@
 import { formatCount } from "../../../../lib/format.ts";
 import { formatViews } from "../../model/membership/views.ts";
 import { currentClusterSize } from "../../model/spec/replicas.ts";
-import { type Assessment, type ConditionResult, largestView, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, largestView, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 /** False during a split, with the sides in the message. Unknown while members are joining or do not respond. */
 export function singleView(assessment: Assessment): ConditionResult {

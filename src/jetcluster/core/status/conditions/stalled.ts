@@ -1,7 +1,8 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isArchiveBeingChecked } from "../../model/archive/attempts.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
-import { type Assessment, type ConditionResult, explainCheckWithOperation } from "../assessment.ts";
+import { type Assessment, explainCheckWithOperation } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 /** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */
 export const waitDeadlineMillis = 600_000;
@@ -12,7 +13,7 @@ export const waitDeadlineMillis = 600_000;
  */
 export function stalled(assessment: Assessment): ConditionResult {
   const type = "Stalled";
-  const first = assessment.unmet[0];
+  const first = assessment.blockers[0];
   if (assessment.step.kind === "blocked" && first) {
     return { type, status: "True", reason: first.check, message: explainCheckWithOperation(assessment, first) };
   }

@@ -4,7 +4,8 @@ import { currentBackupCount, formatFewBackups } from "../../model/membership/par
 import { membersMissingFrom } from "../../model/membership/views.ts";
 import { noLossSinceArchive, noTotalLoss, unacknowledgedPartialLoss } from "../../plan/checks/losses.ts";
 import type { Blocker } from "../../plan/step/step.ts";
-import { type Assessment, type ConditionResult, explainCheck, largestView } from "../assessment.ts";
+import { type Assessment, explainCheck, largestView } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 /**
  * Reports a total or partial loss of state. It occurs when all members, or more members than there are partition
@@ -13,37 +14,37 @@ import { type Assessment, type ConditionResult, explainCheck, largestView } from
 export function stateLost(assessment: Assessment): ConditionResult {
   const type = "StateLost";
   const loss = reportedLoss(assessment);
-  if (loss) return { type, status: loss.status, reason: loss.reason, message: explainCheck(loss.unmet) };
+  if (loss) return { type, status: loss.status, reason: loss.reason, message: explainCheck(loss.blocker) };
   const unseen = whyLossUnknown(assessment);
   if (unseen) return { type, status: "Unknown", ...unseen };
   return { type, status: "False", reason: "StateKept", message: "No loss of jobs or data is known." };
 }
 
 interface ReportedLoss extends Pick<ConditionResult, "status" | "reason"> {
-  readonly unmet: Blocker;
+  readonly blocker: Blocker;
 }
 
 /** The certain or possible loss that the user has not acknowledged yet. */
 export function reportedLoss({ context, ledger }: Assessment): ReportedLoss | undefined {
   const all = noTotalLoss(context);
-  if (all) return { status: "True", reason: "MembersReplaced", unmet: all };
+  if (all) return { status: "True", reason: "MembersReplaced", blocker: all };
   const part = noLossSinceArchive(context);
-  const unmet = part ?? unacknowledgedPartialLoss(context);
-  if (!unmet || !ledger) return undefined;
+  const blocker = part ?? unacknowledgedPartialLoss(context);
+  if (!blocker || !ledger) return undefined;
   const isCertain = part && partialLossSinceArchive(context)?.certain;
-  return { status: isCertain ? "True" : "Unknown", reason: unmet.check, unmet };
+  return { status: isCertain ? "True" : "Unknown", reason: blocker.check, blocker };
 }
 
 /** Returns the reason why it is currently unknown whether all state still exists, if there is one. */
 export function whyLossUnknown({
   ledger,
-  underWay,
+  currentOperation,
   context,
   cluster,
   views,
   live,
 }: Assessment): Pick<ConditionResult, "reason" | "message"> | undefined {
-  if (ledger?.formedSize === undefined || ledger.stopped || underWay) return undefined;
+  if (ledger?.formedSize === undefined || ledger.stopped || currentOperation) return undefined;
   if (live === 0) {
     return {
       reason: "MembersUnknown",

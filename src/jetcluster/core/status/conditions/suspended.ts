@@ -1,4 +1,5 @@
-import type { Assessment, ConditionResult } from "../assessment.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 export function suspended(assessment: Assessment): ConditionResult {
   const type = "Suspended";

@@ -3,7 +3,8 @@ import { majorityOf } from "../../model/membership/quorum.ts";
 import { membersByZone } from "../../model/membership/zones.ts";
 import { currentClusterSize } from "../../model/spec/replicas.ts";
 import { healthy } from "../../plan/checks/health.ts";
-import { type Assessment, type ConditionResult, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 const type = "ZoneLossSafe";
 
@@ -23,11 +24,11 @@ function evaluateZones({ context, cluster, quorum }: Assessment): Omit<Condition
       message: "No other zone has a copy: set spec.backupCount to 1 or more.",
     };
   }
-  const unmet = healthy(context);
-  if (unmet) {
+  const blocker = healthy(context);
+  if (blocker) {
     return {
       status: "Unknown",
-      reason: unmet.check,
+      reason: blocker.check,
       message: "Not known until all members are connected and all backups are in place.",
     };
   }

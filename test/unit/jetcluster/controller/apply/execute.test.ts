@@ -22,7 +22,7 @@ const scaleToZero = {
   from: 3,
   to: 0,
   ledger: enterHalting(ledger, stop, at),
-  provided: "PASSIVE",
+  requiredState: "PASSIVE",
 } as const;
 
 /**
@@ -142,12 +142,12 @@ test("does not write the config files of a template that would be rejected, beca
 });
 
 test.each([
-  { does: "save", existing: ["members"], expected: "members" },
-  { does: "save", existing: [], expected: undefined },
-  { does: "fetch", existing: [], expected: "members" },
+  { kind: "save", existing: ["members"], expected: "members" },
+  { kind: "save", existing: [], expected: undefined },
+  { kind: "fetch", existing: [], expected: "members" },
 ] as const)(
   "a $does Job uses the ServiceAccount $expected when $existing exist",
-  async ({ does, existing, expected }) => {
+  async ({ kind, existing, expected }) => {
     const created: V1Job[] = [];
     const execution = {
       client: {
@@ -160,7 +160,7 @@ test.each([
       newArchiveJob: () => ({ spec: { template: { spec: { serviceAccountName: "members", containers: [] } } } }),
       observeAgain: () => observation,
     } as unknown as ExecutionContext;
-    const task = { does, nonce: "n", size: 3, members: [], clusterName: "orders", mapStores: {} };
+    const task = { kind, nonce: "n", size: 3, members: [], clusterName: "orders", mapStores: {} };
     await execute({ kind: "CreateArchiveJob", task }, capturePreconditions(clusterContext(observation)), execution);
     expect(created.map((job) => job.spec?.template.spec?.serviceAccountName)).toEqual([expected]);
   },

@@ -8,7 +8,8 @@ import {
   parseClaimRecord,
   toClaimRecord,
 } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
-import type { ArchiveFacts } from "../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { archiveClaimFacts } from "../../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
 import type { KubeClient } from "../../../../../src/kube/client/client.ts";
 import { ForbiddenError } from "../../../../../src/kube/errors.ts";
@@ -129,7 +130,9 @@ test.each<[string, ClaimRecord, Case, unknown[]]>([
 });
 
 test("releases a PVC from a JetCluster that is deleted without a StatefulSet, and keeps its archive in the claim record", async () => {
-  expect(await writtenRecords(stoppedRecord, { spec: archiveMode }, { tied: true })).toEqual([["cluster-uid", 4, 0]]);
+  expect(await writtenRecords(stoppedRecord, { spec: archiveMode }, { deletedWithCluster: true })).toEqual([
+    ["cluster-uid", 4, 0],
+  ]);
 });
 
 test("writes the claim record before the owner reference, which an admission plugin may reject", async () => {

@@ -48,9 +48,9 @@ test("reads the result from the archive container, wherever a service mesh has a
 test("reports a Job that a queue keeps suspended", () => {
   expect(observeArchiveJob({ spec: { suspend: true } })).toMatchObject({
     phase: "Starting",
-    trouble: expect.stringContaining("spec.suspend"),
+    problem: expect.stringContaining("spec.suspend"),
   });
-  expect(observeArchiveJob({ spec: { suspend: false } })?.trouble).toBeUndefined();
+  expect(observeArchiveJob({ spec: { suspend: false } })?.problem).toBeUndefined();
 });
 
 test("reports a Job whose node is unreachable, and treats it as failed once Kubernetes gives up on its pod", () => {
@@ -65,11 +65,11 @@ test("reports a Job whose node is unreachable, and treats it as failed once Kube
     },
   });
   const lost = podWith("False", "True");
-  const trouble = naming("orders-archive-x");
-  expect(observeArchiveJob({}, [lost])).toMatchObject({ phase: "Starting", trouble });
+  const problem = naming("orders-archive-x");
+  expect(observeArchiveJob({}, [lost])).toMatchObject({ phase: "Starting", problem });
   const givenUp = { status: { conditions: [{ type: "FailureTarget", status: "True", message: "backoff limit" }] } };
-  expect(observeArchiveJob(givenUp, [lost])).toMatchObject({ phase: "Failed", trouble: "backoff limit" });
-  expect(observeArchiveJob({}, [podWith("False", "False")])).toMatchObject({ phase: "Starting", trouble: undefined });
+  expect(observeArchiveJob(givenUp, [lost])).toMatchObject({ phase: "Failed", problem: "backoff limit" });
+  expect(observeArchiveJob({}, [podWith("False", "False")])).toMatchObject({ phase: "Starting", problem: undefined });
   expect(observeArchiveJob({}, [podWith("True", "True")])?.phase).toBe("Ready");
 });
 
@@ -95,9 +95,9 @@ function observeBackups(conditions: readonly object[], pods: readonly object[], 
 
 test("treats a backup as failed only when its Job stops retrying", () => {
   const pods = [terminatedPod(1, "first", "2026-01-01T00:00:00Z"), terminatedPod(1, "second", "2026-01-01T00:01:00Z")];
-  expect(observeBackups([], pods)).toMatchObject([{ phase: "Starting", trouble: "second" }]);
+  expect(observeBackups([], pods)).toMatchObject([{ phase: "Starting", problem: "second" }]);
   expect(observeBackups([{ type: "Failed", status: "True" }], pods)).toMatchObject([
-    { phase: "Failed", trouble: "second" },
+    { phase: "Failed", problem: "second" },
   ]);
 });
 
@@ -120,10 +120,10 @@ test("keeps the result on the volume when the upload of a backup fails, and repo
     },
   });
   const failed = observeBackups([{ type: "Failed", status: "True" }], [podWith(1, "Access Denied")]);
-  expect(failed).toMatchObject([{ phase: "Failed", trouble: "Access Denied", result }]);
+  expect(failed).toMatchObject([{ phase: "Failed", problem: "Access Denied", result }]);
   const location = "s3://b/p/generation-4-n";
   const uploaded = observeBackups([], [podWith(0, JSON.stringify({ ...result, location }))]);
-  expect(uploaded).toMatchObject([{ phase: "Succeeded", trouble: undefined, result: { location } }]);
+  expect(uploaded).toMatchObject([{ phase: "Succeeded", problem: undefined, result: { location } }]);
 });
 
 test("uses the Job's completion time when the backup's pod is gone, so that an older failure is not reported as the latest", () => {

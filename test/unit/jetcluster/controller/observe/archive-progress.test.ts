@@ -3,14 +3,15 @@ import { describe, expect, test } from "vitest";
 import { serveHealth } from "../../../../../src/archive/job/health-server.ts";
 import { podOrLoopbackAddresses } from "../../../../../src/engine/addresses.ts";
 import { createProgressSource } from "../../../../../src/jetcluster/controller/observe/archive-progress.ts";
-import type { ArchiveJobFacts } from "../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { freePort } from "../../../../integration/free-port.ts";
 import { naming } from "../../../../naming.ts";
 
 const { signal } = new AbortController();
 const runningJob: ArchiveJobFacts = {
   ...{ name: "orders-archive", uid: "j1", run: "save/n", phase: "Ready", deleting: false, address: "127.0.0.1" },
-  ...{ endedAt: undefined, trouble: undefined, result: undefined },
+  ...{ endedAt: undefined, problem: undefined, result: undefined },
 };
 const progress = { step: "copying", entries: 1, entriesTotal: 2, bytes: 3, bytesPerSecond: 4, millisLeft: 5 };
 

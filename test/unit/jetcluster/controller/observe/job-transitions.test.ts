@@ -23,7 +23,7 @@ test("reports how long a job has been taking its final snapshot, and how long it
       new Map(stored === undefined ? [] : [["b", stored]]),
       at,
     );
-    return now.known ? now.jobs[0]?.moving : undefined;
+    return now.known ? now.jobs[0]?.transition : undefined;
   };
   expect(transitionAt("RUNNING", 1_000)).toBeUndefined();
   expect(transitionAt("COMPLETING", 2_000, 5)).toEqual({ forMillis: 0, idleMillis: 0 });

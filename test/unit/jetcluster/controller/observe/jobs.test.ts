@@ -295,7 +295,7 @@ describe("health polling between reconciles", () => {
           return list.known ? { ...list, value: { ...list.value, members: world.uuids } } : list;
         },
         details: jobs.details,
-        hangUp: () => void world.hungUp++,
+        closeConnection: () => void world.hungUp++,
       },
     );
     await observeJob(source, cluster(), first);

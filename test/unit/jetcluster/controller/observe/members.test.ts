@@ -141,7 +141,7 @@ test("keeps no pooled connection to members whose connections a save counts", as
       log.push(name);
       return unknown("NoAnswer", "closed");
     };
-    return { health: request, view: request, ready: request, hangUp: () => void log.push("hung up") };
+    return { health: request, view: request, ready: request, closeConnection: () => void log.push("hung up") };
   };
   const source = createMemberSource(fakeRest("brief"), () => 10_000 * log.length, fakeRest("kept"));
   const cluster = {};

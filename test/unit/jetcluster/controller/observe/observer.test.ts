@@ -7,7 +7,8 @@ import {
   createObserver,
   type ObserverDependencies,
 } from "../../../../../src/jetcluster/controller/observe/observer.ts";
-import { writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+
+import { writeLedger } from "../../../../../src/jetcluster/core/ledger/annotation.ts";
 import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { firstBlocker } from "../../../../../src/jetcluster/core/plan/checks/gates.ts";
 import { steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/health.ts";
@@ -185,7 +186,7 @@ test("reads the events of a member that terminated during the poll, because it m
     warningEvents: {
       observe: async (_: string, { ended }: { ended: unknown }) => {
         queries.push(ended);
-        return { troubles: [], bindLater: [] };
+        return { warningEvents: [], claimsAwaitingPod: [] };
       },
     },
     ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
@@ -221,7 +222,7 @@ test("queries the members again when the job list has a different cluster ID, be
       },
     },
     jobs: { observe: async () => ({ known: true, clusterId: "after", jobs: [] }) },
-    warningEvents: { observe: async () => ({ troubles: [], bindLater: [] }) },
+    warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
     ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
   } as unknown as ObserverDependencies);
   const observation = await observer.observe(newState(), observe({ size: 1 }).cluster, new AbortController().signal);
@@ -246,7 +247,7 @@ test("polls the archive pod for its progress in every observation", async () => 
     ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
     ...{
       members: { observe: async () => [] },
-      warningEvents: { observe: async () => ({ troubles: [], bindLater: [] }) },
+      warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
       stateSize: { observe: () => ({}) },
     },
     progress: {

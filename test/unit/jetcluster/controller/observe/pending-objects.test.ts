@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import { pendingObjects } from "../../../../../src/jetcluster/controller/observe/pending-objects.ts";
-import type { ArchiveFacts } from "../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { claim, savingCase } from "../../core/archive-fixture.ts";
 import { type Case, now, observe } from "../../core/observation-fixture.ts";
 
 const nothingPending = { pods: [], unstarted: [], ended: [], claims: [], blockedForMillis: 0 };
-const killed = { reason: "Error", exitCode: 143, lastWords: undefined, recovered: false };
+const killed = { reason: "Error", exitCode: 143, terminationMessage: undefined, recovered: false };
 const withTerminatedMember = (more: object): Case => ({
   size: 3,
   pod: { 0: { ready: false, ended: { ...killed, ...more } } },
@@ -43,7 +44,7 @@ test.each<[string, Case, object]>([
   ["nothing at rest", { size: 3 }, {}],
   ["a pod that is not there", { size: 3, pods: [0, 1] }, { pods: ["orders-2"] }],
   ["a pod that does not start, and does not say why", { size: 3, pod: { 0: starting } }, { unstarted: [first] }],
-  ["no pod that says why itself", { size: 3, pod: { 0: { ...starting, trouble: "Unschedulable" } } }, {}],
+  ["no pod that says why itself", { size: 3, pod: { 0: { ...starting, waitingReason: "Unschedulable" } } }, {}],
   ["no pod that goes", { size: 3, pod: { 0: { ...starting, terminating: true } } }, {}],
   ["a member that was killed", withTerminatedMember({}), { ended: [first] }],
   ["no member that ran again since", withTerminatedMember({ recovered: true }), {}],
@@ -78,7 +79,7 @@ test.each<[string, Case, object]>([
     { job: { name: "orders-archive", uid: "j1" } },
   ],
   ["not the pod that saves once it runs", withArchiveJob({}), {}],
-  ["nor one that says why itself", withArchiveJob({ address: undefined, trouble: "no room" }), {}],
+  ["nor one that says why itself", withArchiveJob({ address: undefined, waitingReason: "no room" }), {}],
 ])("lists as pending: %s", (_, scenario, expected) => {
   expect(pendingObjects(observe(scenario))).toEqual({
     namespace: "shop",

@@ -37,12 +37,12 @@ function harness(events: readonly CoreV1Event[] | Error) {
     asked,
     at: async (seconds: number, pending: Partial<PendingObjects>) => {
       now = 5 + seconds * 1_000;
-      const { troubles } = await source.observe(state, { ...nothingPending, ...pending }, signal);
-      return troubles;
+      const { warningEvents } = await source.observe(state, { ...nothingPending, ...pending }, signal);
+      return warningEvents;
     },
-    bindLater: async (seconds: number, pending: Partial<PendingObjects>) => {
+    claimsAwaitingPod: async (seconds: number, pending: Partial<PendingObjects>) => {
       now = 5 + seconds * 1_000;
-      return (await source.observe(state, { ...nothingPending, ...pending }, signal)).bindLater;
+      return (await source.observe(state, { ...nothingPending, ...pending }, signal)).claimsAwaitingPod;
     },
   };
 }
@@ -64,7 +64,7 @@ test("explains a missing pod with the StatefulSet's events, and reads them at mo
   await at(0, { pods: ["orders-2"] });
   for (const seconds of [10, 12, 20, 29]) {
     expect(await at(seconds, { pods: ["orders-2"] })).toEqual([
-      { object: "Pod/orders-2", says: `FailedCreate: ${quota}` },
+      { object: "Pod/orders-2", message: `FailedCreate: ${quota}` },
     ]);
   }
   expect(asked).toEqual(["involvedObject.kind=StatefulSet,involvedObject.name=orders"]);
@@ -89,7 +89,7 @@ test("explains an unbound PVC with its newest event", async () => {
   expect(await at(11, { claims: ["data-orders-0"] })).toEqual([
     {
       object: "PersistentVolumeClaim/data-orders-0",
-      says: 'ProvisioningFailed: storageclass.storage.k8s.io "fast" not found',
+      message: 'ProvisioningFailed: storageclass.storage.k8s.io "fast" not found',
     },
   ]);
   expect(asked).toEqual(["involvedObject.kind=PersistentVolumeClaim,involvedObject.name=data-orders-0"]);
@@ -100,13 +100,13 @@ const inUse = event("Warning", "FailedAttachVolume", 'Multi-Attach error for vol
 const timedOut = event("Warning", "FailedMount", "Unable to attach or mount volumes: timed out", "40");
 
 test("reads the events of a WaitForFirstConsumer PVC only once until a pod waits for it", async () => {
-  const { asked, at, bindLater } = harness([
+  const { asked, at, claimsAwaitingPod } = harness([
     event("Normal", "WaitForFirstConsumer", "waiting for first consumer", "01"),
   ]);
   for (const seconds of [0, 11, 35, 60])
     await at(seconds, { claims: ["orders-archive"], unusedClaim: "orders-archive" });
   expect(asked).toHaveLength(1);
-  expect(await bindLater(70, { claims: ["orders-archive"], unusedClaim: "orders-archive" })).toEqual([
+  expect(await claimsAwaitingPod(70, { claims: ["orders-archive"], unusedClaim: "orders-archive" })).toEqual([
     "orders-archive",
   ]);
   await at(90, { claims: ["orders-archive"], unstarted: [{ name: "orders-archive-1", uid: "a" }] });
@@ -120,7 +120,7 @@ test("rereads the events of a member's PVC even if its pod was unschedulable, be
     observe({
       size: 1,
       claims: [{ bound: false }],
-      pod: { 0: { address: undefined, ready: false, trouble: "no room" } },
+      pod: { 0: { address: undefined, ready: false, waitingReason: "no room" } },
     }),
   );
   for (const seconds of [0, 11]) expect(await at(seconds, pending)).toEqual([]);
@@ -137,7 +137,7 @@ test("explains with a pod's events which volume cannot be mounted, and why", asy
     'FailedAttachVolume: Multi-Attach error for volume "pvc-1"',
     "FailedMount: Unable to attach or mount volumes: timed out",
   ].join("; ");
-  expect(await at(11, { unstarted })).toEqual([{ object: "Pod/orders-0", uid: "p1", says }]);
+  expect(await at(11, { unstarted })).toEqual([{ object: "Pod/orders-0", uid: "p1", message: says }]);
   expect(asked).toEqual(["involvedObject.kind=Pod,involvedObject.name=orders-0,involvedObject.uid=p1"]);
   // The events apply neither to a later pod with the same name nor to a pod that has not been created.
   expect(await at(12, { unstarted: [{ name: "orders-0", uid: "p2" }] })).toEqual([]);
@@ -162,7 +162,7 @@ test("explains with a pod's events which probe failed for a killed member", asyn
     stopped,
   ]);
   const ended = [{ name: "orders-0", uid: "p1" }];
-  expect(await at(0, { ended })).toEqual([{ object: "Pod/orders-0", uid: "p1", says }]);
+  expect(await at(0, { ended })).toEqual([{ object: "Pod/orders-0", uid: "p1", message: says }]);
   expect(await at(12, {})).toEqual([]);
 });
 
@@ -186,7 +186,7 @@ test("explains a Job without a pod with its newest event, using the same message
   const { asked, at } = harness([rejected]);
   await at(0, { job });
   const says = "FailedCreate: Error creating: forbidden: few";
-  expect(await at(11, { job })).toEqual([{ object: "Job/orders-archive", uid: "j1", says }]);
+  expect(await at(11, { job })).toEqual([{ object: "Job/orders-archive", uid: "j1", message: says }]);
   expect(asked).toEqual(["involvedObject.kind=Job,involvedObject.name=orders-archive,involvedObject.uid=j1"]);
   expect(await at(12, {})).toEqual([]);
 });

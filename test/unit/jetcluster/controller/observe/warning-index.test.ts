@@ -25,7 +25,7 @@ function createHarness(metadata: object = {}) {
     createWarningIndex(client, () => now),
   );
   const states = emptyStates();
-  const troubles = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
+  const warningEvents = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
     now = seconds * 1_000;
     const pending = { namespace: "shop", statefulSet: name, pods: [`${name}-0`], unstarted: [], ended: [], claims: [] };
     return (
@@ -34,36 +34,36 @@ function createHarness(metadata: object = {}) {
         { ...pending, blockedForMillis: 60_000, ...more },
         new AbortController().signal,
       )
-    ).troubles;
+    ).warningEvents;
   };
-  return { asked, troubles, source, states };
+  return { asked, warningEvents, source, states };
 }
 
 test("shares one list among the clusters of a namespace for 5 s, and reads events only for objects with a Warning", async () => {
-  const { asked, troubles } = createHarness();
-  expect(await troubles(0, "a", { claims: ["a-archive"] })).toEqual([]);
-  expect(await troubles(1, "b")).toEqual([{ object: "Pod/b-0", says: "FailedCreate: exceeded quota" }]);
-  await troubles(4, "c");
-  await troubles(5, "d");
+  const { asked, warningEvents } = createHarness();
+  expect(await warningEvents(0, "a", { claims: ["a-archive"] })).toEqual([]);
+  expect(await warningEvents(1, "b")).toEqual([{ object: "Pod/b-0", message: "FailedCreate: exceeded quota" }]);
+  await warningEvents(4, "c");
+  await warningEvents(5, "d");
   expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=b", "type=Warning"]);
 });
 
 test("reads the events of each object when the list of Warnings is truncated", async () => {
-  const { asked, troubles } = createHarness({ continue: "more" });
-  await troubles(0, "a");
+  const { asked, warningEvents } = createHarness({ continue: "more" });
+  await warningEvents(0, "a");
   expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=a"]);
 });
 
 test("reads the events of a PVC that the status reports as rejected, because the event that clears it is not a Warning", async () => {
-  const { asked, troubles } = createHarness();
-  await troubles(0, "a", { pods: [], claims: ["a-archive"], unprovisionedClaim: "a-archive" });
+  const { asked, warningEvents } = createHarness();
+  await warningEvents(0, "a", { pods: [], claims: ["a-archive"], unprovisionedClaim: "a-archive" });
   expect(asked).toEqual(["kind=PersistentVolumeClaim,name=a-archive"]);
 });
 
 test("reports when the events of a cluster without members are read next", async () => {
-  const { source, states, troubles } = createHarness();
+  const { source, states, warningEvents } = createHarness();
   const dueAfter = async (seconds: number) => {
-    await troubles(seconds, "a", { blockedForMillis: 0 });
+    await warningEvents(seconds, "a", { blockedForMillis: 0 });
     return source.millisUntilRead(states.get("a")) / 1_000;
   };
   expect([await dueAfter(0), await dueAfter(4), await dueAfter(10), await dueAfter(25)]).toEqual([10, 6, 20, 5]);

@@ -3,7 +3,7 @@ import { archiveJob } from "../../../../../src/jetcluster/core/desired/archive/a
 import { backupCronJob } from "../../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
 
-export const backupSource = { clusterName: "orders", mapStores: {}, clusterId: "id-1", noted: undefined };
+export const backupSource = { clusterName: "orders", mapStores: {}, clusterId: "id-1", retainedNonce: undefined };
 
 const s3 = { bucket: "backups", endpoint: "https://127.0.0.1:9000", credentialsSecretRef: { name: "keys" } };
 
@@ -18,6 +18,6 @@ export const helperKinds = ["save", "restore", "check", "fetch", "backup"] as co
 
 export function helperPod(context: DesiredContext, kind: (typeof helperKinds)[number]): V1PodTemplateSpec {
   if (kind === "backup") return backupCronJob(context, backupSource).spec!.jobTemplate.spec!.template;
-  const task = { does: kind, nonce: "0123456789abcdef", size: 1, members: [], clusterName: "orders", mapStores: {} };
+  const task = { kind, nonce: "0123456789abcdef", size: 1, members: [], clusterName: "orders", mapStores: {} };
   return archiveJob(context, task).spec!.template;
 }

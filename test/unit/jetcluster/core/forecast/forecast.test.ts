@@ -18,7 +18,7 @@ const claim = {
   deleting: false,
   requested: "1Gi",
   stamp: undefined,
-  tied: false,
+  deletedWithCluster: false,
 };
 const archived = { losslessRestart: { mode: "Archive", archive: { storage: { size: "1Gi" } } } } as const;
 const jobRecords = { waiting: [], vanished: [], unscaled: { members: ["uuid-0"], jobs: ["b"] } };
@@ -207,7 +207,7 @@ describe("an unhealthy cluster", () => {
     expect([ends, ...steps.map(summarize)]).toEqual(["Done", "ScalingDown orders-4", "ScalingDown orders-3"]);
   });
 
-  const stuck = { ready: false, address: undefined, trouble: "ErrImagePull: no such image", down: true };
+  const stuck = { ready: false, address: undefined, waitingReason: "ErrImagePull: no such image", down: true };
   const withStuckPod = { pod: { 2: stuck }, islands: [[0, 1]] };
 
   test("is waited for, with a remedy, before the change is applied", () => {

@@ -1,10 +1,6 @@
 import { expect, test } from "vitest";
-import {
-  type Ledger,
-  type MembershipChange,
-  readLedger,
-  writeLedger,
-} from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/annotation.ts";
+import type { Ledger, MembershipChange } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import * as firstRelease from "../../../../fixtures/planners/f63df2d.mjs";
 import { formedLedger } from "../observation-fixture.ts";
 

@@ -3,13 +3,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
 import { forecast } from "../../../../../src/jetcluster/core/forecast/forecast.ts";
-import {
-  type Ledger,
-  readLedger,
-  suspendedJobs,
-  type WrittenLedger,
-  writeLedger,
-} from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/annotation.ts";
+import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { archiveMode, claim } from "../archive-fixture.ts";
 import { observe, uuidAt } from "../observation-fixture.ts";

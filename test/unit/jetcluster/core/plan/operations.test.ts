@@ -84,7 +84,7 @@ const reactivating = enterStep(quiescing, "Reactivating", at);
 const stalledJob = (seconds: number) => ({
   id: "b",
   status: "COMPLETING" as const,
-  moving: { forMillis: seconds * 1_000, idleMillis: seconds * 1_000 },
+  transition: { forMillis: seconds * 1_000, idleMillis: seconds * 1_000 },
 });
 const halting = enterHalting(quiescing, { size: 3, lossless: true, because: "Suspend" }, at);
 const stopped = finishStop(halting, at);
@@ -97,12 +97,12 @@ const unscheduled = (...ordinals: readonly number[]) => ({
   pod: Object.fromEntries(ordinals.map((ordinal) => [ordinal, withoutAddress])),
   islands: [[0, 1, 2, 3, 4].filter((ordinal) => !ordinals.includes(ordinal))],
 });
-const failedCreate = { object: "Pod/orders-4", says: "FailedCreate: exceeded quota" };
+const failedCreate = { object: "Pod/orders-4", message: "FailedCreate: exceeded quota" };
 /** Member 5 is the next to leave, and pods 3 and 4 are not members. */
 const pastThree = { size: 6, spec: { replicas: 3 }, islands: [[0, 1, 2, 5]] };
 /** The last pod cannot start. */
 const hanging = {
-  pod: { 2: { ready: false, address: undefined, trouble: "ImagePullBackOff" } },
+  pod: { 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
   islands: [[0, 1]],
 };
 const passive = {
@@ -129,7 +129,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "waits until the PodDisruptionBudget is in force",
-      { size: 5, spec: { replicas: 3 }, budget: { inForce: false } },
+      { size: 5, spec: { replicas: 3 }, budget: { observedByController: false } },
       "wait BudgetOpen",
     ],
     ["not while the jobs are unknown", { size: 5, spec: { replicas: 3 }, jobs: "asked once" }, "wait JobsUnknown"],
@@ -228,12 +228,12 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "begins with a pod that a quota prevents from being created",
-      { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3], troubles: [failedCreate] },
+      { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3], warningEvents: [failedCreate] },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
       "does not begin with a pod whose predecessor could not mount its volume",
-      { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3], troubles: [{ ...failedCreate, uid: "pod-4" }] },
+      { size: 5, spec: { replicas: 3 }, pods: [0, 1, 2, 3], warningEvents: [{ ...failedCreate, uid: "pod-4" }] },
       "wait PodsNotReady",
     ],
     [
@@ -276,7 +276,7 @@ const cases: Record<string, [string, Case, string][]> = {
         ...pastThree,
         spec: { replicas: 3, backupCount: 2 },
         pods: [0, 1, 2, 5],
-        troubles: [{ ...failedCreate, object: "Pod/orders-3" }],
+        warningEvents: [{ ...failedCreate, object: "Pod/orders-3" }],
       },
       "Scale 6→5 Shrink/Leaving Q6",
     ],
@@ -520,7 +520,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         ledger: rolling,
-        pod: { ...outdated(0, 1), 2: { ready: false, address: undefined, trouble: "ImagePullBackOff" } },
+        pod: { ...outdated(0, 1), 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
         islands: [[0, 1]],
       },
       "wait PodsNotReady",
@@ -585,7 +585,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "writes a new template while a member is not ready, because it may be the only fix",
-      { size: 3, ledger: rolling, specHash: "other", pod: { 2: { ready: false, trouble: "ImagePullBackOff" } } },
+      { size: 3, ledger: rolling, specHash: "other", pod: { 2: { ready: false, waitingReason: "ImagePullBackOff" } } },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
@@ -1033,7 +1033,7 @@ const cases: Record<string, [string, Case, string][]> = {
         ledger: starting,
         member: passive,
         pods: [0, 1],
-        troubles: [{ ...failedCreate, object: "Pod/orders-2" }],
+        warningEvents: [{ ...failedCreate, object: "Pod/orders-2" }],
       },
       "Scale 3→0 Stop/Halting Q3",
     ],
@@ -1217,12 +1217,12 @@ const cases: Record<string, [string, Case, string][]> = {
     ["is reported", { size: 3, pod: { 1: { ready: false, nodeLost: true } } }, "blocked NodeUnreachable"],
     [
       "is reported for a pod past its grace period",
-      { size: 3, pod: { 1: { ready: false, terminating: true, goneBy: now - 120_000 } } },
+      { size: 3, pod: { 1: { ready: false, terminating: true, deletionDeadline: now - 120_000 } } },
       "blocked NodeUnreachable",
     ],
     [
       "is reported for a pod of an earlier StatefulSet that blocks the creation of a new one",
-      { size: 3, pods: [0, 1], earlierPods: { 2: { goneBy: now - 120_000 } } },
+      { size: 3, pods: [0, 1], earlierPods: { 2: { deletionDeadline: now - 120_000 } } },
       "blocked NodeUnreachable",
     ],
     ["is ignored if that pod's name is not needed", { size: 3, earlierPods: { 4: { nodeLost: true } } }, "done"],

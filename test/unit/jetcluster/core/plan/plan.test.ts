@@ -172,7 +172,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 5,
         ledger: scalingUp,
         islands: [[0, 1, 2]],
-        member: { 3: { joinedByOwnWord: false }, 4: { joinedByOwnWord: false } },
+        member: { 3: { reportsJoined: false }, 4: { reportsJoined: false } },
       },
       "wait MembersJoining",
     ],
@@ -358,7 +358,7 @@ const cases: Record<string, [string, Case, string][]> = {
       { size: 3, statefulSet: { deleting: true } },
       "wait StatefulSetDeleting",
     ],
-    ["a name that another object uses", { namesTaken: ["Service/orders"] }, "blocked NameTaken"],
+    ["a name that another object uses", { nameConflicts: ["Service/orders"] }, "blocked NameTaken"],
     [
       "paused",
       { size: 3, spec: { replicas: 5 }, metadata: { annotations: { [annotation.paused]: "true" } } },

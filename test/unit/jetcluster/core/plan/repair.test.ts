@@ -32,8 +32,8 @@ import { summarizeStep } from "./summarize-step.ts";
 
 const at = "2026-01-01T11:00:00.000Z";
 const recoveredState = { size: 3, quorumBase: 3, epoch: 4, version: "5.7.0" };
-const bad: Partial<PodFacts> = { ready: false, address: undefined, trouble: "ImagePullBackOff" };
-const crashing: Partial<PodFacts> = { ready: false, down: true, trouble: "CrashLoopBackOff" };
+const bad: Partial<PodFacts> = { ready: false, address: undefined, waitingReason: "ImagePullBackOff" };
+const crashing: Partial<PodFacts> = { ready: false, down: true, waitingReason: "CrashLoopBackOff" };
 const silent = { 0: "NoAnswer: refused", 1: "NoAnswer: refused", 2: "NoAnswer: refused" };
 const refused = { 2: "NoAnswer: refused" };
 const all = { 0: bad, 1: bad, 2: bad };
@@ -119,7 +119,7 @@ const cases: Record<string, [string, Case, string][]> = {
         pods: [],
         jobs,
         ...corrected,
-        troubles: [0, 1, 2].map((ordinal) => ({ object: `Pod/orders-${ordinal}`, says: "exceeded quota" })),
+        warningEvents: [0, 1, 2].map((ordinal) => ({ object: `Pod/orders-${ordinal}`, message: "exceeded quota" })),
       },
       "WriteTemplate Roll/Replacing Q3",
     ],
@@ -220,7 +220,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 3,
         pods: [0, 1],
         ...corrected,
-        troubles: [{ object: "Pod/orders-2", says: "exceeded quota" }],
+        warningEvents: [{ object: "Pod/orders-2", message: "exceeded quota" }],
       },
       "WriteTemplate Roll/Replacing Q3",
     ],

@@ -30,7 +30,7 @@ export function summarizeStep(step: Step): string {
     case "ChangeClusterState":
       return effect.to;
     case "CreateArchiveJob":
-      return `CreateArchiveJob ${effect.task.does}`;
+      return `CreateArchiveJob ${effect.task.kind}`;
     default:
       return effect.kind;
   }

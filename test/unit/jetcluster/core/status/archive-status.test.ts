@@ -34,14 +34,14 @@ describe("while an archive is", () => {
     ],
     [
       "not even read: what the pod waits for counts more",
-      { ...loadingCase({ phase: "Starting", trouble: "no room" }), archiveProgress: reportedProgress },
+      { ...loadingCase({ phase: "Starting", problem: "no room" }), archiveProgress: reportedProgress },
       /^ArchiveNotReady: no room$/,
     ],
     [
       "to be restored from a volume that cannot be mounted",
       {
         ...loadingCase({ phase: "Starting", address: undefined, pod: { name: "orders-archive-x", uid: "p9" } }),
-        troubles: [{ object: "Pod/orders-archive-x", uid: "p9", says: "FailedMount: no such device" }],
+        warningEvents: [{ object: "Pod/orders-archive-x", uid: "p9", message: "FailedMount: no such device" }],
       },
       /^ArchiveNotReady: FailedMount: no such device$/,
     ],
@@ -49,7 +49,7 @@ describe("while an archive is", () => {
       "to be restored by a pod that may not be made",
       {
         ...loadingCase({ phase: "Starting", address: undefined }),
-        troubles: [{ object: "Job/orders-archive", uid: "j1", says: "FailedCreate: exceeded quota" }],
+        warningEvents: [{ object: "Job/orders-archive", uid: "j1", message: "FailedCreate: exceeded quota" }],
       },
       /^ArchiveNotReady: FailedCreate: exceeded quota$/,
     ],
@@ -138,7 +138,7 @@ describe("LosslessReady of a cluster in Archive mode", () => {
   });
   const refusedVolume = {
     object: "PersistentVolumeClaim/orders-archive",
-    says: 'ProvisioningFailed: class "fast" not found',
+    message: 'ProvisioningFailed: class "fast" not found',
   };
   const verdict = (scenario: Case) => {
     const found = statusAt(scenario).conditions?.find(({ type }) => type === "LosslessReady");
@@ -228,9 +228,9 @@ describe("LosslessReady of a cluster in Archive mode", () => {
     ],
     [
       "whose volume was refused",
-      idleCluster({ archive: { claim: { ...claim, bound: false }, work: undefined }, troubles: [refusedVolume] }),
+      idleCluster({ archive: { claim: { ...claim, bound: false }, work: undefined }, warningEvents: [refusedVolume] }),
       "False ArchiveVolumeUnavailable",
-      refusedVolume.says,
+      refusedVolume.message,
     ],
     [
       "with a map that cannot be archived",
@@ -245,7 +245,7 @@ describe("LosslessReady of a cluster in Archive mode", () => {
 
   test("keeps reporting why provisioning failed until the PVC is bound, although the event is not read again", () => {
     const unbound = { claim: { ...claim, bound: false }, work: undefined };
-    const reported = statusAt(idleCluster({ archive: unbound, troubles: [refusedVolume] }));
+    const reported = statusAt(idleCluster({ archive: unbound, warningEvents: [refusedVolume] }));
     expect(verdict(idleCluster({ archive: unbound, status: reported }))).toMatch(
       /^False ArchiveVolumeUnavailable: .*not found$/,
     );
@@ -257,7 +257,9 @@ describe("LosslessReady of a cluster in Archive mode", () => {
     const withoutClass = { claim: { ...unbound.claim, withoutClass: true }, work: undefined };
     const status = statusAt(idleCluster({ archive: withoutClass }));
     expect(verdict(idleCluster({ archive: unbound, status }))).toContain("False ArchiveVolumeUnavailable");
-    expect(verdict(idleCluster({ archive: unbound, status, bindLater: [claim.name] }))).toContain("True ArchiveVolume");
+    expect(verdict(idleCluster({ archive: unbound, status, claimsAwaitingPod: [claim.name] }))).toContain(
+      "True ArchiveVolume",
+    );
   });
 
   test("is False and names the flag if the operator has no archive image", () => {

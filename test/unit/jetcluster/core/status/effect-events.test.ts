@@ -6,9 +6,16 @@ import { withOperationRecord } from "../legacy-ledger-fixture.ts";
 import { formedLedger } from "../observation-fixture.ts";
 
 type EffectStep = Extract<Step, { readonly kind: "effect" }>;
-const because = { clusterUid: "1", generation: 1, statefulSetUid: "2", ledgerEpoch: 1, view: undefined, pods: [] };
+const preconditions = {
+  clusterUid: "1",
+  generation: 1,
+  statefulSetUid: "2",
+  ledgerEpoch: 1,
+  view: undefined,
+  pods: [],
+};
 const eventFor = (effect: Effect, before?: Ledger, more: Partial<EffectStep> = {}) =>
-  eventForEffect({ kind: "effect", effect, because, says: "", ...more }, before);
+  eventForEffect({ kind: "effect", effect, preconditions, message: "", ...more }, before);
 
 const at = "2026-01-01T00:00:00.000Z";
 const ledger = formedLedger(3);
@@ -71,8 +78,8 @@ const cases: readonly [what: string, effect: Effect, before: Ledger | undefined,
   ["a job stops", { kind: "SuspendJob", job: "1" }, ledger, "SuspendJob"],
   ["a job goes on", { kind: "ResumeJob", job: "1" }, ledger, "ResumeJob"],
   ["a job's quorum", { kind: "SetJobProtection", job: "1", protection: "Off" }, ledger, "SetJobProtection"],
-  ["a save", { kind: "CreateArchiveJob", task: { ...task, does: "save" } }, ledger, "BackupStarted"],
-  ["a restore", { kind: "CreateArchiveJob", task: { ...task, does: "restore" } }, ledger, "RestoreStarted"],
+  ["a save", { kind: "CreateArchiveJob", task: { ...task, kind: "save" } }, ledger, "BackupStarted"],
+  ["a restore", { kind: "CreateArchiveJob", task: { ...task, kind: "restore" } }, ledger, "RestoreStarted"],
   ["the end of either", { kind: "DeleteArchiveJob", name: "orders-archive", uid: "1" }, ledger, undefined],
   ["a finalizer", { kind: "AddFinalizer" }, ledger, undefined],
   ["none any more", { kind: "RemoveFinalizer" }, ledger, undefined],

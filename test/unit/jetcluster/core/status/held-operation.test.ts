@@ -67,7 +67,7 @@ test("names a waiting operation, unless it is waiting for its own work", () => {
     const [before, after] = blockedBy?.[0]?.observed.split(cause ?? "…") ?? [];
     return { before, after, waitingFor: operation?.waitingFor };
   };
-  const open = { budget: { maxUnavailable: 1, inForce: true } };
+  const open = { budget: { maxUnavailable: 1, observedByController: true } };
   expect(messageParts({ size: 3, spec: { replicas: 1 }, ...open })).toMatchObject({
     before: naming(/\b1\b/),
     after: "",

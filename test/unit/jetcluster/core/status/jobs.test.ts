@@ -103,7 +103,7 @@ describe("JobsHealthy", () => {
 
   test("is Unknown for a job that has been in transition for a long time", () => {
     const movingFor = (forMillis: number) =>
-      jobsHealthy({ jobs: [{ id: "f", status: "COMPLETING", moving: { forMillis, idleMillis: 0 } }] });
+      jobsHealthy({ jobs: [{ id: "f", status: "COMPLETING", transition: { forMillis, idleMillis: 0 } }] });
     expect(movingFor(5_000)).toMatch(/^True/);
     expect(movingFor(70_000)).toMatch(/^Unknown JobMoving: .*\bf\b/);
   });

@@ -103,7 +103,7 @@ test("reports the quota that blocks an operation, not that its last step is bein
       ...archive!,
       work: { ...archive!.work!, phase: "Starting", pod: undefined, address: undefined } as never,
     },
-    troubles: [{ object: "Job/orders-archive", uid: "j1", says: quota }],
+    warningEvents: [{ object: "Job/orders-archive", uid: "j1", message: quota }],
   };
   const message = statusAt(scenario).conditions?.find(({ type }) => type === "Ready")?.message;
   expect(message).toContain("exceeded quota: few");

@@ -43,19 +43,19 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
   ["a node that does not report", { size: 3, pod: { 1: { nodeLost: true } } }, "NodeUnreachable", taint("orders-1")],
   [
     "a member that ends again and again",
-    { size: 3, pod: { 2: { ready: false, trouble: "CrashLoopBackOff: back-off 5m0s" } } },
+    { size: 3, pod: { 2: { ready: false, waitingReason: "CrashLoopBackOff: back-off 5m0s" } } },
     "PodsNotReady",
     "kubectl logs -n shop orders-2 --previous",
   ],
   [
     "a pod that something unknown keeps from starting",
-    { size: 3, pod: { 2: { ready: false, trouble: "CreateContainerError: the moon is full" } } },
+    { size: 3, pod: { 2: { ready: false, waitingReason: "CreateContainerError: the moon is full" } } },
     "PodsNotReady",
     "kubectl describe pod -n shop orders-2",
   ],
   [
     "a pod that is not made for a reason that is not known",
-    { size: 3, pods: [0, 1], troubles: [{ object: "Pod/orders-2", says: "FailedCreate: the moon is full" }] },
+    { size: 3, pods: [0, 1], warningEvents: [{ object: "Pod/orders-2", message: "FailedCreate: the moon is full" }] },
     "PodsNotReady",
     "kubectl describe statefulset -n shop orders",
   ],
@@ -64,8 +64,8 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
     {
       size: 3,
       pods: [0, 1],
-      troubles: [
-        { object: "Pod/orders-2", says: "FailedCreate: exceeded quota: few, requested: pods=1, used: pods=2" },
+      warningEvents: [
+        { object: "Pod/orders-2", message: "FailedCreate: exceeded quota: few, requested: pods=1, used: pods=2" },
       ],
     },
     "PodsNotReady",
@@ -75,14 +75,14 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
     "a child that a quota refuses",
     {
       size: 3,
-      refused: [{ object: "Service/orders", says: 'services "orders" is forbidden: exceeded quota: few.er' }],
+      refused: [{ object: "Service/orders", message: 'services "orders" is forbidden: exceeded quota: few.er' }],
     },
     "ChildRefused",
     "kubectl edit resourcequota -n shop few.er",
   ],
   [
     "a child whose name is taken",
-    { size: 3, namesTaken: ["PodDisruptionBudget/orders"] },
+    { size: 3, nameConflicts: ["PodDisruptionBudget/orders"] },
     "NameTaken",
     "kubectl describe poddisruptionbudget -n shop orders",
   ],
@@ -90,14 +90,14 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
     "a Secret that is missing",
     {
       size: 3,
-      pod: { 2: { ready: false, trouble: 'CreateContainerConfigError: secret "shop.key" not found' } },
+      pod: { 2: { ready: false, waitingReason: 'CreateContainerConfigError: secret "shop.key" not found' } },
     },
     "PodsNotReady",
     "kubectl create secret generic -n shop shop.key --from-env-file=/dev/stdin",
   ],
   [
     "a ConfigMap that is missing",
-    { size: 3, pod: { 2: { ready: false, trouble: 'CreateContainerConfigError: configmap "zone" not found' } } },
+    { size: 3, pod: { 2: { ready: false, waitingReason: 'CreateContainerConfigError: configmap "zone" not found' } } },
     "PodsNotReady",
     "kubectl create configmap -n shop zone --from-env-file=/dev/stdin",
   ],
@@ -117,13 +117,16 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
   ],
   [
     "an image that cannot be pulled",
-    { size: 3, pod: { 2: { ready: false, trouble: "ImagePullBackOff: Back-off pulling image" } } },
+    { size: 3, pod: { 2: { ready: false, waitingReason: "ImagePullBackOff: Back-off pulling image" } } },
     "PodsNotReady",
     "kubectl edit jetcluster -n shop orders",
   ],
   [
     "a pod that fits on no node",
-    { size: 3, pod: { 2: { ready: false, trouble: "Unschedulable: 0/3 nodes are available: 3 Insufficient cpu" } } },
+    {
+      size: 3,
+      pod: { 2: { ready: false, waitingReason: "Unschedulable: 0/3 nodes are available: 3 Insufficient cpu" } },
+    },
     "PodsNotReady",
     "kubectl edit jetcluster -n shop orders",
   ],

@@ -36,7 +36,7 @@ describe("the quorum", () => {
 
   test("includes the split-brain protection of data structures", () => {
     const running = { declared: {}, loadsClientClasses: false, protection: { name: "guard", minimum: 2 } };
-    const alone = status({ size: 1, config: { running, wanted: running } });
+    const alone = status({ size: 1, config: { running, desired: running } });
     expect(condition(alone, "QuorumMet")).toMatchObject({
       status: "False",
       message: naming("guard", "minimum-cluster-size"),
@@ -99,7 +99,7 @@ test("a failed backup is reported until a later one succeeds, also after its Job
   const [earlier] = succeededBackups({}).backups!;
   const older = { ...earlier!, endedAt: now - 3_600_000 };
   const failedIn = { pod: "orders-backup-1-x", container: "upload" };
-  const failed = { ...older, phase: "Failed", endedAt: now, trouble: "access denied", failedIn } as const;
+  const failed = { ...older, phase: "Failed", endedAt: now, problem: "access denied", failedIn } as const;
   const withJobs = (jobs: (typeof older)[], before?: JetClusterStatus) =>
     status(backedUpCase({ archive: { ...succeededBackups(), backups: jobs }, ...(before && { status: before }) }));
   const failing = withJobs([older, failed]);

@@ -42,19 +42,19 @@ const split: Case = {
 };
 const silent: Case = { size: 3, member: { 1: "timeout" } };
 
-const quota = { object: "Service/orders", says: 'services "orders" is forbidden: exceeded quota: few' };
-const backups = { object: "CronJob/orders-backup", says: 'cronjobs.batch "orders-backup" is forbidden' };
-const firstPods = { object: "StatefulSet/orders", effect: "CreateStatefulSet", says: "denied the request: no" };
+const quota = { object: "Service/orders", message: 'services "orders" is forbidden: exceeded quota: few' };
+const backups = { object: "CronJob/orders-backup", message: 'cronjobs.batch "orders-backup" is forbidden' };
+const firstPods = { object: "StatefulSet/orders", effect: "CreateStatefulSet", message: "denied the request: no" };
 const volume = {
   object: "PersistentVolumeClaim/data-orders-0",
-  says: "only dynamically provisioned pvc can be resized",
+  message: "only dynamically provisioned pvc can be resized",
 };
 const onOneNode: Case = { size: 3, pod: Object.fromEntries([0, 1, 2].map((each) => [each, { node: "10.0.0.9" }])) };
 const limited = { resources: { limits: { memory: "1Gi" } } };
 const killedOnce: Case = {
   size: 3,
   spec: limited,
-  pod: { 1: { ended: { reason: "OOMKilled", exitCode: 137, lastWords: undefined, recovered: true } } },
+  pod: { 1: { ended: { reason: "OOMKilled", exitCode: 137, terminationMessage: undefined, recovered: true } } },
 };
 const larger: Case = { size: 3, spec: { replicas: 5 } };
 const recordsView: Case = { size: 3, ledger: forming, refused: [quota] };
@@ -71,7 +71,7 @@ const surplus: Case = {
     {
       object: "PersistentVolumeClaim/data-orders-3",
       effect: "DeleteClaim",
-      says: 'User "operator" cannot delete resource "persistentvolumeclaims"',
+      message: 'User "operator" cannot delete resource "persistentvolumeclaims"',
     },
   ],
 };
@@ -181,8 +181,8 @@ describe("conditions", () => {
     ["Reconciling", "False Settled", "rest", { size: 3 }],
     ["Reconciling", "True Acting", "an effect", { size: 3, spec: { replicas: 5 } }],
     ["Reconciling", "True MembersUnknown", "a wait", silent],
-    ["Reconciling", "False Blocked", "a refusal", { size: 3, namesTaken: ["Service/orders"] }],
-    ["Stalled", "True NameTaken", "what only a person can change", { size: 3, namesTaken: ["Service/orders"] }],
+    ["Reconciling", "False Blocked", "a refusal", { size: 3, nameConflicts: ["Service/orders"] }],
+    ["Stalled", "True NameTaken", "what only a person can change", { size: 3, nameConflicts: ["Service/orders"] }],
     ["Ready", "False ChildRefused", "a whole cluster whose Service is refused", { size: 3, refused: [quota] }],
     ["Ready", "False ChildRefused", "a StatefulSet that is refused", { refused: [firstPods] }],
     ["Ready", "True Ready", "a whole cluster whose volume cannot grow", { size: 3, refused: [volume] }],
@@ -214,7 +214,7 @@ describe("conditions", () => {
       "SingleView",
       "Unknown Converging",
       "a member that joins",
-      { size: 3, islands: [[0, 1], [2]], member: { 2: { joinedByOwnWord: false } } },
+      { size: 3, islands: [[0, 1], [2]], member: { 2: { reportsJoined: false } } },
     ],
     ["PartitionsSafe", "True AllSafe", "rest", { size: 3 }],
     ["PartitionsSafe", "False BackupsFewer", "groups that members cannot tell", { size: 5, spec: zones }],
@@ -249,7 +249,7 @@ describe("conditions", () => {
       "PartitionsSafe",
       "Unknown MembersUnknown",
       "a young member that calls itself safe",
-      { size: 3, member: { 2: { joinedByOwnWord: false } } },
+      { size: 3, member: { 2: { reportsJoined: false } } },
     ],
     ["QuorumMet", "True Quorum", "a majority of Q in one view", split],
     ["QuorumMet", "False QuorumLost", "too few in every view", { size: 5, islands: [[0, 1], [2, 3], [4]] }],
@@ -427,7 +427,7 @@ describe("status", () => {
     const members = statusAt({
       size: 5,
       islands: [[0, 1, 2, 4], [3]],
-      member: { 1: "timeout", 2: { nodeState: "PASSIVE" }, 3: { joinedByOwnWord: false } },
+      member: { 1: "timeout", 2: { nodeState: "PASSIVE" }, 3: { reportsJoined: false } },
       pod: { 4: { terminating: true } },
     }).members;
     expect(members?.map((m) => m.state)).toEqual(["Joined", "Unknown", "Leaving", "Joining", "Leaving"]);
@@ -491,7 +491,7 @@ test("reports a rejected cluster state change as what the stop waits for, with t
     claims: [{}, {}, {}],
     metadata: { finalizers: [finalizer] },
     ledger: beginStop(formedLedger(3), 3, "Suspend", "2026-01-01T11:00:00.000Z"),
-    refused: [{ object: "Engine/orders", effect: "ChangeClusterState", says }],
+    refused: [{ object: "Engine/orders", effect: "ChangeClusterState", message: says }],
   });
   expect(status.operation).toMatchObject({ kind: "Stop", step: "Quiescing", waitingFor: `StateRefused: ${says}` });
   expect(status.blockedBy?.[0]?.remedy).toContain("suspend: false");
@@ -506,7 +506,7 @@ test("reports a rejected job resume as what the operation waits for, with the en
     size: 3,
     ledger: beginStopAbort(suspended, { step: "ResumingJobs", failure: "no room" }, at),
     jobs: [{ id: "r", status: "SUSPENDED", suspension: "" }],
-    refused: [{ object: "Engine/orders", effect: "ResumeJob", says }],
+    refused: [{ object: "Engine/orders", effect: "ResumeJob", message: says }],
   });
   expect(status.operation).toMatchObject({ step: "ResumingJobs", waitingFor: `JobCommandRefused: ${says}` });
   expect(status.blockedBy?.[0]?.remedy).toContain("hz-cluster-admin -c orders -o change-state -s no_migration");

@@ -25,7 +25,7 @@ export function enoughMembersForArchive(archive: Archive, size: number): Gate {
     const least = roundUpToOdd(Math.max(...unsatisfied.map((job) => job.quorum)));
     return {
       check: "TooFewForJobs",
-      observed: `${unsatisfied.map(({ who, quorum }) => `${who} needs ${formatCount(quorum, "member")}`).join(", ")}; the cluster would have ${formatCount(size, "member")}`,
+      observed: `${unsatisfied.map(({ jobsText, quorum }) => `${jobsText} needs ${formatCount(quorum, "member")}`).join(", ")}; the cluster would have ${formatCount(size, "member")}`,
       needed: `at least ${formatCount(least, "member")}`,
       remedy: `set spec.replicas to ${least} or more. Or, to let these jobs run with ${formatCount(majorityOf(size), "member")} or more from now on: ${acceptCommand(context, "lower-job-quorum")}`,
       accepts: ["lower-job-quorum"],
@@ -43,15 +43,15 @@ export function loweredQuorum(context: ClusterContext, archive: Archive, size: n
 }
 
 interface QuorumRequirement {
-  readonly who: string;
+  readonly jobsText: string;
   readonly quorum: number;
 }
 
 function quorumsAboveSize({ jobs, live }: Archive, size: number): QuorumRequirement[] {
-  const known = jobs.map((job) => ({ who: nameAndId(job), quorum: job.quorum }));
+  const known = jobs.map((job) => ({ jobsText: nameAndId(job), quorum: job.quorum }));
   // The jobs of a backup are known only after the restore. They then have their current quorum, which is lower if the
   // user accepted that.
   const least = Math.max(0, ...jobs.map(({ quorum }) => quorum));
-  const others = live && live.quorum > least ? [{ who: "a job of the backup", quorum: live.quorum }] : [];
+  const others = live && live.quorum > least ? [{ jobsText: "a job of the backup", quorum: live.quorum }] : [];
   return [...known, ...others].filter(({ quorum }) => quorum > size);
 }

@@ -1,6 +1,7 @@
 import { childNames } from "../../../../../api/jetcluster/names.ts";
 import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { ArchiveJobFacts } from "../../../model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../../model/archive/archive-facts.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { isForeignArchive } from "../../../model/pods/owned-pvcs.ts";
 import type { Blocker } from "../../step/step.ts";

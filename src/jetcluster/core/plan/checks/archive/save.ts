@@ -5,7 +5,8 @@ import { findArchiveJob, saveTask } from "../../../model/archive/attempts.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../../model/jobs/jobs.ts";
 import { isJobStuck, isSkippedAsStuck } from "../../../model/jobs/stuck-jobs.ts";
-import type { JobFacts, Millis } from "../../../model/observation.ts";
+import type { Millis } from "../../../model/millis.ts";
+import type { JobFacts } from "../../../model/observation.ts";
 import { stopPolicy } from "../../../model/spec/stop-policy.ts";
 import type { Blocker } from "../../step/step.ts";
 import { firstBlocker, type Gate } from "../gates.ts";
@@ -117,7 +118,7 @@ export function checkSaveJobAlive(context: ClusterContext, operation: StopOperat
 export function saveFailed({ archive }: ClusterContext): Blocker {
   return {
     check: "SaveFailed",
-    observed: archive?.work?.trouble ?? "the Job that saves is gone, or it saved another cluster",
+    observed: archive?.work?.problem ?? "the Job that saves is gone, or it saved another cluster",
     needed: "a verified archive",
     remedy:
       "wait: the operator makes the cluster ACTIVE and starts the stop again; if it keeps failing, read the log of the Job's pod",

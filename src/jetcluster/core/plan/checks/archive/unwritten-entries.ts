@@ -1,5 +1,6 @@
 import type { ClusterContext } from "../../../model/cluster-context.ts";
-import type { Millis } from "../../../model/observation.ts";
+
+import type { Millis } from "../../../model/millis.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/acceptance.ts";
 import type { Gate } from "../gates.ts";
 

@@ -24,7 +24,7 @@ function checkSharedChanges(sharedChanges: readonly SharedSettingChange[]): Bloc
 export function archiveStaysReadable({ savedWith }: Archive): Gate {
   if (!savedWith) return stateStaysReadable;
   return (context) => {
-    const lost = incompatibleSerializationKeys(savedWith, context.savedWith.wanted);
+    const lost = incompatibleSerializationKeys(savedWith, context.savedWith.desired);
     if (lost.length === 0) {
       return checkSharedChanges(context.sharedChanges.filter(({ key }) => !key.startsWith("hazelcast.serialization.")));
     }

@@ -6,7 +6,7 @@ import { backupCronJob } from "../../../../../../src/jetcluster/core/desired/arc
 import { kubernetesSchedule } from "../../../../../../src/lib/cron.ts";
 import { desiredContext } from "../desired-fixture.ts";
 
-const source = { clusterName: "orders", mapStores: {}, clusterId: "id-1", noted: "0123456789abcdef" };
+const source = { clusterName: "orders", mapStores: {}, clusterId: "id-1", retainedNonce: "0123456789abcdef" };
 
 function buildCronJob(backup: NonNullable<JetClusterSpecInput["backup"]>, more: Partial<typeof source> = {}) {
   const spec = { losslessRestart: { mode: "Archive" as const }, backup };
@@ -23,15 +23,15 @@ describe("the backup CronJob", () => {
   });
 
   test("passes arguments that the archive program accepts", () => {
-    const [does, ...args] = buildCronJob({ keep: 12, bytesPerSecond: "20Mi" }).args;
-    expect(does).toBe("backup");
+    const [kind, ...args] = buildCronJob({ keep: 12, bytesPerSecond: "20Mi" }).args;
+    expect(kind).toBe("backup");
     expect(parseTask("backup", args)).toMatchObject({
-      does: "backup",
+      kind: "backup",
       directory: "/archive",
       keep: 12,
       bytesPerSecond: 20 * 2 ** 20,
       clusterId: "id-1",
-      noted: source.noted,
+      retainedNonce: source.retainedNonce,
       membersOf: { name: "orders-members", port: 5701 },
       owner: { namespace: "shop", name: "orders" },
     });
@@ -54,7 +54,7 @@ describe("the backup CronJob", () => {
     expect(copy?.volumeMounts?.map(({ name }) => name)).not.toContain("credentials");
     expect(send?.volumeMounts?.map(({ name }) => name)).toContain("credentials");
     expect(parseStorageTask(send?.args ?? [])).toMatchObject({
-      does: "upload",
+      kind: "upload",
       directory: "/archive/backups",
       retention: { keep: 3 },
       location: { bucket: "backups", prefix: "shop/orders/" },
@@ -64,7 +64,9 @@ describe("the backup CronJob", () => {
 
   test("applies the same retention, by count and by age, to the volume and the bucket", () => {
     const made = buildCronJob({ keep: 3, keepDays: 14, to: { s3: { bucket: "backups" } } });
-    expect(parseStorageTask(made.args)).toMatchObject({ retention: { keep: 3, days: 14, noted: source.noted } });
+    expect(parseStorageTask(made.args)).toMatchObject({
+      retention: { keep: 3, days: 14, retainedNonce: source.retainedNonce },
+    });
     const [, ...args] = made.jobTemplate?.spec?.template.spec?.initContainers?.[0]?.args ?? [];
     expect(parseTask("backup", args)).toMatchObject({ keep: 3, keepDays: 14 });
   });

@@ -255,7 +255,7 @@ describe("a member's pod", () => {
       },
     };
     const scheduling = { affinity: { nodeAffinity, podAffinity: {} } };
-    const task = { does: "save", nonce: "n", size: 1, members: [], clusterName: "orders", mapStores: {} } as const;
+    const task = { kind: "save", nonce: "n", size: 1, members: [], clusterName: "orders", mapStores: {} } as const;
     const { metadata, spec } = archiveJob(desiredContext({ spec: { podMetadata, scheduling } }), task).spec!.template;
     expect(metadata?.labels).toMatchObject({ team: "data", "jet-operator.io/archive-of": "orders" });
     expect(metadata?.labels).not.toHaveProperty(["jet-operator.io/cluster"]);

@@ -70,7 +70,7 @@ describe("a job's snapshots", () => {
   });
 
   test("report why no comparison was possible", () => {
-    const tally = { ...newTally(size, 5), trouble: "no metrics" };
+    const tally = { ...newTally(size, 5), problem: "no metrics" };
     expect(completenessFromTally(tally, 2_000)).toEqual({
       kind: "Unchecked",
       chunks: 1_900,

@@ -42,14 +42,14 @@ describe("membership views", () => {
 
   test("a joining or unresponsive member does not form a view", () => {
     const views = membershipViews(
-      observe({ size: 3, islands: [[0], [1], [2]], member: { 1: { joinedByOwnWord: false }, 2: "timeout" } }),
+      observe({ size: 3, islands: [[0], [1], [2]], member: { 1: { reportsJoined: false }, 2: "timeout" } }),
     );
     expect(views).toMatchObject({ joining: ["orders-1"], unknown: ["orders-2"] });
     expect(views.views).toHaveLength(1);
   });
 
   test("a new 4.x member that sees only itself is joining, unless it was in the last complete view and is now cut off", () => {
-    const member = { 0: { joinedByOwnWord: undefined }, 1: { joinedByOwnWord: undefined } };
+    const member = { 0: { reportsJoined: undefined }, 1: { reportsJoined: undefined } };
     const young = { pod: { 0: { createdAt: now - 60_000 }, 1: { createdAt: now - 60_000 } }, member };
     const joiningPods = (members: string[], mode: "Archive" | "HotRestart") => {
       const scenario = {

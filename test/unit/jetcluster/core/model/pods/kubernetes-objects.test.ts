@@ -65,7 +65,7 @@ test.each<[string, object, number | undefined, object]>([
     "has just ended",
     { state: refused, lastState: killed },
     10,
-    { exitCode: 1, reason: "Error", lastWords: "Error: no" },
+    { exitCode: 1, reason: "Error", terminationMessage: "Error: no" },
   ],
 ])("reports the last termination of an engine container that %s", (_, states, changedAt, expected) => {
   const containerStatuses = [
@@ -74,7 +74,7 @@ test.each<[string, object, number | undefined, object]>([
   ];
   const conditions = [{ type: "Ready", status: "False", lastTransitionTime: `2026-01-01T12:00:${changedAt}Z` }];
   const pod = { metadata: { name: "orders-0" }, status: { phase: "Running", containerStatuses, conditions } };
-  const ended = { reason: "OOMKilled", exitCode: 137, lastWords: undefined, recovered: false, ...expected };
+  const ended = { reason: "OOMKilled", exitCode: 137, terminationMessage: undefined, recovered: false, ...expected };
   expect(podFacts(observe().cluster, [pod as never])).toMatchObject([{ ended }]);
 });
 

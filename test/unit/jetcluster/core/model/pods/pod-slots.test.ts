@@ -6,8 +6,8 @@ import { type Case, now, observe } from "../../observation-fixture.ts";
 
 const notReady: Partial<PodFacts> = { ready: false, createdAt: now - 20_000 };
 const unschedulable: Partial<PodFacts> = { ready: false, address: undefined };
-const crashing: Partial<PodFacts> = { ready: false, down: true, trouble: "CrashLoopBackOff" };
-const quota = { object: "Pod/orders-1", says: "FailedCreate: exceeded quota" };
+const crashing: Partial<PodFacts> = { ready: false, down: true, waitingReason: "CrashLoopBackOff" };
+const quota = { object: "Pod/orders-1", message: "FailedCreate: exceeded quota" };
 
 /** A cluster of three with the given pod at ordinal 2. By default, that pod is not in the view of the other members. */
 const withLastPod = (pod: Partial<PodFacts>, more: Case = {}): Case => ({
@@ -32,7 +32,7 @@ describe("a pod slot", () => {
       "Pending",
       "None",
       "whose pod has had no room for a moment",
-      withLastPod({ ...unschedulable, createdAt: now - 20_000, trouble: "0/3 nodes" }),
+      withLastPod({ ...unschedulable, createdAt: now - 20_000, waitingReason: "0/3 nodes" }),
     ],
     ["CannotStart", "None", "whose pod has long had no room", withLastPod(unschedulable)],
     ["Crashing", "None", "whose container ends again and again", withLastPod(crashing)],
@@ -41,7 +41,7 @@ describe("a pod slot", () => {
       "Pending",
       "None",
       "without a pod, where the one of another is refused",
-      withLastPod({}, { pods: [0], troubles: [quota] }),
+      withLastPod({}, { pods: [0], warningEvents: [quota] }),
     ],
     [
       "Crashing",

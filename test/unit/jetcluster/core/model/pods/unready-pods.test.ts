@@ -10,11 +10,11 @@ const limited: Case["spec"] = { resources: { limits: { memory: "450Mi" } } };
 const failedProbe = {
   object: "Pod/orders-2",
   uid: "pod-2",
-  says: "Container engine failed liveness probe, will be restarted",
+  message: "Container engine failed liveness probe, will be restarted",
 };
 
 function withTermination(ended: Partial<ContainerTermination>, more: Case = {}): Case {
-  const end = { reason: "Error", exitCode: 1, lastWords: undefined, recovered: false, ...ended };
+  const end = { reason: "Error", exitCode: 1, terminationMessage: undefined, recovered: false, ...ended };
   return { size: 3, pod: { 2: { ready: false, ended: end } }, ...more };
 }
 
@@ -35,12 +35,18 @@ test.each<[string, Case, RegExp, RegExp, string | undefined]>([
   ],
   [
     "its own heap",
-    withTermination({ exitCode: 3, lastWords: "OutOfMemoryError: Java heap space" }, { spec: limited }),
+    withTermination({ exitCode: 3, terminationMessage: "OutOfMemoryError: Java heap space" }, { spec: limited }),
     /OutOfMemoryError/,
     /spec\.resources\.limits\.memory/,
     edit,
   ],
-  ["a probe", withTermination({ exitCode: 143 }, { troubles: [failedProbe] }), /failed liveness probe/, /CPU/, log],
+  [
+    "a probe",
+    withTermination({ exitCode: 143 }, { warningEvents: [failedProbe] }),
+    /failed liveness probe/,
+    /CPU/,
+    log,
+  ],
   [
     "a signal whose sender is not known",
     withTermination({ exitCode: 137 }),
@@ -50,7 +56,7 @@ test.each<[string, Case, RegExp, RegExp, string | undefined]>([
   ],
   [
     "a configuration that the engine refuses",
-    withTermination({ lastWords: "extraneous key [mapp] is not permitted" }),
+    withTermination({ terminationMessage: "extraneous key [mapp] is not permitted" }),
     /\b1: extraneous key \[mapp\] is not permitted/,
     /spec\.config/,
     edit,
@@ -71,11 +77,11 @@ test.each<[string, Case, RegExp, RegExp, string | undefined]>([
 );
 
 test("does not report CrashLoopBackOff as the cause", () => {
-  const waiting = { ready: false, trouble: "CrashLoopBackOff: back-off 5m0s restarting failed container" };
-  const { pod } = withTermination({ lastWords: "no" });
+  const waiting = { ready: false, waitingReason: "CrashLoopBackOff: back-off 5m0s restarting failed container" };
+  const { pod } = withTermination({ terminationMessage: "no" });
   const scenario: Case = { size: 3, pod: { 2: { ...pod![2], ...waiting } } };
   expect(unreadyPods(clusterContext(observe(scenario)))).toEqual(
-    unreadyPods(clusterContext(observe(withTermination({ lastWords: "no" })))),
+    unreadyPods(clusterContext(observe(withTermination({ terminationMessage: "no" })))),
   );
 });
 
@@ -85,7 +91,7 @@ test.each<[string, Case, string | undefined]>([
   ["it was ready again since", withTermination({ recovered: true }), neverEnded?.observed],
   [
     "its next container cannot be made",
-    { size: 3, pod: { 2: { ...withTermination({}).pod![2], trouble: "ErrImagePull: gone" } } },
+    { size: 3, pod: { 2: { ...withTermination({}).pod![2], waitingReason: "ErrImagePull: gone" } } },
     "ErrImagePull: gone",
   ],
 ])("does not report an earlier termination if %s", (_, scenario, observed) => {

@@ -19,7 +19,7 @@ const scenario = backedUpCase({
   archive: { ...succeededBackups({}), claim: { ...claim, stamp } },
 });
 
-const namesTaken = ["CronJob/orders-backup"];
+const nameConflicts = ["CronJob/orders-backup"];
 
 test("makes no backups, because their retention would eventually delete the foreign archive", () => {
   expect(backupSource(clusterContext(observe({ ...scenario, ledger: formedLedger(3) })))).toBeUndefined();
@@ -32,11 +32,11 @@ test("does not record a backup as the successor of the foreign archive", () => {
 test("reports in the status why no backup is made", () => {
   const backedUpVerdict = (given: Case) => backedUp(assess(observe(given), plan(observe(given))));
   expect(backedUpVerdict(scenario)).toMatchObject({ status: "False", reason: "ForeignVolumes" });
-  expect(backedUpVerdict(backedUpCase({ namesTaken }))).toMatchObject({ status: "False", reason: "NameTaken" });
-  const refused = [{ object: "CronJob/orders-backup", says: "cronjobs.batch is forbidden" }];
+  expect(backedUpVerdict(backedUpCase({ nameConflicts }))).toMatchObject({ status: "False", reason: "NameTaken" });
+  const refused = [{ object: "CronJob/orders-backup", message: "cronjobs.batch is forbidden" }];
   expect(backedUpVerdict(backedUpCase({ refused }))).toMatchObject({ status: "False", reason: "ChildRefused" });
 });
 
 test("a user's CronJob with the same name prevents only the backups", () => {
-  expect(plan(observe(backedUpCase({ namesTaken, archive: succeededBackups() })))).toEqual({ kind: "done" });
+  expect(plan(observe(backedUpCase({ nameConflicts, archive: succeededBackups() })))).toEqual({ kind: "done" });
 });

@@ -1,7 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
 import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
-import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type {
+  ArchiveFacts,
+  ArchiveJobFacts,
+} from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { archiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
 import { attemptNonce } from "../../../../../../src/jetcluster/core/plan/archive/archive-job.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
@@ -33,7 +37,7 @@ const fetching = (more: Partial<ArchiveJobFacts>): ArchiveFacts => ({
     deleting: false,
     address: undefined,
     endedAt: undefined,
-    trouble: undefined,
+    problem: undefined,
     result: undefined,
     ...more,
   },
@@ -43,7 +47,7 @@ const planWith = (archive: ArchiveFacts, more: Case = {}) =>
 
 test("downloads the backup to the volume before it creates any member", () => {
   expect(planWith({ claim, work: undefined })).toMatchObject({
-    effect: { kind: "CreateArchiveJob", task: { does: "fetch", size: 5 } },
+    effect: { kind: "CreateArchiveJob", task: { kind: "fetch", size: 5 } },
   });
   expect(planWith(fetching({}))).toMatchObject({ kind: "wait" });
 });
@@ -61,7 +65,7 @@ test("creates the cluster as stopped with the downloaded backup, and with the ve
 });
 
 test("reports an error from the bucket and retries after a minute", () => {
-  const failed = { phase: "Failed", trouble: "Access Denied" } as const;
+  const failed = { phase: "Failed", problem: "Access Denied" } as const;
   expect(planWith(fetching({ ...failed, endedAt: now - 5_000 }))).toMatchObject({
     kind: "blocked",
     by: [{ check: "RestoreFailed", observed: expect.stringMatching(/s3:\/\/backups.*Access Denied/) }],
@@ -99,7 +103,7 @@ describe("with ifNoBackup: StartEmpty", () => {
   test("forms an empty cluster after the download reports that there is no backup", () => {
     expect(planWith(downloadEnded(0, noBackup), optional)).toMatchObject({
       effect: { kind: "CreateStatefulSet", replicas: 5 },
-      says: expect.stringContaining("no backup"),
+      message: expect.stringContaining("no backup"),
     });
   });
 

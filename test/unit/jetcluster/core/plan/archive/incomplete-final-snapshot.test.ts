@@ -8,7 +8,8 @@ import {
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";

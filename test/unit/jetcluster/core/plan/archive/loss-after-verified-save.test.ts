@@ -11,7 +11,8 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { requireOperation } from "../../../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
@@ -70,7 +71,10 @@ test("records the archive before it deletes the Job, and offers it after the tot
   expect(message).toEqual(naming(/\b4\b/, "payments (r)", "/restore-archive"));
 });
 
-const unschedulable = { pods: [0, 1, 2], pod: { 2: { ready: false, address: undefined, trouble: "Unschedulable" } } };
+const unschedulable = {
+  pods: [0, 1, 2],
+  pod: { 2: { ready: false, address: undefined, waitingReason: "Unschedulable" } },
+};
 const accepting = (action: string) => ({
   ...savingCase.metadata!,
   generation: 7,

@@ -5,7 +5,8 @@ import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger
 import { beginReleasing, beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep, recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
@@ -39,7 +40,7 @@ const volume: ArchiveFacts = {
     bound: true,
     deleting: false,
     requested: "1Gi",
-    tied: false,
+    deletedWithCluster: false,
     stamp: undefined,
   },
   work: undefined,
@@ -84,7 +85,7 @@ const rows: [string, Case, string][] = [
       templateHash: "new",
       islands: [[0, 1]],
       ledger: { ...lostWith(saved), members: [0, 1].map(uuidAt) },
-      pod: { 2: { ready: false, address: undefined, trouble: "ImagePullBackOff" } },
+      pod: { 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
     }),
     "WriteTemplate Roll/Replacing Q3",
   ],

@@ -6,7 +6,9 @@ import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveJobFacts, ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive-result.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
 import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive/archive-quorum.ts";
@@ -35,7 +37,7 @@ function restored(archive: Archive, reported: Partial<ArchiveResult> | undefined
     deleting: false,
     address: undefined,
     endedAt: undefined,
-    trouble: undefined,
+    problem: undefined,
     result: reported && { ...result, jobs: 2, ...reported },
   };
   const ledger = enterLoading(started, { members, clusterId: "cluster-id" }, at);

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { writeLedger } from "../../../../../../src/jetcluster/core/ledger/annotation.ts";
 import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
-import { type Ledger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginArchiveStop,
@@ -12,7 +13,11 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { requireOperation } from "../../../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type {
+  ArchiveFacts,
+  ArchiveJobFacts,
+} from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-size.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
@@ -55,7 +60,7 @@ const claim: NonNullable<ArchiveFacts["claim"]> = {
   bound: true,
   deleting: false,
   requested: "1Gi",
-  tied: false,
+  deletedWithCluster: false,
   stamp: undefined,
 };
 const stamp = {
@@ -68,17 +73,17 @@ const stamp = {
   archive: saved,
 };
 const volume: ArchiveFacts = { claim, work: undefined };
-const withArchiveJob = (work: Partial<ArchiveJobFacts>, does: "save" | "restore" = "save"): ArchiveFacts => ({
+const withArchiveJob = (work: Partial<ArchiveJobFacts>, kind: "save" | "restore" = "save"): ArchiveFacts => ({
   claim,
   work: {
     name: "orders-archive",
     uid: "j1",
-    run: `${does}/${nonce}`,
+    run: `${kind}/${nonce}`,
     phase: "Ready",
     deleting: false,
     address: undefined,
     endedAt: undefined,
-    trouble: undefined,
+    problem: undefined,
     result: undefined,
     ...work,
   },
@@ -191,7 +196,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "aborts without changes if the Job cannot run",
-      stopping(preparing, { archive: withArchiveJob({ phase: "Failed", trouble: "no room" }) }),
+      stopping(preparing, { archive: withArchiveJob({ phase: "Failed", problem: "no room" }) }),
       "WriteLedger Stop/ResumingJobs Q3",
     ],
     [
@@ -495,7 +500,7 @@ const cases: Record<string, [string, Case, string][]> = {
       starting(joining, {
         specHash: "other",
         pod: { 2: { ready: false, address: undefined } },
-        troubles: [{ object: "Pod/orders-2", uid: "pod-2", says: 'FailedMount: secret "tls" not found' }],
+        warningEvents: [{ object: "Pod/orders-2", uid: "pod-2", message: 'FailedMount: secret "tls" not found' }],
       }),
       "Scale 3→0 Stop/Halting Q3",
     ],
@@ -616,7 +621,7 @@ test("the archive records which jobs were running", () => {
 });
 
 test("the archive records the serialization settings that are needed to read it", () => {
-  const savedWith = { running: { "serialization.enable-compression": "true" }, wanted: {} };
+  const savedWith = { running: { "serialization.enable-compression": "true" }, desired: {} };
   const done = { archive: withArchiveJob({ phase: "Succeeded", result }), member: passive, jobs: listed };
   expect(plan(observe(stopping(saving, { ...done, savedWith })))).toMatchObject({
     effect: { ledger: { archive: { savedWith: savedWith.running } } },
@@ -642,7 +647,7 @@ test("the start consumes a lower-job-quorum acceptance and passes the lower quor
   const load = plan(
     observe({ ...few, size: 1, ledger: enterLoading(ledger!, { members: [uuidAt(0)], clusterId: undefined }, at) }),
   );
-  expect(load).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "restore", mostQuorum: 1 } } });
+  expect(load).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { kind: "restore", mostQuorum: 1 } } });
 });
 
 test("does not lower any quorum if there are enough members, despite the acceptance", () => {
@@ -660,7 +665,7 @@ test("the remedy for too few members names the minimum size and the acceptance",
 test("the save Job uses the cluster name of the running members, even if the spec has another one", () => {
   const renamed = { ...stopRequested, spec: { ...stopRequested.spec, clusterName: "new" } };
   const save = plan(observe({ ...stopping(preparing), ...renamed, statefulSet: { clusterName: "old" } }));
-  expect(save).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save", clusterName: "old" } } });
+  expect(save).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { kind: "save", clusterName: "old" } } });
 });
 
 test("saves a map whose MapStore is in the spec but not yet in the running members", () => {

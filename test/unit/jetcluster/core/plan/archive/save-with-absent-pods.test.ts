@@ -7,7 +7,8 @@ import {
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
@@ -51,7 +52,7 @@ const withArchiveJob = (more: Partial<ArchiveJobFacts>): NonNullable<Case["archi
     deleting: false,
     address: "10.0.0.9",
     endedAt: undefined,
-    trouble: undefined,
+    problem: undefined,
     result: undefined,
     ...more,
   },

@@ -4,11 +4,12 @@ import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+
 import type {
   ArchiveFacts,
   ArchiveJobFacts,
-  ArchiveResult,
-} from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+} from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive-result.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
@@ -37,7 +38,7 @@ const backup = (more: Partial<ArchiveJobFacts> = {}): ArchiveJobFacts => ({
   deleting: false,
   address: undefined,
   endedAt: undefined,
-  trouble: undefined,
+  problem: undefined,
   result,
   ...more,
 });

@@ -4,8 +4,10 @@ import { parseTask } from "../../../../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../../../../src/archive/object-storage/arguments.ts";
 import { type ArchiveTask, archiveJob } from "../../../../../../src/jetcluster/core/desired/archive/archive-job.ts";
 import { backupCronJob } from "../../../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
-import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { type ArchiveJobFacts, archiveRunId } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/annotation.ts";
+import { archiveRunId } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import {
   type RestoreRequest,
   restoreValue,
@@ -46,16 +48,16 @@ function plannedTask(scenario: Case): ArchiveTask {
 }
 
 function withJob(state: Partial<ArchiveJobFacts>, more: Case = {}, value?: string): Case {
-  const { does, nonce } = plannedTask(requested());
+  const { kind, nonce } = plannedTask(requested());
   const work: ArchiveJobFacts = {
     name: "orders-archive",
     uid: "j1",
-    run: archiveRunId(does, nonce),
+    run: archiveRunId(kind, nonce),
     phase: "Starting",
     deleting: false,
     address: undefined,
     endedAt: now,
-    trouble: undefined,
+    problem: undefined,
     result: undefined,
     ...state,
   };
@@ -77,7 +79,7 @@ test("verifies a backup on the volume, and waits for the Job", () => {
 
 test("downloads a backup from the bucket of spec.backup.to", () => {
   expect(parseStorageTask(jobArguments(requested({}, valueFor({ source: "bucket" }))))).toMatchObject({
-    does: "download",
+    kind: "download",
     directory: "/archive/backups",
     name: `9-${request.nonce}`,
     location: { bucket: "backups", prefix: "shop/orders/" },
@@ -131,7 +133,7 @@ test("deletes the Job afterwards, and starts from the selection although a newer
 });
 
 test.each([
-  ["the Job failed", withJob({ phase: "Failed", trouble: "0001-0.entries is damaged" }), "is damaged"],
+  ["the Job failed", withJob({ phase: "Failed", problem: "0001-0.entries is damaged" }), "is damaged"],
   ["the digest differs", withJob({ ...verified, result: { ...result, digest: "other" } }), "other"],
   [
     "there is no bucket",
@@ -169,7 +171,7 @@ test.each([
 describe("retention", () => {
   const save: ArchiveTask = {
     ...plannedTask(requested()),
-    does: "save",
+    kind: "save",
     size: 1,
     nonce: savedArchive.nonce,
     members: ["10.0.0.1"],
@@ -182,7 +184,7 @@ describe("retention", () => {
   });
 
   test("of backups spares the requested one on the volume and in the bucket", () => {
-    const source = { clusterName: "orders", mapStores: {}, clusterId: "id", noted: undefined };
+    const source = { clusterName: "orders", mapStores: {}, clusterId: "id", retainedNonce: undefined };
     const pod = backupCronJob(contextFor(requested()), source).spec?.jobTemplate.spec?.template.spec;
     expect(parseTask("backup", pod?.initContainers?.[0]?.args?.slice(1) ?? [])).toMatchObject({
       pinned: request.nonce,

@@ -1,9 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { writeLedger } from "../../../../../../src/jetcluster/core/ledger/annotation.ts";
 import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
-import { type Ledger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginArchiveStop, suspendForArchive } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import type { ArchiveFacts, ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type {
+  ArchiveFacts,
+  ArchiveJobFacts,
+} from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
@@ -22,7 +27,7 @@ const stuck = {
   name: "blocked",
   status: "COMPLETING",
   snapshot,
-  moving: { forMillis: 400_000, idleMillis: 400_000 },
+  transition: { forMillis: 400_000, idleMillis: 400_000 },
 } as const;
 const jobs = [suspendedJob, stuck];
 const busy = [{ id: "b", name: "blocked", asOf: new Date(endedAt).toISOString() }];
@@ -40,7 +45,7 @@ const suspending = suspendForArchive(
 
 function withArchiveJob(ledger: Ledger, more: Partial<ArchiveJobFacts> = {}): ArchiveFacts {
   const run = `save/${ledger.operation?.archive}`;
-  const none = { address: undefined, endedAt: undefined, trouble: undefined, result: undefined };
+  const none = { address: undefined, endedAt: undefined, problem: undefined, result: undefined };
   return { claim, work: { name: "orders-archive", uid: "j1", run, phase: "Ready", deleting: false, ...none, ...more } };
 }
 
@@ -54,10 +59,10 @@ const stopping = (ledger: Ledger, more: Case = {}): Case => ({
   ...more,
 });
 
-function next(scenario: Case): { says: string; ledger: Ledger } {
+function next(scenario: Case): { message: string; ledger: Ledger } {
   const step = plan(observe(scenario));
   const effect = step.kind === "effect" ? step.effect : undefined;
-  return { says: summarizeStep(step), ledger: effect && "ledger" in effect ? effect.ledger : formedLedger(3) };
+  return { message: summarizeStep(step), ledger: effect && "ledger" in effect ? effect.ledger : formedLedger(3) };
 }
 
 const leftBehind = next(stopping(suspending)).ledger;
@@ -81,15 +86,15 @@ const done = { archive: withArchiveJob(saving, { phase: "Succeeded", result }), 
 test("waits for a stuck job until its deadline, then saves without waiting for it", () => {
   expect(leftBehind.operation).toMatchObject({ step: "SuspendingJobs", busy });
   expect(leftBehind.operation?.archive, "the save Job must know about the stuck job").not.toBe(nonce);
-  expect(next(stopping(leftBehind, { archive: withArchiveJob(suspending) })).says).toBe("DeleteArchiveJob");
+  expect(next(stopping(leftBehind, { archive: withArchiveJob(suspending) })).message).toBe("DeleteArchiveJob");
   const start = plan(observe(stopping(leftBehind, { archive: { claim, work: undefined } })));
-  expect(start).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save", busy: ["b"] } } });
+  expect(start).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { kind: "save", busy: ["b"] } } });
   expect(clientsBlocked.operation).toMatchObject({ step: "SuspendingJobs", clientsOut: true, busy });
   expect(saving.operation).toMatchObject({ step: "Saving", archived: [{ id: "r" }, { id: "b", ran: true }] });
-  expect(next(stopping(saving)).says).toBe("NO_MIGRATION");
-  expect(next(stopping(saving, { member: noMigration })).says).toBe("wait Archiving");
+  expect(next(stopping(saving)).message).toBe("NO_MIGRATION");
+  expect(next(stopping(saving, { member: noMigration })).message).toBe("wait Archiving");
   const end = next(stopping(saving, done));
-  expect(end.says).toBe("Scale 3→0 Stop/Halting Q3");
+  expect(end.message).toBe("Scale 3→0 Stop/Halting Q3");
   expect(end.ledger.archive?.jobs).toMatchObject([
     { id: "r", ran: true },
     { id: "b", ran: true, busy: { asOf: busy[0]?.asOf } },
@@ -97,8 +102,8 @@ test("waits for a stuck job until its deadline, then saves without waiting for i
   expect(end.ledger.archive?.jobs[0]).not.toHaveProperty("busy");
 });
 
-const moving = (seconds: number, idle = seconds) => ({
-  moving: { forMillis: seconds * 1_000, idleMillis: idle * 1_000 },
+const transition = (seconds: number, idle = seconds) => ({
+  transition: { forMillis: seconds * 1_000, idleMillis: idle * 1_000 },
 });
 const shortJobTimeout = {
   ...archiveMode.losslessRestart,
@@ -111,23 +116,28 @@ const deleted = (seconds: number): Case => ({
 
 describe("a stuck job is waited for", () => {
   test.each<[string, Partial<JobFacts>, Case, boolean]>([
-    ["for five minutes", moving(299), {}, true],
-    ["not for longer than five minutes", moving(301), {}, false],
-    ["as long as its snapshot makes progress", moving(4_000, 10), {}, true],
+    ["for five minutes", transition(299), {}, true],
+    ["not for longer than five minutes", transition(301), {}, false],
+    ["as long as its snapshot makes progress", transition(4_000, 10), {}, true],
     [
       "five times as long as its last snapshot took",
-      { ...moving(301), snapshot: { ...snapshot, startedAt: endedAt - 70_000 } },
+      { ...transition(301), snapshot: { ...snapshot, startedAt: endedAt - 70_000 } },
       {},
       true,
     ],
-    ["for the configured timeout", moving(31), { spec: { losslessRestart: shortJobTimeout, suspend: true } }, false],
-    ["during a deletion, for half of the deletion timeout", moving(290), deleted(290), true],
-    ["during a deletion, not for longer even if its snapshot makes progress", moving(290, 1), deleted(301), false],
-    ["if it has not been observed as stuck yet", { moving: undefined }, {}, true],
-    ["only until the timeout if it does not start", { status: "NOT_RUNNING", ...moving(301) }, {}, false],
+    [
+      "for the configured timeout",
+      transition(31),
+      { spec: { losslessRestart: shortJobTimeout, suspend: true } },
+      false,
+    ],
+    ["during a deletion, for half of the deletion timeout", transition(290), deleted(290), true],
+    ["during a deletion, not for longer even if its snapshot makes progress", transition(290, 1), deleted(301), false],
+    ["if it has not been observed as stuck yet", { transition: undefined }, {}, true],
+    ["only until the timeout if it does not start", { status: "NOT_RUNNING", ...transition(301) }, {}, false],
   ])("%s", (_, job, more, waits) => {
-    const { says } = next(stopping(suspending, { jobs: [suspendedJob, { ...stuck, ...job }], ...more }));
-    expect(says).toBe(waits ? "wait JobMoving" : "WriteLedger Stop/SuspendingJobs Q3");
+    const { message } = next(stopping(suspending, { jobs: [suspendedJob, { ...stuck, ...job }], ...more }));
+    expect(message).toBe(waits ? "wait JobMoving" : "WriteLedger Stop/SuspendingJobs Q3");
   });
 });
 
@@ -141,10 +151,10 @@ test("restarts the save with a new Job if the stuck job is suspended after all",
   }
   const again = next(stopping(clientsBlocked, now)).ledger;
   const create = plan(observe(stopping(again, { ...now, archive: { claim, work: undefined } })));
-  expect(create).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save" } } });
+  expect(create).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { kind: "save" } } });
   expect(create).not.toHaveProperty("effect.task.busy");
   const out = next(stopping(again, now)).ledger;
-  expect(next(stopping(out, now)).says).toBe("WriteLedger Stop/Quiescing Q3");
+  expect(next(stopping(out, now)).message).toBe("WriteLedger Stop/Quiescing Q3");
 });
 
 test.each<[string, Case]>([
@@ -161,27 +171,27 @@ test.each<[string, Case]>([
   ],
   ["the stop is no longer requested", { ...done, spec: archiveMode }],
 ])("aborts the stop when %s", (_, more) => {
-  expect(next(stopping(saving, more)).says).toBe("WriteLedger Stop/ResumingJobs Q3");
+  expect(next(stopping(saving, more)).message).toBe("WriteLedger Stop/ResumingJobs Q3");
 });
 
 test("does not count any job as suspended while the job list is unavailable", () => {
-  expect(next(stopping(leftBehind, { jobs: "no answer" })).says).toBe("wait JobsUnknown");
-  expect(next(stopping(saving, { ...done, jobs: "no answer" })).says).toBe("wait JobsUnknown");
+  expect(next(stopping(leftBehind, { jobs: "no answer" })).message).toBe("wait JobsUnknown");
+  expect(next(stopping(saving, { ...done, jobs: "no answer" })).message).toBe("wait JobsUnknown");
 });
 
 test("rejects an archive that was begun before clients were blocked", () => {
   const early = { archive: withArchiveJob(leftBehind, { phase: "Succeeded", result }) };
-  expect(next(stopping(leftBehind, early)).says).toBe("WriteLedger Stop/ResumingJobs Q3");
+  expect(next(stopping(leftBehind, early)).message).toBe("WriteLedger Stop/ResumingJobs Q3");
 });
 
 test("an aborted stop resumes the other jobs, and resumes the stuck job once it is suspended", () => {
   const aborted = next(stopping(saving, { spec: archiveMode })).ledger;
   const back: Case = { spec: archiveMode };
-  expect(next(stopping(aborted, back)).says).toBe("ResumeJob r");
+  expect(next(stopping(aborted, back)).message).toBe("ResumeJob r");
   const running = { ...back, jobs: [{ ...suspendedJob, status: "RUNNING" as const }, stuck] };
-  expect(next(stopping(aborted, running)).says).toBe("DeleteArchiveJob");
+  expect(next(stopping(aborted, running)).message).toBe("DeleteArchiveJob");
   const over = next(stopping(aborted, { ...running, archive: { claim, work: undefined } }));
-  expect(over.says).toBe("WriteLedger rest 3 Q3");
+  expect(over.message).toBe("WriteLedger rest 3 Q3");
   expect(over.ledger.jobs?.waiting).toMatchObject([{ id: "b", by: "Stop", asked: [clusterUid] }]);
   // The next attempt finds the job still stuck, does not wait for it, and lists it to be resumed after the start.
   const later = { ...over.ledger, lastOperation: { ...over.ledger.lastOperation!, finishedAt: at } };
@@ -199,7 +209,7 @@ describe("a job that was already terminating before the stop tried to suspend it
       {
         object: "Engine/orders",
         effect: "SuspendJob",
-        says: `suspend job b: Refused: IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: ${mode}`,
+        message: `suspend job b: Refused: IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: ${mode}`,
       },
     ],
   });
@@ -208,11 +218,11 @@ describe("a job that was already terminating before the stop tried to suspend it
     ["while the save Job is being prepared", begun],
     ["while the others are suspended", others],
   ])("is left behind only after the engine has reported its termination mode: %s", (_, ledger) => {
-    expect(next(stopping(ledger)).says).toBe("SuspendJob b");
-    const { says, ledger: after } = next(stopping(ledger, rejectedInMode("RESTART_GRACEFUL")));
-    expect(says).toMatch(/^WriteLedger Stop/);
+    expect(next(stopping(ledger)).message).toBe("SuspendJob b");
+    const { message, ledger: after } = next(stopping(ledger, rejectedInMode("RESTART_GRACEFUL")));
+    expect(message).toMatch(/^WriteLedger Stop/);
     expect(after.operation).toMatchObject({ busy: [{ id: "b" }] });
-    expect(next(stopping(after)).says, "the engine is not queried twice").not.toBe("SuspendJob b");
+    expect(next(stopping(after)).message, "the engine is not queried twice").not.toBe("SuspendJob b");
   });
 
   test.each([
@@ -241,7 +251,7 @@ test("does not begin a stop with more stuck jobs than fit into the ledger", () =
     });
     return stopping(formedLedger(3, { clusterId: "cluster-id" }), { archive: { claim, work: undefined }, jobs });
   };
-  expect(next(many(1_000)).says).toBe("blocked TooManyJobs");
+  expect(next(many(1_000)).message).toBe("blocked TooManyJobs");
   // Kubernetes allows 256 KiB of annotations, which is enough to list and archive all of these jobs.
   const scenario = many(650);
   let { ledger } = next(scenario);
@@ -257,7 +267,7 @@ test("warns immediately if a stop begins with a job that cannot start", () => {
   const waits = { ...stuck, status: "NOT_RUNNING" } as const;
   const idle = { archive: { claim, work: undefined }, jobs: [suspendedJob, waits] };
   const step = plan(observe(stopping(formedLedger(3, { clusterId: "cluster-id" }), idle)));
-  expect(step).toMatchObject({ warning: "JobLeftBehind", says: expect.stringContaining("blocked (b)") });
+  expect(step).toMatchObject({ warning: "JobLeftBehind", message: expect.stringContaining("blocked (b)") });
 });
 
 test("reports how long a member with a stuck job takes to terminate", () => {
@@ -272,10 +282,10 @@ test("a deletion that times out while such a member terminates reports that the 
   const { ledger } = next(stopping(saving, done));
   const archive = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };
   const step = plan(observe(stopping(ledger, { ...deleted(601), size: 0, pods: [1], archive })));
-  expect(step).toMatchObject({ effect: { kind: "RemoveFinalizer" }, says: naming(/\b4\b/) });
+  expect(step).toMatchObject({ effect: { kind: "RemoveFinalizer" }, message: naming(/\b4\b/) });
 });
 
 test("an older operator that does not know about stuck jobs aborts the stop", () => {
   const { busy: _, clientsOut: __, ...operation } = saving.operation!;
-  expect(next(stopping({ ...saving, operation }, done)).says).toBe("WriteLedger Stop/Reactivating Q3");
+  expect(next(stopping({ ...saving, operation }, done)).message).toBe("WriteLedger Stop/Reactivating Q3");
 });

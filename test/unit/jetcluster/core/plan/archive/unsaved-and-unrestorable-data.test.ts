@@ -31,7 +31,7 @@ const stoppedWith = (archive = savedArchive) =>
   finishStop(enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at);
 
 describe("a restore that the members reject", () => {
-  const failed = { phase: "Failed", refusal: "DataNotRestorable", trouble: "map orders cannot be restored" } as const;
+  const failed = { phase: "Failed", refusal: "DataNotRestorable", problem: "map orders cannot be restored" } as const;
   const rejected = loadingCase({ ...failed, endedAt: now - 3_600_000 });
 
   test("is not retried, and offers a start without the data", () => {
@@ -49,7 +49,7 @@ describe("a restore that the members reject", () => {
     const ledger = ledgerAfter({ ...rejected, metadata: accepting("lose-data") })!;
     expect(next({ ...rejected, ledger })).toBe("DeleteArchiveJob");
     const step = plan(observe({ ...rejected, ledger, archive: { claim, work: undefined } }));
-    expect(step).toMatchObject({ effect: { task: { does: "restore", skipsUnrestorable: true } } });
+    expect(step).toMatchObject({ effect: { task: { kind: "restore", skipsUnrestorable: true } } });
   });
 
   test("is repeated if the result that lists the skipped data is lost", () => {
@@ -61,7 +61,7 @@ describe("a restore that the members reject", () => {
       run: archiveRunId("restore", started.effect.task.nonce),
       result: undefined,
     });
-    expect(plan(observe({ ...succeeded, ledger }))).toMatchObject({ says: naming("restoring again", "result") });
+    expect(plan(observe({ ...succeeded, ledger }))).toMatchObject({ message: naming("restoring again", "result") });
   });
 });
 

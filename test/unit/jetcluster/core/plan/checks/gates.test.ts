@@ -11,13 +11,13 @@ const youngAlone: Case = {
   version: "4.5.4",
   islands: [[0, 1], [2]],
   pod: { 2: { createdAt: now - 20_000 } },
-  member: allMembers(3, { joinedByOwnWord: undefined }),
+  member: allMembers(3, { reportsJoined: undefined }),
   ledger: formedLedger(3, { members: [uuidAt(0), uuidAt(1), "before its container started again"] }),
 };
 
 const onePassive = { 0: { clusterState: "PASSIVE" as const } };
 const allPassive = (size: number) => allMembers(size, { clusterState: "PASSIVE" as const });
-const failedCreate = (says: string) => ({ object: "Pod/orders-2", says: `FailedCreate: ${says}` });
+const failedCreate = (message: string) => ({ object: "Pod/orders-2", message: `FailedCreate: ${message}` });
 
 const failedCheck = (scenario: Case) =>
   firstBlocker(clusterContext(observe(scenario)), [...steadyStateGates, allPartitionsSafe])?.check;
@@ -29,7 +29,7 @@ describe("the steady-state and partition safety gates", () => {
     ["a master that is not ordinal 0", { size: 3, islands: [[2, 0, 1]] }],
     [
       "stand-alone Jet without a ready endpoint",
-      { size: 3, version: "4.5.4", member: allMembers(3, { joinedByOwnWord: undefined }) },
+      { size: 3, version: "4.5.4", member: allMembers(3, { reportsJoined: undefined }) },
     ],
   ])("pass with %s", (_, scenario) => {
     expect(failedCheck(scenario)).toBeUndefined();
@@ -67,7 +67,7 @@ describe("the steady-state and partition safety gates", () => {
     [
       "MembersJoining",
       "a member whose own view is itself before the join",
-      { size: 3, islands: [[0, 1], [2]], member: { 2: { joinedByOwnWord: false } } },
+      { size: 3, islands: [[0, 1], [2]], member: { 2: { reportsJoined: false } } },
     ],
     ["MembersJoining", "a 4.x member that is young and alone", youngAlone],
     [
@@ -78,7 +78,7 @@ describe("the steady-state and partition safety gates", () => {
         member: {
           0: { view: viewWith(0, 1) },
           1: { view: viewWith(0, 1) },
-          2: { view: viewWith(2), joinedByOwnWord: false },
+          2: { view: viewWith(2), reportsJoined: false },
         },
       },
     ],
@@ -120,7 +120,7 @@ describe("the steady-state and partition safety gates", () => {
 
   test("report what was observed and a remedy", () => {
     const blocker = firstBlocker(
-      clusterContext(observe({ size: 3, pod: { 1: { ready: false, trouble: "ImagePullBackOff" } } })),
+      clusterContext(observe({ size: 3, pod: { 1: { ready: false, waitingReason: "ImagePullBackOff" } } })),
       steadyStateGates,
     );
     expect(blocker).toEqual({
@@ -141,34 +141,37 @@ describe("the steady-state and partition safety gates", () => {
   });
 
   const noPod: Case = { size: 3, pods: [0, 1] };
-  const pending = (trouble: string): Case => ({ size: 3, pod: { 2: { ready: false, address: undefined, trouble } } });
-  const unmounted = (says: string): Case => ({
+  const pending = (waitingReason: string): Case => ({
+    size: 3,
+    pod: { 2: { ready: false, address: undefined, waitingReason } },
+  });
+  const unmounted = (message: string): Case => ({
     size: 3,
     pod: { 2: { ready: false, address: undefined } },
-    troubles: [{ object: "Pod/orders-2", uid: "pod-2", says }],
+    warningEvents: [{ object: "Pod/orders-2", uid: "pod-2", message }],
   });
   const insufficientMemory =
     "Unschedulable: 0/1 nodes are available: 1 Insufficient memory. no new claims to deallocate";
   test.each<[string, Case, string | RegExp, RegExp]>([
     [
       "a quota",
-      { ...noPod, troubles: [failedCreate("exceeded quota: few, requested: pods=1")] },
+      { ...noPod, warningEvents: [failedCreate("exceeded quota: few, requested: pods=1")] },
       "few",
       /ResourceQuota/,
     ],
     [
       "a limit range",
-      { ...noPod, troubles: [failedCreate("maximum memory usage per Pod is 1Gi")] },
+      { ...noPod, warningEvents: [failedCreate("maximum memory usage per Pod is 1Gi")] },
       "1Gi",
       /LimitRange/,
     ],
     [
       "Pod Security",
-      { ...noPod, troubles: [failedCreate('violates PodSecurity "restricted"')] },
+      { ...noPod, warningEvents: [failedCreate('violates PodSecurity "restricted"')] },
       "restrict",
       /enforce/,
     ],
-    ["a policy", { ...noPod, troubles: [failedCreate("ValidatingAdmissionPolicy 'p' denied")] }, "'p'", /webhook/],
+    ["a policy", { ...noPod, warningEvents: [failedCreate("ValidatingAdmissionPolicy 'p' denied")] }, "'p'", /webhook/],
     ["too little memory", pending(insufficientMemory), "Insufficient memory", /spec\.resources/],
     [
       "a node selector that no node matches",
@@ -181,10 +184,10 @@ describe("the steady-state and partition safety gates", () => {
       {
         ...pending("Unschedulable: 0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims."),
         claims: [{}, {}, { bound: false }],
-        troubles: [
+        warningEvents: [
           {
             object: "PersistentVolumeClaim/data-orders-2",
-            says: 'ProvisioningFailed: storageclass.storage.k8s.io "fast" not found',
+            message: 'ProvisioningFailed: storageclass.storage.k8s.io "fast" not found',
           },
         ],
       },

@@ -108,7 +108,7 @@ describe("zones", () => {
       restartHash: "new",
     };
     expect(plan(observeWithServices(requested))).toMatchObject({ for: { check: "PlacementPending" } });
-    const refused = [{ object: placementRejectionKey("orders-1", "zone"), says: "forbidden" }];
+    const refused = [{ object: placementRejectionKey("orders-1", "zone"), message: "forbidden" }];
     expect(plan(observeWithServices({ ...requested, refused }))).toMatchObject({ by: [{ check: "PlacementUnknown" }] });
   });
 });
@@ -123,7 +123,7 @@ describe("external addresses", () => {
       name: `orders-${ordinal}-external`,
       ordinal,
       type: "LoadBalancer",
-      reachedAt: host === undefined ? undefined : { host, port: 5701 },
+      externalAddress: host === undefined ? undefined : { host, port: 5701 },
     }));
   const pod = placed(["a", "b", "c"].map((host) => ({ uses: ["public-address"], "public-address": `${host}:5701` })));
 

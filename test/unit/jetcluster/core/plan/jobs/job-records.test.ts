@@ -65,8 +65,8 @@ describe("jobs without auto-scaling", () => {
   test("keep their recorded members while a member is missing and while they restart", () => {
     const missing: Case = { size: 3, pods: [0, 1], ledger: withJobRecords(ran), jobs: [running] };
     expect(planned(missing)).toBe("wait PodsNotReady");
-    const moving = { ...running, status: "NOT_RUNNING" as const };
-    expect(planned({ size: 3, ledger: withJobRecords(ran), jobs: [moving] })).toBe("done");
+    const transition = { ...running, status: "NOT_RUNNING" as const };
+    expect(planned({ size: 3, ledger: withJobRecords(ran), jobs: [transition] })).toBe("done");
   });
 
   test.each<[string, Partial<JobFacts>, string[]]>([
@@ -84,10 +84,10 @@ describe("jobs without auto-scaling", () => {
 
   test("are recorded even if a member was lost before the operator saw them running", () => {
     const members = [...three.slice(0, 2), "uuid-lost"];
-    const moving = { ...running, status: "NOT_RUNNING" as const };
+    const transition = { ...running, status: "NOT_RUNNING" as const };
     const unscaled = { members: [...members].sort(), jobs: ["f"] };
-    expect(planned({ size: 3, ledger: formedLedger(3, { members }), jobs: [moving] })).toMatchObject({ unscaled });
-    expect(planned({ size: 3, ledger: formedLedger(3, { members: three }), jobs: [moving] })).toBe("done");
+    expect(planned({ size: 3, ledger: formedLedger(3, { members }), jobs: [transition] })).toMatchObject({ unscaled });
+    expect(planned({ size: 3, ledger: formedLedger(3, { members: three }), jobs: [transition] })).toBe("done");
   });
 
   test("restart their wait if the recorded time is in the future because the clock was set back", () => {

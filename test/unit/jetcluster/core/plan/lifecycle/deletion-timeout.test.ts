@@ -41,7 +41,7 @@ test("records the loss in the ledger and on the PVC before it removes the finali
   expect(summarizeStep(plan(observe(deletionCase(ledger, false))))).toBe("wait StampMissing");
   const gone = plan(observe(deletionCase(ledger, true)));
   expect(gone).toMatchObject({ warning: "StateNotSaved", effect: { kind: "RemoveFinalizer" } });
-  expect(gone).toHaveProperty("says", expect.stringContaining("payments (r)"));
+  expect(gone).toHaveProperty("message", expect.stringContaining("payments (r)"));
 });
 
 test.each<[string, Case]>([
@@ -52,7 +52,7 @@ test.each<[string, Case]>([
     "and does not wait for the record either",
     {
       ...deletionCase(formedLedger(3), false),
-      refused: [{ object: "StatefulSet/orders", effect: "WriteLedger", says: "no" }],
+      refused: [{ object: "StatefulSet/orders", effect: "WriteLedger", message: "no" }],
     },
   ],
 ])("does not record a loss: %s", (_, seen) => {
@@ -67,7 +67,7 @@ test("the next JetCluster with that name reports the loss, unless its members jo
   const forming = writtenLedger({ ...next, archive });
   // The message does not mention a deleted StatefulSet, because this JetCluster never had one.
   const first = plan(observe({ ...next, archive: { claim, work: undefined } }));
-  expect(plan(observe({ ...next, archive }))).toHaveProperty("says", first.kind === "effect" && first.says);
+  expect(plan(observe({ ...next, archive }))).toHaveProperty("message", first.kind === "effect" && first.message);
   expect(forming).toMatchObject({ unsaved: ledger.unsaved, clusterId: "cluster-id" });
   const whole: Case = { ...next, size: 3, ledger: finishOperation(forming, 3, secondsAgo(0)), archive, jobs: [] };
   expect(writtenLedger(whole).stateLost, "the same cluster").toBeUndefined();

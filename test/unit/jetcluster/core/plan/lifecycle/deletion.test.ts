@@ -23,10 +23,10 @@ const deletedBefore = (seconds: number) => ({
   metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - seconds * 1_000).toISOString() },
 });
 const deletePvcs = { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" as const } };
-const ownedPvc = { claim: { ...claim, stamp, tied: true }, work: undefined };
+const ownedPvc = { claim: { ...claim, stamp, deletedWithCluster: true }, work: undefined };
 const unownedPvc = { claim: { ...claim, stamp }, work: undefined };
 const deleting = { size: 0, ledger: stopped, spec: archiveMode, ...deletedBefore(1) };
-const writeRejected = { refused: [{ object: "PersistentVolumeClaim/orders-archive", says: "no" }] };
+const writeRejected = { refused: [{ object: "PersistentVolumeClaim/orders-archive", message: "no" }] };
 
 test.each<[string, Case, string]>([
   ["is removed when its PVCs are retained as configured", { ...deleting, archive: unownedPvc }, "RemoveFinalizer"],

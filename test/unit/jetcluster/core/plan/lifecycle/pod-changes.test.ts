@@ -19,7 +19,7 @@ const unschedulable = {
   ready: false,
   address: undefined,
   createdAt: now - 600_000,
-  trouble: "0/3 nodes are available",
+  waitingReason: "0/3 nodes are available",
 };
 
 describe("outside all maintenance windows", () => {

@@ -15,7 +15,8 @@ import {
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { reopenFromVolumes } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
@@ -267,6 +268,6 @@ test("passes the ledger's archive to the save Job, so that it is retained until 
   const ledger = beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at);
   const step = plan(observe({ ...stopRequested, ledger, archive: { claim, work: undefined } }));
   expect(step).toMatchObject({
-    effect: { kind: "CreateArchiveJob", task: { does: "save", noted: savedArchive.nonce } },
+    effect: { kind: "CreateArchiveJob", task: { kind: "save", retainedNonce: savedArchive.nonce } },
   });
 });

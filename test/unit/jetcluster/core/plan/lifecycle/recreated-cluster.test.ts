@@ -4,7 +4,8 @@ import { type ClaimRecord, toClaimRecord } from "../../../../../../src/jetcluste
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import { ownedPvcs } from "../../../../../../src/jetcluster/core/model/pods/owned-pvcs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";

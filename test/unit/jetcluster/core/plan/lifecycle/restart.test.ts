@@ -137,14 +137,14 @@ const savedBy = (serializer: string) => ({ "serialization.global-serializer.clas
  * Returns a stopped cluster whose archive was saved with the given serialization settings. The members' current
  * configuration enables compression, and the spec has the desired settings.
  */
-const inArchive = (savedWith: Record<string, string> | undefined, wanted: Record<string, string>): Case => {
+const inArchive = (savedWith: Record<string, string> | undefined, desired: Record<string, string>): Case => {
   const archive = savedWith ? { ...savedArchive, savedWith } : savedArchive;
   return {
     size: 0,
     spec: { ...archiveMode, replicas: 3 },
     metadata: { finalizers: [finalizer] },
     archive: { claim, work: undefined },
-    savedWith: { running: savedCompressed, wanted },
+    savedWith: { running: savedCompressed, desired },
     ledger: finishStop(enterHalting(formedLedger(3), { size: 3, lossless: true, because: "Suspend", archive }, at), at),
   };
 };

@@ -8,7 +8,8 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, beginStopAbort } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
 import type { KnownMember } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
@@ -65,7 +66,7 @@ const checking = (work: Partial<ArchiveJobFacts>): Case => ({
       deleting: false,
       address: undefined,
       endedAt: now,
-      trouble: undefined,
+      problem: undefined,
       result: undefined,
       ...work,
     },
@@ -150,7 +151,7 @@ const rows: [string, Case, string][] = [
     "keeps its members if the archive is damaged or its volume cannot be attached",
     withLoss(vanished(since), {
       ...restoreAccepted,
-      ...checking({ phase: "Failed", endedAt: now, trouble: "damaged at byte 7" }),
+      ...checking({ phase: "Failed", endedAt: now, problem: "damaged at byte 7" }),
     }),
     "blocked RestoreFailed",
   ],
@@ -315,7 +316,7 @@ describe("members that are missing at the same time", () => {
     const five = beginRestore(formedLedger(3, { archive: savedArchive }), 5, { archive: savedArchive }, since);
     const ledger = beginReleasing(enterLoading(five, identity, since), identity, since);
     const scenario = { ...gone, size: 5, islands: [[2, 3, 4]], spec: { ...archiveMode, replicas: 5 }, ledger };
-    expect(recordedLoss(withLoss({}, scenario))).toMatchObject({ says: naming(/\b2\b.*\b5\b/) });
+    expect(recordedLoss(withLoss({}, scenario))).toMatchObject({ message: naming(/\b2\b.*\b5\b/) });
   });
 
   test("are recorded if user maps have fewer partition backups than jobs", () => {
@@ -349,7 +350,7 @@ describe("members that are missing at the same time", () => {
     };
 
     test("are recorded if they span more groups than there are effective backups, even within the configured count", () => {
-      expect(recordedLoss(withLoss({}, without(1, 2)))).toMatchObject({ says: naming(/\b2\b.*\b5\b.*\b1\b/) });
+      expect(recordedLoss(withLoss({}, without(1, 2)))).toMatchObject({ message: naming(/\b2\b.*\b5\b.*\b1\b/) });
     });
 
     test("are not recorded if they belong to one group", () => {
@@ -447,7 +448,7 @@ describe("a member that was replaced while the cluster was PASSIVE", () => {
   test("has lost its data, which is recorded even without an archive", () => {
     expect(lossAfter(["uuid-0", "uuid-1", "dead"], passive)).toMatchObject({
       certain: true,
-      says: expect.stringMatching(/^orders-2 /),
+      message: expect.stringMatching(/^orders-2 /),
     });
   });
 
@@ -504,7 +505,7 @@ test.each<[string, Partial<Ledger>, Case, "Any" | undefined]>([
 ])("decides whether a deletion saves despite a damaged snapshot: %s", (_, loss, more, snapshots) => {
   const ledger = beginArchiveStop(formedLedger(3, loss), { size: 3, because: "Remove", nonce: "n" }, since);
   const step = plan(observe(withLoss({}, { ledger, ...more })));
-  expect(step).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { does: "save" } } });
+  expect(step).toMatchObject({ effect: { kind: "CreateArchiveJob", task: { kind: "save" } } });
   const task = step.kind === "effect" && step.effect.kind === "CreateArchiveJob" ? step.effect.task : undefined;
   expect(task?.snapshots).toBe(snapshots);
 });
@@ -532,7 +533,7 @@ describe("status", () => {
       const observation = observe(scenario);
       return buildStatus(assess(observation, plan(observation)));
     };
-    const failed = checking({ phase: "Failed", endedAt: now, trouble: "damaged at byte 7" });
+    const failed = checking({ phase: "Failed", endedAt: now, problem: "damaged at byte 7" });
     const first = statusAt(withLoss(membersMissing, { ...restoreAccepted, ...failed }));
     const again = statusAt(
       withLoss(membersMissing, { ...restoreAccepted, ...checking({ phase: "Starting" }), status: first }),

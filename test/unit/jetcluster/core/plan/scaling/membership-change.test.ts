@@ -14,7 +14,7 @@ const unschedulable: Partial<PodFacts> = {
   address: undefined,
   startedAt: undefined,
   ready: false,
-  trouble: "Unschedulable: 0/3 nodes are available",
+  waitingReason: "Unschedulable: 0/3 nodes are available",
   createdAt: now - 600_000,
 };
 const archived = { spec: archiveMode, archive: { claim, work: undefined }, metadata: { finalizers: [finalizer] } };

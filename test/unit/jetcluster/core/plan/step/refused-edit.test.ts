@@ -35,7 +35,7 @@ describe("a scale-down that is refused because of a protected job", () => {
 describe("Hazelcast's split-brain protection of data structures", () => {
   const free: ConfigFacts = { declared: {}, loadsClientClasses: false };
   const guarded: ConfigFacts = { ...free, protection: { name: "guard", minimum: 2 } };
-  const both = { running: guarded, wanted: guarded };
+  const both = { running: guarded, desired: guarded };
 
   test("refuses a scale-down below its minimum", () => {
     expect(next({ size: 3, spec: { replicas: 1 }, config: both })).toBe("blocked BelowProtectionMinimum");
@@ -46,21 +46,21 @@ describe("Hazelcast's split-brain protection of data structures", () => {
     const edit: Case = {
       size: 3,
       spec: { replicas: 1 },
-      config: { running: guarded, wanted: free },
+      config: { running: guarded, desired: free },
       specHash: "other",
     };
     expect(next(edit)).toMatch(/^WriteTemplate/);
   });
 
   test("cannot be raised above the size of the cluster", () => {
-    const edit: Case = { size: 1, config: { running: free, wanted: guarded }, specHash: "other" };
+    const edit: Case = { size: 1, config: { running: free, desired: guarded }, specHash: "other" };
     expect(next(edit)).toBe("blocked BelowProtectionMinimum");
   });
 
   test("cannot be raised above the size of the cluster during a rolling update either", () => {
     const ledger = ledgerAfter({ size: 3, specHash: "other" })!;
-    const wanted = { ...free, protection: { name: "guard", minimum: 5 } };
-    const edit: Case = { size: 3, ledger, config: { running: free, wanted }, specHash: "third" };
+    const desired = { ...free, protection: { name: "guard", minimum: 5 } };
+    const edit: Case = { size: 3, ledger, config: { running: free, desired }, specHash: "third" };
     expect(next(edit)).toBe("blocked BelowProtectionMinimum");
   });
 
@@ -125,7 +125,7 @@ describe("quorumRefresh: Automatic on an idle cluster", () => {
 });
 
 test("a pod that mounts a missing ConfigMap gets a corrected template at once, also outside a maintenance window", () => {
-  const says = 'FailedMount: MountVolume.SetUp failed for volume "own" : configmap "first" not found';
+  const message = 'FailedMount: MountVolume.SetUp failed for volume "own" : configmap "first" not found';
   const pending: Case = {
     size: 3,
     spec: { maintenanceWindows: [{ name: "night", schedule: "0 2 * * *", durationSeconds: 3_600 }] },
@@ -134,5 +134,7 @@ test("a pod that mounts a missing ConfigMap gets a corrected template at once, a
     pod: { 2: { address: undefined, ready: false, createdAt: observe().now - 15_000, startedAt: undefined } },
   };
   expect(next(pending)).toBe("wait PodsNotReady");
-  expect(next({ ...pending, troubles: [{ object: "Pod/orders-2", uid: "pod-2", says }] })).toMatch(/^WriteTemplate/);
+  expect(next({ ...pending, warningEvents: [{ object: "Pod/orders-2", uid: "pod-2", message }] })).toMatch(
+    /^WriteTemplate/,
+  );
 });

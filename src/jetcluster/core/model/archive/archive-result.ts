@@ -1,0 +1,57 @@
+import * as z from "zod";
+
+const archiveResultSchema = z.object({
+  generation: z.int().min(1),
+  nonce: z.string().min(1),
+  digest: z.string().min(1),
+  /** The engine's ID of the cluster that was copied. */
+  clusterId: z.string().min(1),
+  version: z.string().min(1),
+  entries: z.number().min(0),
+  bytes: z.number().min(0),
+  jobs: z.int().min(0),
+  /** The size of the files on the volume. */
+  storedBytes: z.number().min(0).optional(),
+  /** The file size of each older archive that remains on the volume, newest first. */
+  olderStoredBytes: z.array(z.number().min(0)).optional(),
+  /** The time from copying the first entry until everything was read back. */
+  millis: z.number().min(0).optional(),
+  /** ISO 8601. */
+  savedAt: z.iso.datetime().optional(),
+  /** For a backup of a running cluster: when the copy began. */
+  since: z.iso.datetime().optional(),
+  /** For a backup of a running cluster: the highest quorum of its jobs. */
+  quorum: z.int().min(0).optional(),
+  /** The names of as many jobs as fit into the termination message. */
+  names: z.array(z.string()).optional(),
+  /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
+  location: z.string().optional(),
+  /**
+   * After a restore: the IDs of the jobs that were running (`ran`) or of the other jobs (`rested`). Both are absent if
+   * there are too many.
+   */
+  ran: z.array(z.string()).optional(),
+  rested: z.array(z.string()).optional(),
+  /** After a restore into another minor version of the engine: the jobs that have no state to resume from. */
+  withoutState: z.array(z.string()).optional(),
+  /** What a stop did not save, or what a restore skipped, as `kind/name`. */
+  dropped: z.array(z.string()).optional(),
+  /** The number of objects in the archive's SQL catalog. */
+  sqlObjects: z.int().min(0).optional(),
+});
+
+/**
+ * The result that a successful Job writes to its pod's termination message. The message is limited to 4 kB, so it has
+ * no full list of jobs or maps.
+ */
+export type ArchiveResult = z.output<typeof archiveResultSchema>;
+
+/** Parses the termination message of a successful Job. Returns undefined for any other text. */
+export function readArchiveResult(text: string | undefined): ArchiveResult | undefined {
+  if (text === undefined) return undefined;
+  try {
+    return archiveResultSchema.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}

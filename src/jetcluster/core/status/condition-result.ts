@@ -1,0 +1,6 @@
+export interface ConditionResult {
+  readonly type: string;
+  readonly status: "True" | "False" | "Unknown";
+  readonly reason: string;
+  readonly message: string;
+}
