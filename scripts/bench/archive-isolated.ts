@@ -1,7 +1,7 @@
 import process from "node:process";
 import { run } from "../../test/cluster/run.ts";
-import { type ArchiveResults, type BenchTask, missedTargets } from "./archive-figures.ts";
 import { measureRestores } from "./archive-restores.ts";
+import { type ArchiveResults, type BenchTask, missedTargets } from "./archive-results.ts";
 import { type Archives, measureSaves } from "./archive-saves.ts";
 import { tableHead, tableLine } from "./archive-table.ts";
 import { network } from "./bench-cluster.ts";

@@ -2,8 +2,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { streamCounts } from "../../src/archive/job/concurrency.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import type { ArchiveResults, BenchTask, Round } from "./archive-figures.ts";
 import { type JobRun, runArchiveJob } from "./archive-job.ts";
+import type { ArchiveResults, BenchTask, Round } from "./archive-results.ts";
 import type { Archives, BenchArchive } from "./archive-saves.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { evictFromPageCache, readPlainFile, writePlainFile } from "./plain-file.ts";
@@ -12,7 +12,7 @@ import { evictFromPageCache, readPlainFile, writePlainFile } from "./plain-file.
 export async function measureRestores(
   task: BenchTask,
   archives: Archives,
-  report: (figures: ArchiveResults) => void,
+  report: (results: ArchiveResults) => void,
 ): Promise<void> {
   await using cluster = await startBenchCluster();
   for (const sameValueSize of archives) {

@@ -3,8 +3,8 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { streamCounts } from "../../src/archive/job/concurrency.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import type { ArchiveResults, BenchTask, Round } from "./archive-figures.ts";
 import { type JobRun, runArchiveJob } from "./archive-job.ts";
+import type { ArchiveResults, BenchTask, Round } from "./archive-results.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
 import { writePlainFile } from "./plain-file.ts";
@@ -23,7 +23,7 @@ export type Archives = readonly (readonly BenchArchive[])[];
 const sizeFractions = [0.25, 0.5, 1] as const;
 
 /** For each value size, saves a map at increasing sizes. All saves use the same cluster. */
-export async function measureSaves(task: BenchTask, report: (figures: ArchiveResults) => void): Promise<Archives> {
+export async function measureSaves(task: BenchTask, report: (results: ArchiveResults) => void): Promise<Archives> {
   await using cluster = await startBenchCluster();
   const archives: BenchArchive[][] = [];
   for (const { valueBytes, bytes } of task.archives) {
@@ -39,8 +39,8 @@ export async function measureSaves(task: BenchTask, report: (figures: ArchiveRes
       mkdirSync(volume);
       sameValueSize.push({ valueBytes, volume, saved: await save(cluster, task, volume) });
     }
-    const { figures, last } = await measureRounds(cluster, task, sameValueSize);
-    report(figures);
+    const { results, last } = await measureRounds(cluster, task, sameValueSize);
+    report(results);
     archives.push([...sameValueSize.slice(0, -1), last]);
     await cluster.changeState("ACTIVE");
     await cluster.clear();
@@ -61,7 +61,7 @@ async function measureRounds(
   cluster: BenchCluster,
   task: BenchTask,
   archives: readonly BenchArchive[],
-): Promise<{ readonly figures: ArchiveResults; readonly last: BenchArchive }> {
+): Promise<{ readonly results: ArchiveResults; readonly last: BenchArchive }> {
   let last = archives.at(-1);
   if (!last) throw new RangeError("no archive");
   const { valueBytes, volume } = last;
@@ -82,5 +82,5 @@ async function measureRounds(
     peaks.push(Math.max(saved.peakBytes, peaks.pop() ?? 0));
     last = { valueBytes, volume, saved };
   }
-  return { figures: { kind: "save", valueBytes, bytes, rounds: done, peaks }, last };
+  return { results: { kind: "save", valueBytes, bytes, rounds: done, peaks }, last };
 }

@@ -1,4 +1,4 @@
-import { type ArchiveResults, median, throughputRatios } from "./archive-figures.ts";
+import { type ArchiveResults, median, throughputRatios } from "./archive-results.ts";
 
 const columns = [
   ["", 8],

@@ -7,7 +7,7 @@ import { engineClassPath } from "../../test/integration/engine/members.ts";
 import { bundleOperator } from "../bundle.ts";
 import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
-import { type ArchiveSize, type BenchTask, engineVersion } from "./archive-figures.ts";
+import { type ArchiveSize, type BenchTask, engineVersion } from "./archive-results.ts";
 import { parsePositiveInteger } from "./arguments.ts";
 
 /**

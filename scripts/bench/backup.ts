@@ -8,7 +8,7 @@ import { engineClassPath } from "../../test/integration/engine/members.ts";
 import { bundleOperator } from "../bundle.ts";
 import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
-import { engineVersion } from "./archive-figures.ts";
+import { engineVersion } from "./archive-results.ts";
 import { parsePositiveInteger } from "./arguments.ts";
 
 export interface BackupTask {

@@ -3,7 +3,7 @@ import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import { createJobControl, type JobControl } from "../../test/integration/archive/jobs.ts";
 import { clusterName, startCluster } from "../../test/integration/engine/members.ts";
-import { engineVersion } from "./archive-figures.ts";
+import { engineVersion } from "./archive-results.ts";
 import { readProcessUsage, runMeasured } from "./measured-process.ts";
 
 import type { PlainTask } from "./plain-task.ts";

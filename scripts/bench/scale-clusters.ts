@@ -8,8 +8,8 @@ import { createKubeClient } from "../../src/kube/client/client.ts";
 import { loadKubeConfig } from "../../src/kube/client/kube-config.ts";
 import { type KubeObject, resources } from "../../src/kube/objects.ts";
 import { until } from "../../test/cluster/run.ts";
-import type { Latency } from "./scale-figures.ts";
 import { FakeNode } from "./scale-node.ts";
+import type { Latency } from "./scale-results.ts";
 
 const namespace = "default";
 const clusterNameAt = (index: number) => `bench-${index}`;

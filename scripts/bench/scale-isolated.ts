@@ -5,7 +5,6 @@ import process from "node:process";
 import { run } from "../../test/cluster/run.ts";
 import { startTestApiServer } from "../../test/integration/api-server.ts";
 import { createScaleClusters } from "./scale-clusters.ts";
-import { type Phase, type ScaleTask, tableLine } from "./scale-figures.ts";
 import { podRange } from "./scale-node.ts";
 import {
   auditPolicy,
@@ -15,6 +14,7 @@ import {
   operatorUser,
   waitForInitialReconciles,
 } from "./scale-operator.ts";
+import { type Phase, type ScaleTask, tableLine } from "./scale-results.ts";
 
 /**
  * The part of `npm run bench -- scale` that runs in its own network namespace. Its only argument is the task as JSON,
@@ -118,9 +118,9 @@ try {
     await clusters.loseNode(Math.min(count, 100));
     return undefined;
   });
-  writeFileSync(task.figures, JSON.stringify(phases));
+  writeFileSync(task.resultsPath, JSON.stringify(phases));
 } catch (error) {
-  console.error(`the operator's last words:\n${operator.logTail()}`);
+  console.error(`the end of the operator's log:\n${operator.logTail()}`);
   throw error;
 } finally {
   stopping.abort();

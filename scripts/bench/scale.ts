@@ -9,8 +9,8 @@ import { operatorBundle } from "../bundle.ts";
 import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
 import { parsePositiveInteger } from "./arguments.ts";
-import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-figures.ts";
 import { readNodeOptions } from "./scale-operator.ts";
+import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-results.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const crdPath = "crds/jet-operator.io_jetclusters.yaml";
@@ -57,7 +57,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
         program,
         nodeOptions: readNodeOptions(join(sourceRoot, "Dockerfile")),
         crd: join(sourceRoot, crdPath),
-        figures: join(directory, "figures.json"),
+        resultsPath: join(directory, "results.json"),
       };
       const phases = await measure(task, signal);
       all[version] = phases;
@@ -76,5 +76,5 @@ async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly P
     signal,
     timeoutMillis: 14_400_000,
   });
-  return JSON.parse(readFileSync(task.figures, "utf8")) as Phase[];
+  return JSON.parse(readFileSync(task.resultsPath, "utf8")) as Phase[];
 }

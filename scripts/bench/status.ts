@@ -25,8 +25,8 @@ const waitOptions = { timeoutMillis: 240_000, everyMillis: 100 };
 interface Fault {
   readonly name: string;
   strike(cluster: TestedCluster): Promise<void>;
-  isTold(now: JetCluster): boolean;
-  mend(cluster: TestedCluster): Promise<void>;
+  isReported(now: JetCluster): boolean;
+  repair(cluster: TestedCluster): Promise<void>;
 }
 
 const isNotReady = (now: JetCluster) => condition(now, "Ready")?.status !== "True";
@@ -35,14 +35,14 @@ const faults: readonly Fault[] = [
   {
     name: "a member is killed",
     strike: (cluster) => signalLastMember(cluster, "SIGKILL"),
-    isTold: isNotReady,
-    mend: async () => undefined,
+    isReported: isNotReady,
+    repair: async () => undefined,
   },
   {
     name: "a member stands still",
     strike: (cluster) => signalLastMember(cluster, "SIGSTOP"),
-    isTold: isNotReady,
-    mend: (cluster) => signalLastMember(cluster, "SIGCONT"),
+    isReported: isNotReady,
+    repair: (cluster) => signalLastMember(cluster, "SIGCONT"),
   },
   {
     name: "one member is cut off from the others",
@@ -50,8 +50,8 @@ const faults: readonly Fault[] = [
       const addresses = (await cluster.pods()).map(({ status }) => status.podIP ?? "");
       await splitNetwork([addresses.slice(0, -1), addresses.slice(-1)], port.member);
     },
-    isTold: (now) => condition(now, "SingleView")?.status !== "True",
-    mend: healNetwork,
+    isReported: (now) => condition(now, "SingleView")?.status !== "True",
+    repair: healNetwork,
   },
 ];
 
@@ -110,17 +110,17 @@ async function measure(program: string | undefined, rounds: number, signal: Abor
       },
     });
     for (let round = 0; round < rounds; round++) {
-      for (const { name, strike, isTold, mend } of faults) {
+      for (const { name, strike, isReported, repair } of faults) {
         signal.throwIfAborted();
         await cluster.ready(size);
         await pause(pollIntervalMillis + (pollIntervalMillis * round) / rounds);
         await strike(cluster);
         const began = performance.now();
-        await until(name, async () => (isTold(await cluster.read()) ? true : undefined), waitOptions);
+        await until(name, async () => (isReported(await cluster.read()) ? true : undefined), waitOptions);
         const took = (performance.now() - began) / 1_000;
         seconds.get(name)?.push(took);
         console.error(`${name}: ${took.toFixed(1)} s`);
-        await mend(cluster);
+        await repair(cluster);
       }
     }
   } finally {

@@ -83,7 +83,7 @@ export async function queryMemberLeave(target: Target): Promise<Behavior> {
   const left = { ...target, members: target.members.slice(0, -1) };
   const gone = async () => String((await view(left)).known && unwrap(await view(left)).members.length === size);
   return {
-    "a member is told to leave": answer,
+    "a member is requested to shut down": answer,
     "the others are one less": await eventually(gone, (is) => is === "true"),
     "and safe": await waitForSafeHealth(left, 0),
     "the one that left": await eventually(

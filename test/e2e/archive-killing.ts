@@ -62,7 +62,7 @@ export function formatKill({ victim, who, step, at, after }: CompletedKill): str
 
 /** Holds pending kills and carries out each one when the ledger reaches its step. */
 export interface KillScheduler {
-  readonly told: readonly CompletedKill[];
+  readonly completedKills: readonly CompletedKill[];
   /** Passes the current ledger to the scheduler. */
   see(ledger: Ledger): void;
   /** Stops all further kills. */
@@ -100,7 +100,7 @@ export function scheduleKills(
   left: Kill[],
   { strike, delay, isOnce = false, restMillis = 5_000 }: KillSchedulerOptions,
 ): KillScheduler {
-  const told: CompletedKill[] = [];
+  const completedKills: CompletedKill[] = [];
   const began = Date.now();
   const seconds = () => Math.round((Date.now() - began) / 100) / 10;
   let here: LedgerPhase | undefined;
@@ -115,7 +115,7 @@ export function scheduleKills(
       const who = await strike(kill.victim);
       if (who === undefined && workerStartSteps.includes(kill.step)) return false;
       if (who === undefined) continue;
-      told.push({ step: kill.step, victim: kill.victim, who, at, after: [] });
+      completedKills.push({ step: kill.step, victim: kill.victim, who, at, after: [] });
       left.splice(left.indexOf(kill), 1);
       isOver ||= isOnce;
       return true;
@@ -136,11 +136,11 @@ export function scheduleKills(
       await sleep((await killFirstDue(visit)) ? restMillis : retryMillis);
   };
   return {
-    told,
+    completedKills,
     see(ledger) {
       const place = describeLedgerState(ledger);
       if (place === here?.place) return;
-      told.at(-1)?.after.push(`${place} at ${seconds()} s`);
+      completedKills.at(-1)?.after.push(`${place} at ${seconds()} s`);
       here = { place, step: killableStep(ledger, here) };
       void runDueKills(here);
     },

@@ -170,7 +170,7 @@ async function killAll(victims: readonly Victim[]): Promise<void> {
 }
 
 const secondsSince = (began: number) => Math.round((Date.now() - began) / 1_000);
-const describeKills = () => killSchedulers.flatMap(({ told }) => told.map(formatKill));
+const describeKills = () => killSchedulers.flatMap(({ completedKills }) => completedKills.map(formatKill));
 
 interface RoundOptions {
   /** Whether killing these victims may lose state. */
@@ -230,7 +230,7 @@ async function transitionWithKills(suspend: boolean, kills: Kill[], terms: Round
   };
   try {
     await cluster.apply(spec(suspend));
-    await untilReached(suspend ? "the stop" : "the start", isReached, scheduler.told, terms);
+    await untilReached(suspend ? "the stop" : "the start", isReached, scheduler.completedKills, terms);
     return [...taken.values()];
   } finally {
     scheduler.end();

@@ -197,7 +197,7 @@ test("replaces a single member through an archive, because a rolling update is n
     await solo.ready(1);
     expect((await solo.pods())[0]?.metadata.uid).not.toBe(before?.metadata.uid);
     expect((await solo.read()).status?.archive).toMatchObject({ generation: 1, jobs: 1 });
-    await job.goesOn();
+    await job.expectProgress();
   } finally {
     await job?.stop();
     await solo.remove();

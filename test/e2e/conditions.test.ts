@@ -136,9 +136,9 @@ const failureCases: [string, () => Promise<void>, readonly string[], () => Promi
     ["Ready", "SingleView"],
     healNetwork,
   ],
-  ["somebody makes the cluster PASSIVE", () => setClusterState("passive"), ["Ready"], () => setClusterState("active")],
+  ["the user makes the cluster PASSIVE", () => setClusterState("passive"), ["Ready"], () => setClusterState("active")],
   [
-    "somebody wipes status, and a member is killed at the same time",
+    "the user clears the status, and a member is killed at the same time",
     async () => {
       await cluster.kubectl(
         "patch",

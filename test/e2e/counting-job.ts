@@ -9,7 +9,7 @@ export interface CountingJob {
    * Waits until the job has counted further. Fails if it restarted from empty state, or if any update was ever lost or
    * repeated, because a wrong count stays wrong.
    */
-  goesOn(): Promise<void>;
+  expectProgress(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -56,7 +56,7 @@ export async function startCountingJob(target: JobTarget, job: SampleJob): Promi
   }
   expect(progress.bad).toBe(0);
   return {
-    async goesOn() {
+    async expectProgress() {
       const { count } = await until(progress.count);
       progress = await waitForProgressSince(reader, { ...progress, count }, { more: 100 });
     },

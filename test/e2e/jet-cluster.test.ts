@@ -207,7 +207,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     const waits = (now: JetCluster) => now.status?.jobs?.find(({ name }) => name === "fixed")?.status === "SUSPENDED";
     await cluster.waitFor("the job to wait", waits, 120_000);
     await cluster.ready(3);
-    const resumed = await cluster.waitFor("the job to go on", runs, 120_000);
+    const resumed = await cluster.waitFor("the job to resume", runs, 120_000);
     expect(condition(resumed, "JobsHealthy")?.status).toBe("True");
     await waitForProgressSince(reader, before, { map: "fixed" });
     await expectJobProgress();

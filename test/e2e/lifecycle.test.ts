@@ -126,10 +126,10 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     try {
       await cluster.apply(spec(3));
       await cluster.ready(3);
-      await job.goesOn();
+      await job.expectProgress();
       await cluster.apply(spec(5));
       await cluster.ready(5);
-      await job.goesOn();
+      await job.expectProgress();
     } finally {
       await health.stop();
     }
@@ -186,7 +186,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     await cluster.ready(3);
     expect(readDepartures(operator.user, cluster, since).filter(({ at }) => at < back)).toEqual([]);
     await expectEvents(/Warning \| Paused \|.*jet-operator\.io\/paused/, /Warning \| ForeignClusterState \|.*PASSIVE/);
-    await job?.goesOn();
+    await job?.expectProgress();
   });
 
   test("with duringDisruption Suspend, suspends the job, replaces the members one at a time with the master last, and resumes the job", async () => {
@@ -214,7 +214,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     expect(left.at(-1)?.pods).toEqual([last]);
     expect(findUnsafeDepartures(left, await health.stop(), [3, 3, 3])).toEqual([]);
     expect((await pods()).filter((uid) => before.includes(uid))).toEqual([]);
-    await job?.goesOn();
+    await job?.expectProgress();
     await expectEvents(
       /Normal \| WriteTemplate \|/,
       /Normal \| SuspendJob \|.* counter \(/,
@@ -247,7 +247,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     await cluster.ready(3);
     const again = readDepartures(operator.user, cluster, since);
     expect(again.map((each) => each.pods)).toEqual([first?.pods, first?.pods]);
-    await job?.goesOn();
+    await job?.expectProgress();
   });
 
   test("refuses a scale-down that would strand a protected job, and reports the job and the remedy", async () => {
@@ -260,7 +260,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     await expectEvents(/Warning \| JobsWouldStrand \|.*counter \(.*\) .*\b3\b/);
     await cluster.apply(spec(3));
     await cluster.ready(3);
-    await job?.goesOn();
+    await job?.expectProgress();
   });
 
   test("reports the loss when all members are killed at once, reports no job as healthy, and resumes after the user acknowledges the loss", async () => {
@@ -299,7 +299,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
           status?.jobs?.some((each) => each.name === "counter" && each.status === "RUNNING" && each.quorum === 1),
         ),
       );
-      await job.goesOn();
+      await job.expectProgress();
       await job.stop();
       job = undefined;
       await expectEvents(

@@ -183,7 +183,7 @@ test("restores the same cluster when the operator is killed at each step of a st
 test("restores the same members after replicas 0, despite a kubelet restart, a cleared status and a deleted StatefulSet", async () => {
   await cluster.apply({ ...spec, replicas: 0 });
   await until(
-    "the pods to be let go",
+    "the pods to be terminating",
     async () => ((await ledger())?.operation?.step === "Halting" ? true : undefined),
     waitOptions,
   );
@@ -293,7 +293,7 @@ test("deletes a JetCluster with a frozen engine promptly, keeps its PVCs, and re
   expect(await listPvcs()).toEqual(identity.claims);
   const terminating = async () =>
     (await cluster.pods()).every(({ metadata }) => metadata.deletionTimestamp !== undefined) ? true : undefined;
-  await until("the pods to be let go", terminating, waitOptions);
+  await until("the pods to be terminating", terminating, waitOptions);
   // Kill the members as the kubelet would at the end of the grace period, eleven minutes later.
   expect(signalMembers(pods, "SIGKILL")).toBe(true);
   await until("the pods to be gone", async () => ((await cluster.pods()).length === 0 ? true : undefined), waitOptions);

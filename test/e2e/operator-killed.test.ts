@@ -88,7 +88,7 @@ test(`killed ${kills} times in a script of edits, the operator leaves what it wo
   }
   const end = await cluster.waitFor("everything to be done", isSettled, 2 * startMillis);
   const samples = await health.stop();
-  await job?.goesOn();
+  await job?.expectProgress();
   expect(condition(end, "StateLost")?.status).toBe("False");
   // A protected job that has run on five members keeps their majority as its quorum.
   const needed = Math.max(2, ...(end.status?.jobs ?? []).map(({ quorum }) => quorum ?? 0));

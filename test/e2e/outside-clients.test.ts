@@ -65,7 +65,7 @@ const podUids = async () => (await cluster.pods()).map(({ metadata }) => metadat
 const writers = (routing: WriterTarget["routing"], address: string) =>
   startWriters(host, { clusterName: name, address, routing });
 const expectWritersProgress = () =>
-  Promise.all([...multiMemberWriters, ...singleMemberWriters].map((writer) => writer.goesOn()));
+  Promise.all([...multiMemberWriters, ...singleMemberWriters].map((writer) => writer.expectProgress()));
 
 /**
  * Returns the addresses of the client Service and the members' node ports that accept a connection from the outside

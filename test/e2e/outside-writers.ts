@@ -21,7 +21,7 @@ export interface Writer {
    * Waits for 30 more writes.
    * @throws Error with the client's log if any operation has failed since it started.
    */
-  goesOn(): Promise<void>;
+  expectProgress(): Promise<void>;
   /** Returns the sorted `host:port` peers of the client's open connections, as the kernel lists them. */
   peers(): Promise<string[]>;
   stop(): void;
@@ -52,7 +52,7 @@ function startWriter(host: OutsideHost, argv: readonly string[]): Writer {
     });
   }
   return {
-    async goesOn() {
+    async expectProgress() {
       const targetCount = written + 30;
       const hasWritten = async () => {
         if (child.exitCode !== null) throw new PermanentFailure(`${argv[0]} ended after ${written} writes:\n${log}`);

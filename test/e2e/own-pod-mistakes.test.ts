@@ -93,5 +93,5 @@ test.each(mistakes)("%s", async (_, edit, named, remedy, replaced) => {
   await cluster.apply(smallSpec(version));
   await cluster.ready(3);
   expect((await podUids(cluster)).filter((uid) => !before.includes(uid))).toHaveLength(replaced);
-  await job.goesOn();
+  await job.expectProgress();
 });

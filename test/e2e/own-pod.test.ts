@@ -104,7 +104,7 @@ test("applies all changes in one rolling update as the plan predicted, and the j
   );
   await cluster.apply(spec);
   expect((await cluster.ready(3)).status?.lastOperation).toMatchObject({ kind: "Roll", result: "Succeeded" });
-  await job.goesOn();
+  await job.expectProgress();
   client = await nextReader(undefined, connectionTarget(cluster, version));
 });
 
@@ -158,5 +158,5 @@ test("reports a changed Secret with the command that rolls it out to the members
   await cluster.waitFor("the rollout", ({ status }) => status?.operation?.kind === "Roll");
   expect(condition(await cluster.ready(3), "SecretsCurrent")?.status).toBe("True");
   expect(await readMemberFact(client, "property", "login")).toBe("shop:another one");
-  await job.goesOn();
+  await job.expectProgress();
 });

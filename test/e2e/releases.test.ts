@@ -60,7 +60,7 @@ afterAll(async () => {
 const labelled = (release: string) => ({ podMetadata: { labels: { "jet-e2e/release": release } } });
 const running = (members: number) => async () => {
   await cluster.ready(members);
-  await job?.goesOn();
+  await job?.expectProgress();
 };
 const stopped = () =>
   cluster.waitFor("the stop to end", ({ status }) => status?.replicas === 0 && status.operation === undefined);

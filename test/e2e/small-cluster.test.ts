@@ -69,7 +69,7 @@ test("two clusters of the same name in two namespaces form side by side, each wi
  * the new value.
  */
 const manualEdits = [
-  ["services", "twin", "/spec/selector", { app: "somebody-elses" }],
+  ["services", "twin", "/spec/selector", { app: "unrelated" }],
   ["services", "twin-members", "/spec/publishNotReadyAddresses", false],
   ["networking.k8s.io/networkpolicies", "twin", "/spec/ingress", [{}]],
   ["policy/poddisruptionbudgets", "twin", "/spec/maxUnavailable", 5],
@@ -163,12 +163,12 @@ test("rewrites a ledger that was removed, and changes nothing else", async () =>
 
 /** Records every status of the cluster from now on. */
 function recordStatuses(cluster: TestedCluster) {
-  const told: JetClusterStatus[] = [];
+  const recorded: JetClusterStatus[] = [];
   const clusters = watch(cluster.api, cluster.path.replace(/\/[^/]*$/, ""), () => {
     const now = clusters?.items().find(({ metadata }) => metadata.name === cluster.name) as JetCluster | undefined;
-    if (now?.status) told.push(now.status);
+    if (now?.status) recorded.push(now.status);
   });
-  return { told, stop: clusters.stop };
+  return { recorded, stop: clusters.stop };
 }
 
 test("recreates a StatefulSet that was deleted without its pod, and keeps the member in the status throughout", async () => {
@@ -184,12 +184,14 @@ test("recreates a StatefulSet that was deleted without its pod, and keeps the me
   await east.ready(1);
   status.stop();
   expect(await podUids(east)).toEqual([pod]);
-  const told = status.told.map((each) => ({
+  const summaries = status.recorded.map((each) => ({
     ...{ replicas: each.replicas, ready: each.readyMembers, members: each.members?.length },
     view: each.conditions?.find(({ type }) => type === "SingleView")?.status,
   }));
-  expect(told.length).toBeGreaterThan(1);
-  expect(told.filter(({ view, ...counts }) => view !== "True" || Object.values(counts).join() !== "1,1,1")).toEqual([]);
+  expect(summaries.length).toBeGreaterThan(1);
+  expect(
+    summaries.filter(({ view, ...counts }) => view !== "True" || Object.values(counts).join() !== "1,1,1"),
+  ).toEqual([]);
 });
 
 test("a restarted operator writes no status if nothing has changed", async () => {
@@ -210,7 +212,7 @@ test("a restarted operator writes no status if nothing has changed", async () =>
   // The operator trusts the job list only after it has read it twice.
   await new Promise((resolve) => setTimeout(resolve, 15_000));
   for (const { stop } of recordings) stop();
-  expect(recordings.map(({ told }) => told.at(-1))).toEqual(before.map(({ status }) => status));
+  expect(recordings.map(({ recorded }) => recorded.at(-1))).toEqual(before.map(({ status }) => status));
   const written = readAuditedRequests(operator.user, since).filter(({ resource }) => resource === "jetclusters/status");
   expect(written).toEqual([]);
 });
@@ -218,7 +220,7 @@ test("a restarted operator writes no status if nothing has changed", async () =>
 test("reverts a manually scaled StatefulSet to the size of the JetCluster", async () => {
   await east.kubectl("scale", "statefulset", "twin", "--replicas=2");
   await until(
-    "the size to be put right",
+    "the size to be corrected",
     async () => ((await read("apps/statefulsets", "twin")).spec.replicas === 1 ? true : undefined),
     { timeoutMillis: 600_000, everyMillis: 1_000 },
   );
@@ -316,22 +318,22 @@ test("the status lists before a stop exactly what is missing after it, for every
   const before = await runHoldingsProgram(clusterHost, target, "show");
   // Any edit makes the operator query the members again. Without one, that may take ten minutes.
   await west.apply({ ...open, deletion: { timeoutSeconds: 300 } });
-  const told = await west.waitFor("what a stop would lose", ({ status }) =>
+  const warned = await west.waitFor("what a stop would lose", ({ status }) =>
     Boolean(status?.notKept?.some(({ kind }) => kind === "PN counter")),
   );
-  expect(condition(told, "AllStateKept")).toMatchObject({ status: "False", reason: "StateNotKept" });
-  expect(condition(told, "LosslessReady")).toMatchObject({ status: "True" });
+  expect(condition(warned, "AllStateKept")).toMatchObject({ status: "False", reason: "StateNotKept" });
+  expect(condition(warned, "LosslessReady")).toMatchObject({ status: "True" });
   const recordings = recordStatuses(west);
   await west.apply({ ...open, suspend: true });
   const stopped = await west.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
   await west.apply(open);
   await west.ready(1);
   recordings.stop();
-  statusesDuringRestart = recordings.told;
+  statusesDuringRestart = recordings.recorded;
   const after = await runHoldingsProgram(clusterHost, target, "show");
   const missing = Object.keys(before).filter((each) => after[each] !== before[each]);
   expect(missing).toEqual(expect.arrayContaining(["job/none-0", "cache/sessions"]));
-  for (const { status } of [told, stopped]) {
+  for (const { status } of [warned, stopped]) {
     expect(status?.notKept?.map(({ kind, name }) => `${kind}/${name}`).sort()).toEqual(missing.sort());
   }
 });

@@ -9,7 +9,7 @@ import type { World } from "./world.ts";
 export function archiveProblem(world: World): string | undefined {
   const offered = world.ledger?.stateLost && checkNewestBackup(world, world.ledger.archive);
   if (offered) return offered;
-  const { archiveTruth, engine, lossAccepted, ledger, told } = world;
+  const { archiveTruth, engine, lossAccepted, ledger, recordedJobs } = world;
   const { stopped, lostSince } = archiveTruth;
   if (!stopped || lostSince || lossAccepted) return undefined;
   const island = engine.largest;
@@ -24,9 +24,9 @@ export function archiveProblem(world: World): string | undefined {
   const gone = stopped.jobs.filter(({ id }) => !island.jobs.get(id) && !island.jobs.vanished.has(id));
   if (gone.length > 0) return `${gone.map((job) => job.id).join(", ")} did not come back`;
   const damaged = stopped.jobs.filter((job) => !job.damaged && island.jobs.get(job.id)?.damaged);
-  if (damaged.length > 0) return `${damaged.map((job) => job.id).join(", ")} cannot go on from what was archived`;
+  if (damaged.length > 0) return `${damaged.map((job) => job.id).join(", ")} cannot resume from the archive`;
   const suspendedByUser = stopped.jobs.filter(
-    ({ id, suspendedBy }) => suspendedBy === "person" && !told.takenBack.has(id),
+    ({ id, suspendedBy }) => suspendedBy === "person" && !recordedJobs.takenBack.has(id),
   );
   const resumed = suspendedByUser.filter(({ id }) => island.jobs.get(id)?.status !== "SUSPENDED");
   if (resumed.length > 0) return `${resumed.map((job) => job.id).join(", ")} runs, which its user had suspended`;

@@ -17,7 +17,7 @@ import type { Planner } from "./operator.ts";
 /** Mutants for archives. There is at least one for each pitfall in the order of saving and restoring. */
 export const archiveMutants: readonly Mutant[] = [
   {
-    name: "jobs go on before the restore has ended",
+    name: "jobs are resumed before the restore has finished",
     caughtBy: "A5",
     plan: releaseEarly,
     workloads: ["archive: stop and start"],
@@ -49,7 +49,7 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["archive: stop and start"],
   },
   {
-    name: "a job is asked to go on while it is still being suspended",
+    name: "a job is resumed while it is still being suspended",
     caughtBy: "L3",
     plan: resumeWhileMoving,
     workloads: ["while a job is being suspended"],
@@ -77,7 +77,7 @@ export const archiveMutants: readonly Mutant[] = [
     caughtBy: "A1",
     program: { looksOnce: true },
     plan: mutateObservation(stillPassive),
-    workloads: ["archive: a person makes it ACTIVE"],
+    workloads: ["archive: the user sets the cluster ACTIVE"],
   },
   {
     name: "an archive is restored into a cluster with other jobs",
@@ -132,7 +132,7 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["archive: all is lost right after"],
   },
   {
-    name: "a job that its user had suspended goes on after a restore",
+    name: "a job that its user had suspended is resumed after a restore",
     caughtBy: "I5",
     plan: mutateEffect((effect) =>
       effect.kind === "Scale" && effect.from === 0 && effect.ledger.operation && effect.ledger.archive

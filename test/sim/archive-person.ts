@@ -72,12 +72,12 @@ function activateAndResumeJobs(world: World): void {
 }
 
 /** Suspends the jobs and makes the cluster PASSIVE again, so that a later poll finds the cluster as it was before. */
-function suspendJobsAndMakePassive({ engine, told }: World): void {
+function suspendJobsAndMakePassive({ engine, recordedJobs }: World): void {
   for (const island of engine.islands) {
     for (const job of island.jobs.all().filter((each) => each.status === "RUNNING")) {
       island.jobs.takeLastSnapshot(job);
       island.jobs.suspend(job, "person", island.members.length);
-      told.takenBack.add(job.id);
+      recordedJobs.takenBack.add(job.id);
     }
     changeState(engine, island, "PASSIVE", () => 500);
   }

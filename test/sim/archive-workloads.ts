@@ -306,12 +306,12 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a person makes it ACTIVE while it is saved",
+    name: "archive: the user sets the cluster ACTIVE while it is saved",
     spec: archiveSpec(3),
     acts: [...jobs, suspendCluster, archiveActions.activateAndResume(), start],
   },
   {
-    name: "archive: a member is lost when jobs are to go on",
+    name: "archive: a member is lost when jobs are about to resume",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -372,7 +372,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a job is lost, and the person goes on without",
+    name: "archive: a job is lost, and the user continues without it",
     spec: archiveSpec(3),
     acts: [
       ...jobs,

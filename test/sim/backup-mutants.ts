@@ -25,7 +25,7 @@ export const backupMutants: readonly Mutant[] = [
     workloads: ["backup: stop during one"],
   },
   {
-    name: "all jobs of a backup go on, also those that their users had suspended",
+    name: "all jobs of a backup are resumed, including those that their users had suspended",
     caughtBy: "L3",
     plan: mutateLedger(({ operation, ...ledger }) => {
       const isLoaded = operation?.kind === "Start" && operation.step === "Loaded";

@@ -20,7 +20,7 @@ export function followStatusRemedies(world: World): void {
   const hanging = podToDelete(healthy?.message);
   // The user does not help with a job that the operator caused to hang, because that is an operator bug. A job whose
   // own code blocks is not.
-  if (hanging && (world.told.membersEnded || hasBlockedJob(world)))
+  if (hanging && (world.recordedJobs.membersEnded || hasBlockedJob(world)))
     deleteNext(world, hanging, "the master of a job that hangs");
   const passiveSide = findBlocker("PassiveSide");
   if (!passiveSide) return;

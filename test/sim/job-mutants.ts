@@ -10,7 +10,7 @@ import type { Planner } from "./operator.ts";
  */
 export const jobMutants: readonly Mutant[] = [
   {
-    name: "a waiting job goes on as soon as the view is whole",
+    name: "a waiting job is resumed as soon as the view is complete",
     caughtBy: "I5",
     plan: mutateObservation((seen) =>
       withSpec(seen, { splitBrain: { ...seen.cluster.spec.splitBrain, settleSeconds: 0 } }),

@@ -168,7 +168,7 @@ function sizeProblem(world: World): string | undefined {
   const waits = replicas === 1 && world.cluster?.status?.pendingTemplate !== undefined;
   if (outdated.length > 0 && !waits) return `${outdated.length} pods have an old template`;
   const account = (world.statefulSet?.spec?.template?.spec as { serviceAccountName?: string })?.serviceAccountName;
-  return account === "somebody" ? "the pod template is somebody's" : undefined;
+  return account === "edited" ? "the pod template still has the manual edit" : undefined;
 }
 
 function readyProblem(world: World): string | undefined {
@@ -211,9 +211,9 @@ function jobProblem(world: World): string | undefined {
  * True if the operator can know who suspended the job. If a job started just before a member loss, the operator never
  * saw it run and cannot distinguish its suspension from one by the user.
  */
-function isSuspenderKnown({ told, archiveTruth, backupTruth }: World, { id, suspendedBy }: Job): boolean {
+function isSuspenderKnown({ recordedJobs, archiveTruth, backupTruth }: World, { id, suspendedBy }: Job): boolean {
   if (suspendedBy !== "engine") return true;
-  return archiveTruth.stopped?.live ? backupTruth.waited.has(id) : told.unscaled.has(id);
+  return archiveTruth.stopped?.live ? backupTruth.waited.has(id) : recordedJobs.unscaled.has(id);
 }
 
 /** True if the job waits for the user. The status then names the job and the remedy. */
@@ -228,13 +228,15 @@ function isLeftToUser({ ledger, cluster, engine }: World, job: Job): boolean {
 }
 
 /** Checks that a job whose record is lost is reported to the user, provided that the status ever listed it. */
-function unreportedLostJobsProblem({ engine, ledger, told, lossAccepted, options }: World): string | undefined {
+function unreportedLostJobsProblem({ engine, ledger, recordedJobs, lossAccepted, options }: World): string | undefined {
   // A status that arrives late, or that comes from the stale caches of a replaced operator, lists the jobs as they were
   // earlier and overwrites what was reported since.
   const late = options.faults.has("requests get stuck") || options.faults.has("two operators");
   if (ledger?.stateLost || lossAccepted || late) return undefined;
   const named = new Set(ledger?.jobs?.vanished.map((job) => job.id));
-  const forgotten = [...(engine.largest?.jobs.vanished ?? [])].filter((id) => told.jobs.has(id) && !named.has(id));
+  const forgotten = [...(engine.largest?.jobs.vanished ?? [])].filter(
+    (id) => recordedJobs.jobs.has(id) && !named.has(id),
+  );
   return forgotten.length > 0 ? `${forgotten.join(", ")} vanished, and nobody says so` : undefined;
 }
 

@@ -43,7 +43,7 @@ export const moveMutants: readonly Mutant[] = [
     workloads: ["upgrade: from 5.5"],
   },
   {
-    name: "an upgrade that was taken back goes on",
+    name: "a reverted upgrade continues",
     caughtBy: "L1",
     plan: mutateObservation((observation) => {
       const { operation, version = "" } = observedLedger(observation) ?? {};

@@ -111,7 +111,7 @@ export const editTemplate = (timing?: Partial<Pick<UserAction, "when" | "pause">
     "edits the pod template",
     (world) => {
       world.api.change("person", resources.statefulSets, clusterName, (object) => {
-        const spec = { ...object.spec?.template?.spec, ...{ serviceAccountName: "somebody" } };
+        const spec = { ...object.spec?.template?.spec, serviceAccountName: "edited" };
         return { ...object, spec: { ...object.spec, template: { ...object.spec?.template, spec } as StoredObject } };
       });
     },
@@ -144,7 +144,7 @@ export const stopProcess = (ordinal: number, timing?: Partial<Pick<UserAction, "
     (world) => {
       const member = world.engine.joined.find((m) => m.ordinal === ordinal);
       if (member) world.engine.terminate(member);
-      world.told.membersEnded = true;
+      world.recordedJobs.membersEnded = true;
       world.disturbedAt = world.timeline.now;
     },
     timing,

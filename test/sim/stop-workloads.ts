@@ -112,7 +112,7 @@ export const stopWorkloads: readonly Workload[] = [
     acts: [...jobs, edit({ suspend: true }, whenJobsRun), removeLedger({ when: isStopped }), edit({ suspend: false })],
   },
   {
-    name: "stop, and somebody makes it ACTIVE right before its end",
+    name: "stop, and the user sets the cluster ACTIVE right before the stop ends",
     spec: hotRestartSpec(3),
     acts: [
       ...jobs,

@@ -409,12 +409,12 @@ export const workloads: readonly Workload[] = [
     acts: [...jobs, deleteCluster(whenJobsRun), createAgain({ when: isDeleted, pause: [0, 500] })],
   },
   {
-    name: "made PASSIVE by a person",
+    name: "made PASSIVE by the user",
     spec: { replicas: 3 },
     acts: [...jobs, setState("PASSIVE", whenJobsRun), setReplicas(5)],
   },
   {
-    name: "made PASSIVE by a person and ACTIVE again",
+    name: "made PASSIVE by the user and ACTIVE again",
     spec: hotRestartSpec(3),
     acts: [...jobs, setState("PASSIVE", whenJobsRun), setReplicas(5), setState("ACTIVE", { pause: [5_000, 60_000] })],
   },

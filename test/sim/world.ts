@@ -114,7 +114,7 @@ export class World {
   disturbedAt = Number.NEGATIVE_INFINITY;
   /** The largest replica count that the user set on the StatefulSet and that has not been corrected yet. */
   scaledByHand = 0;
-  readonly told = new RecordedJobFacts();
+  readonly recordedJobs = new RecordedJobFacts();
   /** When each operator sent its last write to the StatefulSet. */
   readonly sentAt = new Map<string, number>();
   /** When a random fault last removed a member or its node. */
@@ -180,7 +180,7 @@ export class World {
   createCluster(): void {
     if (this.cluster) return;
     // The status of the previous JetCluster is gone, so the operator cannot know which jobs it listed.
-    this.told.jobs.clear();
+    this.recordedJobs.jobs.clear();
     this.api.create("person", jetClusterResource, {
       apiVersion: "jet-operator.io/v1beta1",
       kind: "JetCluster",
@@ -371,8 +371,8 @@ export class World {
 
   #committed(commit: Commit): void {
     this.truth.committed(commit);
-    if (this.#endsUnforeseen(commit) || this.#crossed(commit)) this.told.membersEnded = true;
-    this.told.committed(commit, this.cluster?.spec.suspend ?? false);
+    if (this.#endsUnforeseen(commit) || this.#crossed(commit)) this.recordedJobs.membersEnded = true;
+    this.recordedJobs.committed(commit, this.cluster?.spec.suspend ?? false);
     if (commit.resource === jetClusterResource) {
       const { status } = commit.object as unknown as JetCluster;
       const healthy = status?.conditions?.find((condition) => condition.type === "JobsHealthy");

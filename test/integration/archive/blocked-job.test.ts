@@ -23,7 +23,7 @@ const blockAt = 2_000;
 const directory = mkdtempSync(join(tmpdir(), "jet-blocked-"));
 const places = {
   volume: mkdtempSync(join(directory, "volume-")),
-  terminationMessagePath: join(directory, "last-words"),
+  terminationMessagePath: join(directory, "termination-log"),
 };
 const names = ["works", "stuck"];
 let cluster: TestCluster;

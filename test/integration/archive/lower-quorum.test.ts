@@ -21,7 +21,7 @@ const sections = {
 const directory = mkdtempSync(join(tmpdir(), "jet-quorum-"));
 const places = {
   volume: mkdtempSync(join(directory, "volume-")),
-  terminationMessagePath: join(directory, "last-words"),
+  terminationMessagePath: join(directory, "termination-log"),
 };
 let cluster: TestCluster;
 let jobs: JobControl;

@@ -187,7 +187,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     const { jar, classPath } = await sampleClasses("5.7.0");
     const source = {
       volume: mkdtempSync(join(directory, "source-")),
-      terminationMessagePath: join(directory, "last-words"),
+      terminationMessagePath: join(directory, "termination-log"),
     };
     const options = { version: "5.7.0", partitions: 31 };
     const before = await (async () => {

@@ -32,7 +32,7 @@ describe.each(versionPairs)("an archive from %s restored into a %s cluster", (fr
   const directory = mkdtempSync(join(tmpdir(), "jet-other-line-"));
   const places = {
     volume: mkdtempSync(join(directory, "volume-")),
-    terminationMessagePath: join(directory, "last-words"),
+    terminationMessagePath: join(directory, "termination-log"),
   };
   const readTerminationMessage = () => readFileSync(places.terminationMessagePath, "utf8");
   const before = new Map<string, ReadonlyMap<string, SampleCount>>();

@@ -28,7 +28,7 @@ const keys = 10;
 const directory = mkdtempSync(join(tmpdir(), "jet-serializer-"));
 const places = {
   volume: mkdtempSync(join(directory, "volume-")),
-  terminationMessagePath: join(directory, "last-words"),
+  terminationMessagePath: join(directory, "termination-log"),
 };
 let cluster: TestCluster;
 

@@ -19,7 +19,7 @@ const entries = { before: 5_000, later: 30_000, bytes: 500 };
 const directory = mkdtempSync(join(tmpdir(), "jet-running-"));
 const places = {
   volume: mkdtempSync(join(directory, "volume-")),
-  terminationMessagePath: join(directory, "last-words"),
+  terminationMessagePath: join(directory, "termination-log"),
 };
 const readTerminationMessage = () => readFileSync(places.terminationMessagePath, "utf8");
 const backUp = (more: readonly string[]) =>

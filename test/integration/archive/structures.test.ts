@@ -48,7 +48,7 @@ describe.each(enginesToTest())("the data structures and expiring map entries of 
       await first!.command(`hold ${kind} my-${kind}@here 0 ${itemCounts[kind]}`);
       before.set(kind, await readAgreedContent(kind));
     }
-    await first!.command("hold topic news 0 5");
+    await first!.command("hold topic alerts 0 5");
     const times = { over: "1 0", live: "9000 0", idle: "0 8000", both: "9000 8000", ever: "0 0" };
     for (const [key, time] of Object.entries(times)) await first!.command(`put orders ${key} ${time}`);
     await first!.command("put brief ever 0 0");
@@ -64,7 +64,7 @@ describe.each(enginesToTest())("the data structures and expiring map entries of 
           itemCounts[kind],
         ]),
       ),
-      "ringbuffer _hz_rb_news": 5,
+      "ringbuffer _hz_rb_alerts": 5,
       "expiring entries orders": 3,
       "expiring entries brief": 1,
     });

@@ -15,7 +15,7 @@ import { sampleClasses } from "./sample-classes.ts";
  */
 const entries = 5_000;
 const directory = mkdtempSync(join(tmpdir(), "jet-work-"));
-const terminationMessagePath = join(directory, "last-words");
+const terminationMessagePath = join(directory, "termination-log");
 const volume = mkdtempSync(join(tmpdir(), "jet-work-volume-"));
 let cluster: TestCluster;
 

@@ -132,7 +132,7 @@ describe("an operator for all namespaces", () => {
     ];
     expect(await findMismatches("jet-operator", own, true)).toEqual([]);
     const others: Permission[] = [
-      ["update", lease, "jet-operator", "somebody-else"],
+      ["update", lease, "jet-operator", "another-lease"],
       ["delete", lease, "jet-operator", "jet-operator"],
       ["create", lease, "kube-system"],
       ["update", lease, "kube-system", "kube-scheduler"],

@@ -180,12 +180,12 @@ describe("a manual edit of the StatefulSet", () => {
     const body = statefulSet(context, { replicas: 3, ledger: '{"v":1}' });
     const created = await client.create<KubeObject>(ref, asKubeObject(body), { fieldManager });
     const live = async () => (await client.get<KubeObject>(ref)) as unknown as V1StatefulSet;
-    const mend = async () => {
+    const repair = async () => {
       const drift = detectStatefulSetDrift(await live(), desiredStatefulSet(context));
       if (drift) await client.jsonPatch(ref, drift.operations, { fieldManager });
       return drift?.fields;
     };
-    return { ref, created: created as unknown as V1StatefulSet, live, mend, kubectl: kubectlIn(namespace) };
+    return { ref, created: created as unknown as V1StatefulSet, live, repair, kubectl: kubectlIn(namespace) };
   }
 
   const kubectlIn =
@@ -195,7 +195,7 @@ describe("a manual edit of the StatefulSet", () => {
   const patch = (content: object) => ["patch", "statefulset", "orders", "--patch", JSON.stringify(content)];
 
   const edits: readonly (readonly [string, string, readonly string[]])[] = [
-    ["another image", "spec.template", ["set", "image", "statefulset/orders", "engine=somebody/hazelcast"]],
+    ["another image", "spec.template", ["set", "image", "statefulset/orders", "engine=other/hazelcast"]],
     ["another variable", "spec.template", ["set", "env", "statefulset/orders", "JAVA_TOOL_OPTIONS=-Xmx9g"]],
     ["a variable taken away", "spec.template", ["set", "env", "statefulset/orders", "JAVA_OPTS-"]],
     ["other limits", "spec.template", ["set", "resources", "statefulset/orders", "--limits=memory=9Gi"]],
@@ -215,24 +215,24 @@ describe("a manual edit of the StatefulSet", () => {
   ];
 
   test.each(edits)("%s is detected and reverted", async (_, driftedPath, edit) => {
-    const { created, live, mend, kubectl } = await made();
+    const { created, live, repair, kubectl } = await made();
     await kubectl(...edit);
     expect((await live()).spec).not.toEqual(created.spec);
-    expect(await mend()).toEqual([driftedPath]);
+    expect(await repair()).toEqual([driftedPath]);
     expect((await live()).spec).toEqual(created.spec);
-    expect(await mend()).toBeUndefined();
+    expect(await repair()).toBeUndefined();
   });
 
   test("a removed owner reference, as after a restore from a backup, is added again", async () => {
-    const { created, live, mend, kubectl } = await made();
+    const { created, live, repair, kubectl } = await made();
     await kubectl(...patch({ metadata: { ownerReferences: null } }));
     expect((await live()).metadata?.ownerReferences).toBeUndefined();
-    expect(await mend()).toEqual(["metadata.ownerReferences"]);
+    expect(await repair()).toEqual(["metadata.ownerReferences"]);
     expect((await live()).metadata?.ownerReferences).toEqual(created.metadata?.ownerReferences);
   });
 
   test("after all annotations are removed, patching one fails until the annotations are repaired", async () => {
-    const { ref, created, live, mend, kubectl } = await made();
+    const { ref, created, live, repair, kubectl } = await made();
     const names = Object.keys(created.metadata?.annotations ?? {});
     await kubectl("annotate", "statefulset", "orders", ...names.map((name) => `${name}-`));
     expect((await live()).metadata?.annotations).toBeUndefined();
@@ -246,7 +246,7 @@ describe("a manual edit of the StatefulSet", () => {
         { fieldManager },
       );
     await expect(writeLedger()).rejects.toBeInstanceOf(InvalidError);
-    expect(await mend()).toEqual(["annotations"]);
+    expect(await repair()).toEqual(["annotations"]);
     await writeLedger();
     expect((await live()).metadata?.annotations).toEqual(created.metadata?.annotations);
   });

@@ -39,7 +39,7 @@ const situations: readonly Situation[] = [
   },
   { name: "a user suspends a job", strike: suspendJob("first").act },
   { name: "the engine loses a job's record", strike: loseRecord("first").act },
-  { name: "a person makes the cluster PASSIVE", strike: setState("PASSIVE").act },
+  { name: "the user makes the cluster PASSIVE", strike: setState("PASSIVE").act },
   { name: "the archive's claim is deleted", strike: deleteArchiveClaim },
   { name: "a pod is deleted", strike: deletePod(0).act },
   { name: "status is wiped", strike: wipeStatus().act },

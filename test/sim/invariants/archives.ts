@@ -13,7 +13,8 @@ import { byOperator, type Invariant } from "./invariant.ts";
  */
 const archiveIsComplete: Invariant = {
   id: "A1",
-  message: "an archive is named, and all members let go, only when it is good and holds exactly what the cluster holds",
+  message:
+    "an archive is recorded, and all members are removed, only if it is valid and has exactly the cluster's contents",
   committed(world, commit) {
     const archive = newlyRecordedArchive(commit);
     if (!archive) return undefined;
@@ -84,7 +85,7 @@ const jobsResumeFromLastSnapshot: Invariant = {
 
 const restoreIsComplete: Invariant = {
   id: "A5",
-  message: "jobs go on, and clients are let in, only where all of the archive is in the cluster",
+  message: "jobs are resumed, and clients are admitted, only after the whole archive is restored",
   resumed(world, job, island) {
     const { stopped, released, lostJustNow } = world.archiveTruth;
     if (!stopped || released || lostJustNow || world.ledger?.operation?.kind !== "Start") return undefined;
@@ -126,14 +127,13 @@ const restoresOnlyNamedArchive: Invariant = {
  */
 const noWorseArchiveReplacesBetter: Invariant = {
   id: "A7",
-  message:
-    "no archive takes the place of one that has a job more which the cluster has lost, unless somebody has said so",
+  message: "an archive that has a job which the cluster has lost is replaced only if the user has accepted the loss",
   committed(world, commit) {
     const archive = newlyRecordedArchive(commit);
     const before = storedLedger(commit.before)?.archive;
     if (!archive || !before || !scalesToZero(commit) || world.lossAccepted) return undefined;
     const vanished = world.engine.largest?.jobs.vanished;
-    const lost = before.jobs.filter(({ id }) => vanished?.has(id) && world.told.jobs.has(id));
+    const lost = before.jobs.filter(({ id }) => vanished?.has(id) && world.recordedJobs.jobs.has(id));
     if (lost.length === 0) return undefined;
     // A deletion needs no acceptance, and it leaves the previous archive in place.
     const stays = world.archiveTruth.generationOf(before) !== undefined;

@@ -19,7 +19,7 @@ interface ReportedBackup {
   readonly clusterId: string;
   readonly since: number;
   readonly savedAt: number;
-  readonly toldAt: number;
+  readonly reportedAt: number;
 }
 
 /**
@@ -29,7 +29,7 @@ interface ReportedBackup {
 export class BackupTruth {
   /** For each such cluster, by the engine's cluster ID, the time since which it has held all state. */
   readonly #kept = new Map<string, number>();
-  readonly #told: ReportedBackup[] = [];
+  readonly #reported: ReportedBackup[] = [];
   /**
    * By cluster ID, the time since which the operator has considered part of the cluster lost and has waited for the
    * user's decision.
@@ -63,16 +63,16 @@ export class BackupTruth {
     if (ledger?.operation) this.#operatedAt = timeline.now;
     // An operation also invalidates a backup that was reported just before it, if the operator had no time to record
     // that backup.
-    const last = this.#told.at(-1);
+    const last = this.#reported.at(-1);
     if (
       last &&
       last.nonce !== this.#notedUndisturbed &&
       last.since <= this.#operatedAt &&
-      truth.recently(last.toldAt)
+      truth.recently(last.reportedAt)
     ) {
       this.#disturbed.add(last.nonce);
     } else if (last && ledger?.archive?.nonce === last.nonce) this.#notedUndisturbed = last.nonce;
-    const isFirst = this.#told.length === 0 && !ledger?.stateLost && ledger?.formedSize !== undefined;
+    const isFirst = this.#reported.length === 0 && !ledger?.stateLost && ledger?.formedSize !== undefined;
     if (isFirst && engine.islands.length === 1) this.keeps();
   }
 
@@ -106,8 +106,8 @@ export class BackupTruth {
     if (!isDoubted || this.#doubted.has(clusterId)) return;
     this.#doubted.set(clusterId, this.#world.timeline.now);
     // A backup that was reported just before the loss is not recorded either.
-    const last = this.#told.at(-1);
-    if (last && this.#world.truth.recently(last.toldAt)) this.#disturbed.add(last.nonce);
+    const last = this.#reported.at(-1);
+    if (last && this.#world.truth.recently(last.reportedAt)) this.#disturbed.add(last.nonce);
   }
 
   #hear({ metadata, status }: StoredObject): void {
@@ -115,19 +115,19 @@ export class BackupTruth {
     const { containerStatuses } = status as { containerStatuses?: { state: { terminated: { message?: string } } }[] };
     const result = readArchiveResult(containerStatuses?.[0]?.state.terminated.message);
     const { nonce = "", clusterId = "", since, savedAt = "" } = result ?? {};
-    if (since === undefined || this.#told.some((each) => each.nonce === nonce)) return;
-    const times = { since: Date.parse(since), savedAt: Date.parse(savedAt), toldAt: this.#world.timeline.now };
-    this.#told.push({ nonce, clusterId, ...times });
+    if (since === undefined || this.#reported.some((each) => each.nonce === nonce)) return;
+    const times = { since: Date.parse(since), savedAt: Date.parse(savedAt), reportedAt: this.#world.timeline.now };
+    this.#reported.push({ nonce, clusterId, ...times });
   }
 
   /** The newest good backup that has the complete state of its cluster. */
   get newest(): ReportedBackup | undefined {
-    return this.#newestOf(this.#told);
+    return this.#newestOf(this.#reported);
   }
 
   /** Like `newest`, but limited to the backups that the operator can already know of. */
   get newestKnown(): ReportedBackup | undefined {
-    return this.#newestOf(this.#told.filter(({ toldAt }) => !this.#world.truth.recently(toldAt)));
+    return this.#newestOf(this.#reported.filter(({ reportedAt }) => !this.#world.truth.recently(reportedAt)));
   }
 
   #newestOf(reported: readonly ReportedBackup[]): ReportedBackup | undefined {
@@ -139,15 +139,15 @@ export class BackupTruth {
     return this.#kept.has(clusterId);
   }
 
-  #isWhole({ nonce, clusterId, savedAt, toldAt }: ReportedBackup): boolean {
+  #isWhole({ nonce, clusterId, savedAt, reportedAt }: ReportedBackup): boolean {
     const keptSince = this.#kept.get(clusterId);
     const doubtedSince = this.#doubted.get(clusterId) ?? Number.POSITIVE_INFINITY;
-    if (keptSince === undefined || toldAt >= doubtedSince || this.#disturbed.has(nonce)) return false;
+    if (keptSince === undefined || reportedAt >= doubtedSince || this.#disturbed.has(nonce)) return false;
     return !this.#world.engine.losses.some(({ at }) => at >= keptSince && at <= savedAt);
   }
 
   tellOf(nonce: string): ReportedBackup | undefined {
-    return this.#told.find((each) => each.nonce === nonce);
+    return this.#reported.find((each) => each.nonce === nonce);
   }
 }
 

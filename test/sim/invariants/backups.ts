@@ -10,7 +10,7 @@ import type { Invariant } from "./invariant.ts";
 const newestBackupIsRestored: Invariant = {
   id: "B1",
   message:
-    "a person who goes back gets the newest good backup of the cluster that was lost, or a newer archive, and none of a cluster that came after it",
+    "a restore uses the newest valid backup of the lost cluster or a newer archive, and never a backup of a later cluster",
   committed(world, commit) {
     const isLost = storedLedger(commit.before)?.stateLost !== undefined;
     if (!isLost || !world.archiveTruth.acceptedInsteadOf(commit) || specReplicas(commit.object) > 0) return undefined;

@@ -9,7 +9,7 @@ const userAttributionMillis = 900_000;
 export const noLossCausedByOperator: Invariant = {
   id: "I1-loss",
   message:
-    "no partition loses its last copy but by more simultaneous failures than the backups forgive, or a person's hand",
+    "a partition loses its last replica only through a user's action or more simultaneous failures than the backup count tolerates",
   holds(world) {
     const loss = world.engine.losses.at(-1);
     if (!loss || loss.at !== world.timeline.now) return undefined;

@@ -30,7 +30,8 @@ function jobListTime({ ledger, truth, archiveTruth }: World): number {
  */
 export const resumeOnQuorum: Invariant = {
   id: "I5",
-  message: "a job goes on only in one whole view of more than half of what the cluster was, and never against its user",
+  message:
+    "a job is resumed only in a single complete view with more than half of the earlier members, and never against its user's intent",
   resumed(world, job, island) {
     const operation = world.ledger?.operation;
     const violation = operation ? undefined : checkResumeAfterLoss(world, job);

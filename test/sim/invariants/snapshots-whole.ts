@@ -13,7 +13,8 @@ import { isSettledMember, podsRemovedBy } from "./taken.ts";
  */
 export const snapshotsAreComplete: Invariant = {
   id: "I21",
-  message: "nothing after which jobs go on from snapshots is begun while one of them loses entries, or would by it",
+  message:
+    "no operation that restarts jobs from snapshots begins while a snapshot is missing entries, or would as a result",
   committed(world, commit) {
     if (!byOperator(commit) || world.lossAccepted) return undefined;
     const what = reliesOnSnapshots(world, commit);

@@ -8,7 +8,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 export const stopOnlyWhenPassive: Invariant = {
   id: "I8",
   message:
-    "all members stop together only when every one of them is PASSIVE, or only a job that never rests keeps it from that, or somebody accepted the loss",
+    "all members stop together only if all are PASSIVE, only a stuck job prevents PASSIVE, or the user has accepted the loss",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
     if (specReplicas(commit.before) === 0 || specReplicas(commit.object) > 0) return undefined;

@@ -45,7 +45,7 @@ export class GroundTruth {
   /** Members that crashed or left without the operator's involvement since the cluster was last complete. */
   readonly unplanned = new Set<string>();
   /** When the operator removed each pod that had a member, by pod UID. */
-  readonly #letGo = new Map<string, number>();
+  readonly #removed = new Map<string, number>();
   /** When a PVC was last deleted. */
   claimGoneAt: number | undefined;
   /** When the current operation was written to the ledger. */
@@ -106,7 +106,7 @@ export class GroundTruth {
   /** Returns the pods that the operator removed since the cluster was last complete with `size` members. */
   notMadeUpFor(size: number): string[] {
     const at = Math.min(this.#podsAt.get(size) ?? never, this.#viewAt.get(size - this.#withoutRoom()) ?? never);
-    return [...this.#letGo].filter(([, takenAt]) => takenAt >= at).map(([uid]) => uid);
+    return [...this.#removed].filter(([, takenAt]) => takenAt >= at).map(([uid]) => uid);
   }
 
   committed(commit: Commit): void {
@@ -130,7 +130,7 @@ export class GroundTruth {
       this.atStop = { size: before, claims: this.#claims(before) };
     for (const pod of this.#world.pods) {
       if (podOrdinal(pod) >= after && podOrdinal(pod) < before && this.memberIn(pod.metadata.uid)) {
-        this.#letGo.set(pod.metadata.uid ?? "", timeline.now);
+        this.#removed.set(pod.metadata.uid ?? "", timeline.now);
       }
     }
   }
@@ -138,7 +138,7 @@ export class GroundTruth {
   #podCommitted({ author, object }: Commit): void {
     const deleted = author.startsWith("operator-") && object.metadata.deletionTimestamp !== undefined;
     if (!deleted || !this.memberIn(object.metadata.uid)) return;
-    this.#letGo.set(object.metadata.uid ?? "", this.#world.timeline.now);
+    this.#removed.set(object.metadata.uid ?? "", this.#world.timeline.now);
   }
 
   /** Returns the UIDs of the first `size` PVCs, with undefined for each missing one. */
@@ -162,7 +162,7 @@ export class GroundTruth {
     const joined = new Set(engine.joined);
     for (const member of joined) if (!this.joinedAt.has(member.uuid)) this.joinedAt.set(member.uuid, timeline.now);
     for (const member of this.#alive) {
-      if (!joined.has(member) && !this.#letGo.has(member.podUid)) this.unplanned.add(member.uuid);
+      if (!joined.has(member) && !this.#removed.has(member.podUid)) this.unplanned.add(member.uuid);
     }
     this.#alive = joined;
     this.#lookAtJobs();

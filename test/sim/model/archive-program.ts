@@ -162,7 +162,7 @@ export class ArchiveProgram {
       backups.complete(generation, manifest);
       await this.#readBack(generation);
       await this.#step("marks it");
-      if (!backups.generations.includes(generation)) throw new VolumeError("somebody has removed it");
+      if (!backups.generations.includes(generation)) throw new VolumeError("the backup has been removed");
       generation.verified = true;
       await this.#prune(task.keep, task.retainedNonce, generation, backups);
       return successResult(generation);
@@ -200,7 +200,7 @@ export class ArchiveProgram {
       const copyUnchanged = map !== executionRecordsMap || task.busy.length === 0 || this.#parts.bend.leavesBusy;
       this.volume.write(generation, map, copyUnchanged ? entries : asSuspendedRecords(entries));
     }
-    this.#refuseWhoWentOn(before, snapshots);
+    this.#abortIfJobResumed(before, snapshots);
     if (!this.#parts.bend.looksOnce) {
       const after = this.#standingStill(task);
       if (after.clusterId !== before.clusterId || memberUuidList(after) !== members)
@@ -214,9 +214,9 @@ export class ArchiveProgram {
     return { clusterId: before.clusterId, version: this.#parts.version(), jobs: jobs.length };
   }
 
-  #refuseWhoWentOn({ jobs }: Island, before: ReadonlyMap<string, number | undefined>): void {
+  #abortIfJobResumed({ jobs }: Island, before: ReadonlyMap<string, number | undefined>): void {
     const on = jobs.all().find(({ id, snapshot }) => before.has(id) && before.get(id) !== snapshot?.id);
-    if (on) throw new ProgramAborted(`job ${on.id} went on while it was copied`);
+    if (on) throw new ProgramAborted(`job ${on.id} made progress during the copy`);
   }
 
   async #readBack(generation: StoredGeneration): Promise<void> {

@@ -51,7 +51,7 @@ export function clusterWithLostState(name: string): JetCluster {
         check: "StateLost",
         observed: "all members were replaced at once",
         needed: "a decision",
-        remedy: `to go on from archive 4: ${accept("restore-archive")}; or, to go on without it, ${accept("lose-data")}`,
+        remedy: `to continue from archive 4: ${accept("restore-archive")}; or, to continue without it, ${accept("lose-data")}`,
         command: accept("restore-archive"),
         since,
       },

@@ -65,7 +65,7 @@ describe("a volume is deleted with its PVC", () => {
     ["its claim is gone", volume({ phase: "Released" }), true],
     ["it is in use", volume(), false],
     ["it is to be retained", volume({ phase: "Released", policy: "Retain" }), false],
-    ["somebody else made it", volume({ phase: "Released", by: "other" }), false],
+    ["another provisioner created it", volume({ phase: "Released", by: "other" }), false],
   ])("when %s: %#", (_, candidate, released) => {
     expect(isReleased(candidate)).toBe(released);
   });

@@ -18,7 +18,7 @@ function setUpKills(steps: Partial<Record<string, Victim[]>>, more: { millis?: n
   const strike = vi.fn(async (victim: Victim) => (away.has(victim) ? undefined : `the ${victim}`));
   const { millis = 0, ...rest } = more;
   const hunted = scheduleKills(left, { strike, delay: () => millis, restMillis: 1, ...rest });
-  const killed = () => hunted.told.map(({ victim, step }) => `${victim} at ${step}`);
+  const killed = () => hunted.completedKills.map(({ victim, step }) => `${victim} at ${step}`);
   const see = (...operationSteps: (string | undefined)[]) => {
     for (const operationStep of operationSteps) hunted.see(ledgerAt(operationStep));
   };
@@ -47,7 +47,7 @@ describe("the kills of a sweep", () => {
     see("Stop/Reactivating", "Stop/Reactivating", undefined, "Stop/Quiescing");
     expect(strike).toHaveBeenCalledOnce();
     expect(left).toEqual([]);
-    expect(formatKill(hunted.told[0]!)).toMatch(
+    expect(formatKill(hunted.completedKills[0]!)).toMatch(
       /^ {2}\S+ s: member \(the member\) at Quiescing; then Stop\/Reactivating at \S+ s, at work at \S+ s, Stop\/Quiescing at \S+ s$/,
     );
   });

@@ -18,7 +18,7 @@ test.each<[string, boolean, number, Status]>([
     500,
     {
       message:
-        "failed to create typed patch object (shop/orders; jet-operator.io/v1beta1, Kind=JetCluster): .status.news: field not declared in schema",
+        "failed to create typed patch object (shop/orders; jet-operator.io/v1beta1, Kind=JetCluster): .status.extra: field not declared in schema",
     },
   ],
   ["an admission policy denial", true, 422, { reason: "Invalid", details: { name: "x", kind: "services" } }],

@@ -15,8 +15,8 @@ test("sizes columns to their content, and leaves no trailing spaces", () => {
 });
 
 test("wraps the widest column in a narrow terminal", () => {
-  const text = table([["one", "words that go on below", "z"]], 20);
-  expect(text).toBe("one  words that    z\n     go on below\n");
+  const text = table([["one", "words that wrap below", "z"]], 20);
+  expect(text).toBe("one  words that    z\n     wrap below\n");
 });
 
 test("breaks a word that is longer than its column, without losing characters", () => {

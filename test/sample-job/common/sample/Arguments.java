@@ -66,7 +66,7 @@ final class Arguments {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Told below, with the range.
+            // The exception below reports it, together with the valid range.
         }
         throw new IllegalArgumentException(field + " is \"" + value + "\"; a whole number from " + least + " to " + most
                 + " is needed");

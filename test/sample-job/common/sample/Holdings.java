@@ -52,7 +52,7 @@ public final class Holdings {
             instance.getSet("tags").add(text);
             instance.getMultiMap("groups").put(item, text);
             instance.getReplicatedMap("rates").put(item, text);
-            instance.getRingbuffer("news").add(text);
+            instance.getRingbuffer("notices").add(text);
             instance.getPNCounter("visits").incrementAndGet();
             instance.getCardinalityEstimator("visitors").add(text);
             cache().put(item, text);
@@ -78,7 +78,7 @@ public final class Holdings {
         found.put("set/tags", instance.getSet("tags").size());
         found.put("multimap/groups", instance.getMultiMap("groups").size());
         found.put("replicated map/rates", instance.getReplicatedMap("rates").size());
-        found.put("ringbuffer/news", instance.getRingbuffer("news").size());
+        found.put("ringbuffer/notices", instance.getRingbuffer("notices").size());
         found.put("PN counter/visits", instance.getPNCounter("visits").get());
         found.put("cardinality estimator/visitors", instance.getCardinalityEstimator("visitors").estimate());
         found.put("scheduled executor/reports",

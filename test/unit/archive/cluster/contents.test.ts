@@ -84,7 +84,7 @@ describe("selectContents", () => {
       { service: "hz:impl:listService", name: "inbox" },
       { service: "hz:impl:setService", name: "seen" },
       { service: "hz:impl:cardinalityEstimatorService", name: "visitors" },
-      { service: "hz:impl:topicService", name: "news" },
+      { service: "hz:impl:topicService", name: "alerts" },
       { service: "hz:impl:flakeIdGeneratorService", name: "__jet.ids" },
     ];
     const { structures, leftOut } = selectContents(objects, [], noExclusions);

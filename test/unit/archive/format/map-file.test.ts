@@ -88,9 +88,9 @@ describe("a map file", () => {
 
   test("never overwrites an existing file", async () => {
     const path = freshPath();
-    writeFileSync(path, "somebody's");
+    writeFileSync(path, "existing content");
     await expect(createMapFileWriter(path, header)).rejects.toMatchObject({ file: path, code: "EEXIST" });
-    expect(readFileSync(path, "utf8")).toBe("somebody's");
+    expect(readFileSync(path, "utf8")).toBe("existing content");
   });
 
   test("is removed on abort", async () => {

@@ -28,7 +28,7 @@ describe("data structures other than maps", () => {
       [{ kind: "list", name: "inbox" }, numberedItems(3)],
       [{ kind: "set", name: "seen" }, numberedItems(9)],
       [{ kind: "queue", name: "drained" }, []],
-      [{ kind: "ringbuffer", name: "_hz_rb_news" }, numberedItems(20)],
+      [{ kind: "ringbuffer", name: "_hz_rb_alerts" }, numberedItems(20)],
       [{ kind: "multimap", name: "tags" }, ["a=1", "a=2", "a=1", "b=1"]],
       [{ kind: "replicated map", name: "rates" }, ["eur=1", "usd=2"]],
     );

@@ -63,7 +63,7 @@ const cases: {
   },
   {
     name: "a file that is not an archive file",
-    damage: (saved) => writeFileSync(filePaths(saved)[0]!, "PK zip file of somebody, and long enough".repeat(10)),
+    damage: (saved) => writeFileSync(filePaths(saved)[0]!, "PK header of an unrelated zip file, padded".repeat(10)),
     message: (path) => [path, " 0:"],
   },
   {

@@ -60,14 +60,14 @@ test("both threads detect a byte that changed after the write", async () => {
 
 test("the worker thread reports a write error as the main thread does", async () => {
   const path = freshPath();
-  writeFileSync(path, "somebody's");
+  writeFileSync(path, "existing content");
   for (const processor of [threadedProcessor, localFileProcessor]) {
     const error: unknown = await processor.create(path, header, new FileDigests()).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(ArchiveError);
     expect(error).toMatchObject({ name: "ArchiveIoError", file: path, code: "EEXIST" });
     expect((error as Error).message).toMatch(new RegExp(`^${path}: cannot be written: EEXIST`));
   }
-  expect(readFileSync(path, "utf8")).toBe("somebody's");
+  expect(readFileSync(path, "utf8")).toBe("existing content");
 });
 
 test("abort removes the file, and a check stops when its callback throws", async () => {

@@ -19,10 +19,10 @@ interface Put {
 }
 
 /**
- * Records the puts that a member would receive, decoded from the wire format. With `when told`, each put stays pending
+ * Records the puts that a member would receive, decoded from the wire format. With `on demand`, each put stays pending
  * until the test responds to it.
  */
-function recordPuts(answering: "at once" | "when told") {
+function recordPuts(answering: "at once" | "on demand") {
   const sent: Put[] = [];
   const request = <T>(message: Message<T>) =>
     new Promise<T>((resolve, reject) => {
@@ -84,7 +84,7 @@ describe("a map writer", () => {
   });
 
   test("limits the requests in flight and continues when one completes", async () => {
-    const { sent, target } = recordPuts("when told");
+    const { sent, target } = recordPuts("on demand");
     const writer = createMapWriter(target, { ...generousLimits, requestBytes: 1, requestsInFlight: 2 });
     let added = 0;
     const adding = (async () => {
@@ -106,7 +106,7 @@ describe("a map writer", () => {
   });
 
   test("limits its buffer by flushing before it accepts more entries", async () => {
-    const { sent, target } = recordPuts("when told");
+    const { sent, target } = recordPuts("on demand");
     const writer = createMapWriter(target, { requestBytes: 1 << 20, requestsInFlight: 4, bufferBytes: 20_000 });
     const adding = writer.add(Array.from({ length: 40 }, (_, number) => entry(number, 1_000)));
     let done = false;
@@ -124,7 +124,7 @@ describe("a map writer", () => {
   });
 
   test("throws the first put error from both add and finish, and sends nothing more", async () => {
-    const { sent, target } = recordPuts("when told");
+    const { sent, target } = recordPuts("on demand");
     const writer = createMapWriter(target, { ...generousLimits, requestBytes: 1, requestsInFlight: 1 });
     await writer.add([entry(1, 10)]);
     const second = writer.add([entry(2, 10)]);

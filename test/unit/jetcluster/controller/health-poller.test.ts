@@ -19,7 +19,7 @@ function startPoller() {
     answer: async (_: string) => true,
     passes: 0,
     asked: [] as string[],
-    news: [] as string[],
+    changed: [] as string[],
     errors: [] as unknown[],
   };
   const clock = manualClock();
@@ -36,7 +36,7 @@ function startPoller() {
       },
     },
     clock,
-    onChange: (clusterKey) => world.news.push(clusterKey),
+    onChange: (clusterKey) => world.changed.push(clusterKey),
     onError: (_, error) => world.errors.push(error),
   });
   const lifetime = new AbortController();
@@ -52,7 +52,7 @@ test("polls the members of an idle cluster every ten seconds, and requeues the c
   const { world, clock, pass } = startPoller();
   expect(await pass()).toEqual({ requeueAfterMillis: 3 * idlePollMillis });
   await clock.pass(3 * idlePollMillis);
-  expect(world).toMatchObject({ asked: [key, key, key], news: [], passes: 1 });
+  expect(world).toMatchObject({ asked: [key, key, key], changed: [], passes: 1 });
 });
 
 test("reports a changed cluster once, and polls it again only after it is reconciled", async () => {
@@ -60,7 +60,7 @@ test("reports a changed cluster once, and polls it again only after it is reconc
   await pass();
   world.answer = async () => false;
   await clock.pass(3 * idlePollMillis);
-  expect(world).toMatchObject({ asked: [key], news: [key] });
+  expect(world).toMatchObject({ asked: [key], changed: [key] });
   await pass();
   await clock.pass(idlePollMillis);
   expect(world.asked).toHaveLength(2);
@@ -71,7 +71,7 @@ test("reports a failed poll as a change, and continues to poll other clusters", 
   await Promise.all([pass("a/fails"), pass()]);
   world.answer = async (clusterKey) => clusterKey === key || Promise.reject("a defect");
   await clock.pass(2 * idlePollMillis);
-  expect(world).toMatchObject({ asked: ["a/fails", key, key], news: ["a/fails"], errors: ["a defect"] });
+  expect(world).toMatchObject({ asked: ["a/fails", key, key], changed: ["a/fails"], errors: ["a defect"] });
 });
 
 test("an event-triggered reconcile does not postpone the scheduled resync, which lists the jobs", async () => {
@@ -97,7 +97,7 @@ test("a reconcile waits for a running poll of its cluster, and an unresponsive c
   expect(world).toMatchObject({ asked: [key, ...others], passes: 0 });
   respond(false);
   await reconciled;
-  expect(world).toMatchObject({ passes: 1, news: [] });
+  expect(world).toMatchObject({ passes: 1, changed: [] });
 });
 
 test("does not poll a cluster while work is in progress", async () => {

@@ -18,7 +18,7 @@ const budget = (observedGeneration: number, currentHealthy: number) =>
 
 test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
   ["a new JetCluster", undefined, object("JetCluster"), "Next"],
-  ["a status that somebody else wrote", object("JetCluster"), object("JetCluster", { replicas: 1 }), "Now"],
+  ["a status that another client wrote", object("JetCluster"), object("JetCluster", { replicas: 1 }), "Now"],
   ["a StatefulSet's status", statefulSet, object("StatefulSet", { replicas: 2 }), "Never"],
   ["its spec", statefulSet, object("StatefulSet", { replicas: 1 }, { generation: 2 }), "Now"],
   ["its ledger", statefulSet, object("StatefulSet", { replicas: 1 }, { annotations: { ledger: "{}" } }), "Now"],

@@ -143,7 +143,7 @@ test("executes the step even if the API server rejects the status", async () => 
   const rejectedWrites = createRejectedWrites(({ message }) => logged.push(message));
   const dependencies = {
     client: {
-      apply: () => Promise.reject(apiError("PATCH", 500, { message: ".status.news: field not declared in schema" })),
+      apply: () => Promise.reject(apiError("PATCH", 500, { message: ".status.extra: field not declared in schema" })),
       async create() {
         written.push("StatefulSet");
         return { kind: "StatefulSet", metadata: { name: "orders" } };
@@ -168,7 +168,7 @@ test("executes the step even if the API server rejects the status", async () => 
   for (let i = 0; i < 2; i += 1) await reconcile("shop/orders", new AbortController().signal);
   expect({ written, logged }).toEqual({
     written: ["StatefulSet", "StatefulSet"],
-    logged: [".status.news: field not declared in schema"],
+    logged: [".status.extra: field not declared in schema"],
   });
   expect(rejectedWrites.current()).toEqual([]);
 });

@@ -5,16 +5,16 @@ import { manualClock, settle } from "../manual-clock.ts";
 
 function setUp() {
   const clock = manualClock(0);
-  const told: string[] = [];
+  const recorded: string[] = [];
   const observer: WorkqueueObserver = {
-    added: () => told.push("added"),
+    added: () => recorded.push("added"),
     depth: () => undefined,
-    waited: (seconds) => told.push(`waited ${seconds}`),
-    recordWorkDuration: (seconds) => told.push(`worked ${seconds}`),
-    retried: () => told.push("retried"),
+    waited: (seconds) => recorded.push(`waited ${seconds}`),
+    recordWorkDuration: (seconds) => recorded.push(`worked ${seconds}`),
+    retried: () => recorded.push("retried"),
   };
   const queue = createWorkqueue({ clock, observer, limiter: createRateLimiter({ clock, baseMillis: 100 }) });
-  return { clock, queue, told };
+  return { clock, queue, recorded };
 }
 
 /** Returns the result of `next` if it is available now, or "nothing" if it is still pending. */
@@ -138,7 +138,7 @@ describe("a work queue", () => {
   });
 
   test("reports how long keys were queued and processed", async () => {
-    const { clock, queue, told } = setUp();
+    const { clock, queue, recorded } = setUp();
     queue.add("a");
     await clock.pass(2_000);
     await queue.next();
@@ -146,7 +146,7 @@ describe("a work queue", () => {
     expect(queue.unfinished()).toEqual({ sum: 3, longest: 3 });
     queue.done("a");
     queue.addRateLimited("a");
-    expect(told).toEqual(["added", "waited 2", "worked 3", "retried"]);
+    expect(recorded).toEqual(["added", "waited 2", "worked 3", "retried"]);
     expect(queue.unfinished()).toEqual({ sum: 0, longest: 0 });
   });
 });

@@ -30,7 +30,7 @@ const podSpec = (live: V1StatefulSet) => live.spec!.template.spec!;
 
 describe("reverts manual changes to the StatefulSet", () => {
   test.each<[string, (live: V1StatefulSet) => unknown]>([
-    ["spec.template", (live) => Object.assign(container(live), { image: "somebody/hazelcast" })],
+    ["spec.template", (live) => Object.assign(container(live), { image: "other/hazelcast" })],
     ["spec.template", (live) => Object.assign(container(live), { args: ["--help"] })],
     ["spec.template", (live) => Object.assign(container(live), { resources: { limits: { memory: "1Gi" } } })],
     ["spec.template", (live) => container(live).env?.push({ name: "JAVA_TOOL_OPTIONS", value: "-Xmx9g" })],
@@ -80,7 +80,7 @@ describe("does not revert", () => {
 
   test("a template from another operator version or spec, edited or not, because its original is unknown", () => {
     const other = desiredContext({ spec: { jvm: { heapPercent: 50 } } });
-    const live = edited((it) => Object.assign(container(it), { image: "somebody/hazelcast" }), other);
+    const live = edited((it) => Object.assign(container(it), { image: "other/hazelcast" }), other);
     expect(detectStatefulSetDrift(live, desiredStatefulSet(context))).toBeUndefined();
     expect(detectStatefulSetDrift(live, desiredStatefulSet(other))?.fields).toEqual(["spec.template"]);
   });

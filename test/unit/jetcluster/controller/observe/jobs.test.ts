@@ -100,16 +100,16 @@ async function observeJob(
 }
 
 test.each([
-  { quorum: 2, snapshot: 3, told: { protected: true, keepsState: true } },
-  { quorum: 0, snapshot: -1, told: { protected: false, keepsState: undefined } },
+  { quorum: 2, snapshot: 3, expected: { protected: true, keepsState: true } },
+  { quorum: 0, snapshot: -1, expected: { protected: false, keepsState: undefined } },
 ])(
   "falls back to the execution record when only members can deserialize the job config: %o",
-  async ({ told, ...record }) => {
+  async ({ expected, ...record }) => {
     const { state, jobs } = fakeEngine();
     Object.assign(state, record, { readable: false });
     const source = createSource(jobs);
     await observeJob(source);
-    expect(await observeJob(source)).toMatchObject(told);
+    expect(await observeJob(source)).toMatchObject(expected);
   },
 );
 
@@ -282,7 +282,7 @@ describe("a job list is trusted", () => {
 describe("health polling between reconciles", () => {
   async function setUpSteadyState(first = listRequest()) {
     const { state, jobs } = fakeEngine();
-    const world = Object.assign(state, { now: 0, kept: 0, hungUp: 0, uuids: members(3).map(({ uuid }) => uuid) });
+    const world = Object.assign(state, { now: 0, kept: 0, closed: 0, uuids: members(3).map(({ uuid }) => uuid) });
     const now = () => world.now;
     const source = createJobSource(
       jobs,
@@ -295,7 +295,7 @@ describe("health polling between reconciles", () => {
           return list.known ? { ...list, value: { ...list.value, members: world.uuids } } : list;
         },
         details: jobs.details,
-        closeConnection: () => void world.hungUp++,
+        closeConnection: () => void world.closed++,
       },
     );
     await observeJob(source, cluster(), first);
@@ -353,9 +353,9 @@ describe("health polling between reconciles", () => {
 
   test("reconnects when the pooled connection reports different members, because its cluster ID may be stale", async () => {
     const { world, source } = await setUpSteadyState(listRequest({ isSteady: true }));
-    Object.assign(world, { now: 60_000, uuids: ["others"], kept: 0, hungUp: 0 });
+    Object.assign(world, { now: 60_000, uuids: ["others"], kept: 0, closed: 0 });
     await observeJob(source, cluster(), listRequest({ isSteady: true }));
-    expect(world).toMatchObject({ kept: 1, hungUp: 1, lists: 2 });
+    expect(world).toMatchObject({ kept: 1, closed: 1, lists: 2 });
   });
 });
 

@@ -141,13 +141,13 @@ test("keeps no pooled connection to members whose connections a save counts", as
       log.push(name);
       return unknown("NoAnswer", "closed");
     };
-    return { health: request, view: request, ready: request, closeConnection: () => void log.push("hung up") };
+    return { health: request, view: request, ready: request, closeConnection: () => void log.push("closed") };
   };
   const source = createMemberSource(fakeRest("brief"), () => 10_000 * log.length, fakeRest("kept"));
   const cluster = {};
   for (const brief of [false, true])
     await source.observe(cluster, pods, { ...queryOptions, forceFullQuery: false, closeConnections: brief }, signal);
-  expect(log).toEqual(["kept", "hung up", "brief"]);
+  expect(log).toEqual(["kept", "closed", "brief"]);
 });
 
 test("waits only once for an unresponsive member, even if only one of the others has removed it from its view", async () => {

@@ -19,7 +19,7 @@ test.each<[string, Ledger, string]>([
   ["they did, and others are to be replaced", changing({ replicas: 3, to: 3, rollout: true }), "Shrink/Leaving 5→3"],
   ["members are replaced", changing({ replicas: 5, to: 5, rollout: true }), "Roll/Replacing 5→5"],
   ["so they are once jobs rest", changing({ replicas: 5, to: 5, rollout: true, suspended }), "Roll/SuspendingJobs 5→5"],
-  ["only jobs are to go on", changing({ replicas: 5, to: 5, suspended }), "Roll/RefreshingQuorum 5→5"],
+  ["only the jobs remain to be resumed", changing({ replicas: 5, to: 5, suspended }), "Roll/RefreshingQuorum 5→5"],
   // The first release would drop suspended jobs that are recorded in a Grow operation.
   [
     "scaled up by hand while jobs are suspended",

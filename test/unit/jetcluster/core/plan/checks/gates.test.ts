@@ -93,7 +93,7 @@ describe("the steady-state and partition safety gates", () => {
     ],
     [
       "ForeignClusterState",
-      "a cluster that a person made passive",
+      "a cluster that the user made passive",
       { size: 3, member: allMembers(3, { clusterState: "PASSIVE" }) },
     ],
     [

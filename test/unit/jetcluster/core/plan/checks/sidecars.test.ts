@@ -23,7 +23,7 @@ test("reports a failing sidecar and pauses the rolling update", () => {
 
 test("allows an edit and a stop even if the sidecar fails in every pod", () => {
   const pod = { 0: failingSidecar, 1: failingSidecar, 2: failingSidecar };
-  expect(plan(observe({ size: 3, pod, specHash: "mended" }))).toMatchObject({ effect: { kind: "WriteTemplate" } });
+  expect(plan(observe({ size: 3, pod, specHash: "corrected" }))).toMatchObject({ effect: { kind: "WriteTemplate" } });
   expect(readyToSave(clusterContext(observe({ size: 3, pod, spec: { suspend: true } })))).toBeUndefined();
 });
 
@@ -40,7 +40,7 @@ test.each([
     "a stop",
     { spec: { suspend: true, losslessRestart: { mode: "Archive" as const } }, metadata: { finalizers: [finalizer] } },
   ],
-  ["a full restart", { specHash: "mended", restartHash: "other" }],
+  ["a full restart", { specHash: "corrected", restartHash: "other" }],
 ])("ends the rolling update early for %s", (_, requested) => {
   const step = plan(observe({ size: 3, ledger, pod: { 0: old, 1: old, 2: failingSidecar }, ...requested }));
   expect(step).toMatchObject({ effect: { kind: "WriteLedger" } });
@@ -49,7 +49,7 @@ test.each([
 
 test("repairs a failing sidecar outside maintenance windows too", () => {
   const spec = { maintenanceWindows: [{ name: "nightly", schedule: "0 2 * * *", durationSeconds: 3_600 }] };
-  expect(plan(observe({ size: 3, spec, pod: { 2: failingSidecar }, specHash: "mended" }))).toMatchObject({
+  expect(plan(observe({ size: 3, spec, pod: { 2: failingSidecar }, specHash: "corrected" }))).toMatchObject({
     effect: { kind: "WriteTemplate" },
   });
   expect(plan(observe({ size: 3, spec, ledger, pod: { 2: { ...old, ...failingSidecar } } }))).toMatchObject({
@@ -72,7 +72,7 @@ test("a start whose init container hangs scales to zero to apply a corrected spe
     new Date(now).toISOString(),
   );
   const pod = { 0: { ready: false, address: undefined } };
-  expect(plan(observe({ size: 1, ledger: starting, pod, specHash: "mended" }))).toMatchObject({
+  expect(plan(observe({ size: 1, ledger: starting, pod, specHash: "corrected" }))).toMatchObject({
     effect: { kind: "Scale", to: 0 },
   });
 });

@@ -3,7 +3,7 @@ import process from "node:process";
 
 /**
  * Prints statistics on how hard the planner is to read and change (docs/decisions/0043).
- * Usage: node scripts/planner-figures.ts [commit]
+ * Usage: node scripts/planner-stats.ts [commit]
  */
 const [commit = "HEAD"] = process.argv.slice(2);
 // Earlier commits have the planner in src/core.

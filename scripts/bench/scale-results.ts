@@ -14,7 +14,7 @@ export interface ScaleTask {
   /** Directory for the operator's CPU profiles, one per operator start. Profiling adds some CPU cost. */
   readonly profile?: string;
   /** Output file for the phase results, as JSON. */
-  readonly figures: string;
+  readonly resultsPath: string;
 }
 
 /** Time from the API server accepting an edit to the update of the child object. */

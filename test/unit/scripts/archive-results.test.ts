@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type ArchiveResults, missedTargets, type Round } from "../../../scripts/bench/archive-figures.ts";
+import { type ArchiveResults, missedTargets, type Round } from "../../../scripts/bench/archive-results.ts";
 
 const round = (more: Partial<Round> = {}): Round => ({
   ...{ jobMillis: 1_000, fileMillis: 900, clientMillis: 300, rawMillis: 200, jobCpuMillis: 1_500 },
