@@ -71,7 +71,7 @@ export function forecast(present: Observation): Forecast {
     advanceSimulation(simulation, step);
     simulation.before = step;
   }
-  throw new Error(`no end after ${maxSteps} steps`);
+  throw new Error(`the forecast did not finish within ${maxSteps} steps`);
 }
 
 /** The progress of the simulation. */

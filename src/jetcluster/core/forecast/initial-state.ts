@@ -109,7 +109,7 @@ const unlistedStatuses: readonly string[] = [vanishedStatus, "UNKNOWN"];
  */
 function jobsFromStatus({ status }: JetCluster, ledger: Ledger | undefined): JobsFacts {
   if (status?.jobsSummary === undefined && ledger?.formedSize !== undefined) {
-    return { known: false, reason: "status does not tell which jobs there are" };
+    return { known: false, reason: "the status does not list the jobs" };
   }
   const jobs = (status?.jobs ?? [])
     .filter((job) => !unlistedStatuses.includes(job.status))

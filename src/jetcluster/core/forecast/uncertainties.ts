@@ -21,9 +21,9 @@ export function listUncertainties(present: Observation, steps: readonly Forecast
       ? requiredPlacements(present.cluster.spec).map((what) => `whether each member gets its ${what.replace("-", " ")}`)
       : []),
     ...(membersLeave && large.length > 0
-      ? [`whether the members that stay have room for the large snapshots of ${large.map(nameAndId).join(", ")}`]
+      ? [`whether the remaining members have enough memory for the large snapshots of ${large.map(nameAndId).join(", ")}`]
       : []),
-    ...(unlisted ? [`what becomes of more than ${statusLimit.jobs} jobs: status names no others`] : []),
+    ...(unlisted ? [`what happens to jobs beyond the first ${statusLimit.jobs}: the status does not list them`] : []),
   ];
 }
 

@@ -37,7 +37,7 @@ export function explainTermination(
   if (probe !== undefined) {
     return {
       observed: `ended by the kubelet: ${probe}`,
-      remedy: "give members more CPU (spec.resources), or read in its log what keeps it from answering",
+      remedy: "give members more CPU (spec.resources), or check the log for why the member does not respond",
       command,
     };
   }
@@ -45,19 +45,19 @@ export function explainTermination(
   if (signal !== undefined) {
     return {
       observed: `ended from outside with ${signal} (exit code ${end.exitCode})`,
-      remedy: "read in the pod's events what ended it: a probe that failed, or a node without memory",
+      remedy: "check the pod's events for the cause: a failed probe, or a node that ran out of memory",
       command: describeCommand("pod", pod),
     };
   }
   const observed = `the engine ended with exit code ${end.exitCode}`;
   if (end.terminationMessage === undefined)
-    return { observed, remedy: "read in its log why the engine ended", command };
+    return { observed, remedy: "check the log for why the engine exited", command };
   const observedWithCause = `${observed}: ${end.terminationMessage}`;
   if (end.terminationMessage.includes("OutOfMemoryError"))
     return { observed: observedWithCause, remedy: memoryRemedy(spec), command: edit };
   return {
     observed: observedWithCause,
-    remedy: "correct what the engine names, in spec.config or spec.jvm.options",
+    remedy: "correct the setting that the engine reports, in spec.config or spec.jvm.options",
     command: edit,
   };
 }

@@ -23,11 +23,11 @@ const createMissing: CommandBuilder = ({ namespace }, reported) => {
 };
 
 /** Remedies for Kubernetes error messages, as worded in 1.30 to 1.34. The first match wins. */
-const remedies: readonly (readonly [said: RegExp, remedy: string, command?: CommandBuilder])[] = [
+const remedies: readonly (readonly [pattern: RegExp, remedy: string, command?: CommandBuilder])[] = [
   [/being terminated/, "wait: the namespace is being deleted"],
   [
     /exceeded quota|failed quota/,
-    "raise the ResourceQuota that it names, free some of it, or set smaller spec.resources (of the Job that saves: spec.losslessRestart.archive.resources)",
+    "raise the ResourceQuota that it names, free some of it, or set smaller spec.resources (for the archive Job: spec.losslessRestart.archive.resources)",
     editQuota,
   ],
   [
@@ -37,16 +37,16 @@ const remedies: readonly (readonly [said: RegExp, remedy: string, command?: Comm
   ],
   [
     /violates PodSecurity/,
-    "raise the namespace's label pod-security.kubernetes.io/enforce, or take out of the spec what it names",
+    "raise the namespace's label pod-security.kubernetes.io/enforce, or remove the rejected settings from the spec",
   ],
   [
     /(maximum|minimum) .* usage per|max limit to request ratio/,
-    "set spec.resources (of the Job that saves: spec.losslessRestart.archive.resources) within the namespace's LimitRange, or change that",
+    "set spec.resources (for the archive Job: spec.losslessRestart.archive.resources) within the namespace's LimitRange, or change the LimitRange",
     editSpec,
   ],
   [
     /admission webhook|calling webhook|ValidatingAdmissionPolicy/,
-    "change what the policy or webhook objects to, make an exception in it, or repair it if it does not answer",
+    "change what the policy or webhook objects to, add an exception to it, or repair it if it does not respond",
   ],
   [
     /cannot set an ownerRef on a resource you can't delete/,
@@ -62,19 +62,19 @@ const remedies: readonly (readonly [said: RegExp, remedy: string, command?: Comm
     "add the key that it names to its Secret, or correct it in the spec",
     editSpec,
   ],
-  [/cannot [a-z]+ resource/, "give the operator this right: upgrade its Helm release, or add it to its role"],
+  [/cannot [a-z]+ resource/, "grant the operator this permission: upgrade its Helm release, or add it to its role"],
   [
     /unbound immediate PersistentVolumeClaims|ProvisioningFailed|FailedBinding|storageclass\S* "[^"]*" not found/,
-    "make the storage class, provisioner or volume that is wanting: kubectl describe persistentvolumeclaim",
+    "create the missing storage class, provisioner or volume: kubectl describe persistentvolumeclaim",
     describeClaimCommand,
   ],
   [
     /Multi-Attach error/,
-    "wait until the node that has the volume lets it go; if that node is off for good: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute",
+    "wait until the volume is detached from its node; if that node is permanently down: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute",
   ],
   [
     /(secret|configmap) "[^"]*" not found/,
-    "make the Secret or ConfigMap that it names (the command reads a line KEY=VALUE for each key, until Ctrl-D), or correct its name in the spec",
+    "create the missing Secret or ConfigMap (the command reads a line KEY=VALUE for each key, until Ctrl-D), or correct its name in the spec",
     createMissing,
   ],
   [
@@ -84,7 +84,7 @@ const remedies: readonly (readonly [said: RegExp, remedy: string, command?: Comm
   ],
   [
     /^(?=.*(Insufficient |Too many pods)).*topology spread/,
-    "make room in the zone that has the fewest members, set smaller spec.resources, or allow an uneven spread by spec.scheduling.topologySpreadConstraints",
+    "add capacity in the zone that has the fewest members, set smaller spec.resources, or allow an uneven spread by spec.scheduling.topologySpreadConstraints",
     editSpec,
   ],
   [/Insufficient |Too many pods/, "add nodes, or set smaller spec.resources", editSpec],
@@ -99,10 +99,10 @@ const remedies: readonly (readonly [said: RegExp, remedy: string, command?: Comm
     editSpec,
   ],
   [/^OOMKilled$/, "give it more memory: spec.losslessRestart.archive.resources.limits"],
-  [/CrashLoopBackOff/, "read why the engine ended: kubectl logs --previous", previousLogCommand],
+  [/CrashLoopBackOff/, "check why the engine exited: kubectl logs --previous", previousLogCommand],
   [
     /already exists/,
-    "if this cluster may use it, label it app.kubernetes.io/managed-by=jet-operator; else remove it, or choose another name",
+    "if this cluster may use it, label it app.kubernetes.io/managed-by=jet-operator; otherwise remove it, or choose another name",
   ],
   [/"IPv4": not configured on this cluster/, "set spec.network.ipFamily to IPv6: Kubernetes has no IPv4", editSpec],
   [/"IPv6": not configured on this cluster/, "remove spec.network.ipFamily: Kubernetes has no IPv6", editSpec],

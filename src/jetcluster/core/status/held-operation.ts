@@ -51,7 +51,7 @@ function describePendingOperation(context: ClusterContext): string | undefined {
 }
 
 const fullRestartText = "The restart of all members";
-const rollingRestartText = "The restart of the members one by one";
+const rollingRestartText = "The rolling restart";
 
 function operationText({ kind, because, from, to }: OperationRecord): string | undefined {
   switch (kind) {

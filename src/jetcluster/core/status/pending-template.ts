@@ -25,8 +25,8 @@ export function pendingTemplateStatus(assessment: Assessment): Pending {
   if (statefulSet.templateHash === templateHash) return outdatedPodsStatus(assessment, templateHash);
   const isOperatorChange = statefulSet.specHash === specHash;
   const reason = isOperatorChange
-    ? `this version of the operator makes other pods than the one before; members get them ${rolloutTriggerText}`
-    : "the spec asks for other pods";
+    ? `this version of the operator changes the pod template; members are updated ${rolloutTriggerText}`
+    : "the spec changes the pod template";
   return { pendingTemplate: { hash: templateHash, reason } };
 }
 

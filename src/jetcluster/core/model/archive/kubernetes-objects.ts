@@ -153,7 +153,7 @@ function jobWaitingReason(job: V1Job, pod: V1Pod | undefined): string | undefine
   if (pod && isNodeLost(pod)) return `the node of ${pod.metadata?.name} does not answer`;
   const suspended = !pod && job.spec?.suspend === true;
   return suspended
-    ? "the Job is suspended (spec.suspend), by a queue for Jobs that has not let it start, for instance"
+    ? "the Job is suspended (spec.suspend), for example by a Job queue that has not admitted it"
     : podWaitingReason(pod);
 }
 

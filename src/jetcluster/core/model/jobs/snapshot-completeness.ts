@@ -145,6 +145,8 @@ export function completenessFromTally(tally: SnapshotTally, now: Millis): Snapsh
   }
   const why =
     tally.problem ??
-    (old ? "not compared yet" : `${consecutiveComplete} of ${requiredCompleteSnapshots} snapshots compared, all whole`);
+    (old
+      ? "not compared yet"
+      : `${consecutiveComplete} of ${requiredCompleteSnapshots} snapshots compared, all complete`);
   return { kind: "Unchecked", chunks, why, since: old && comparedAt !== undefined ? comparedAt : since };
 }

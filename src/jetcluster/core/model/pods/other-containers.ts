@@ -35,7 +35,7 @@ export function explainContainer({ name, failure }: OtherContainer, pod: PodRef)
   const entry = name.startsWith(classesPrefix) ? name.slice(classesPrefix.length) : undefined;
   const what = entry === undefined ? `container ${name}` : `classPath entry ${entry}`;
   if (failure === undefined)
-    return { observed: `waits for ${what}`, remedy: "wait; if it lasts, read its log", command };
+    return { observed: `waits for ${what}`, remedy: "wait; if this persists, read its log", command };
   const remedy =
     entry === undefined
       ? "correct that container, in spec.podTemplate or where it is injected"

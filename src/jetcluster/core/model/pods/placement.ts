@@ -109,8 +109,8 @@ export function placementError(observation: Observation, pod: PodFacts, what: Pl
     ({ object }) => object === placementRejectionKey(pod.name, what),
   )?.message;
   const placementName = what.replace("-", " ");
-  if (rejectionMessage === undefined) return { observed: `is about to be told its ${placementName}` };
-  return { observed: `cannot be told its ${placementName}: ${rejectionMessage}`, remedy: remedies[what] };
+  if (rejectionMessage === undefined) return { observed: `is about to receive its ${placementName}` };
+  return { observed: `cannot be given its ${placementName}: ${rejectionMessage}`, remedy: remedies[what] };
 }
 
 export function explainMissingAddress(
@@ -119,9 +119,9 @@ export function explainMissingAddress(
 ): Required<PlacementProblem> {
   const names = ordinals.map((ordinal) => memberServiceName(metadata.name, ordinal));
   return {
-    observed: `no address has been given to Service ${names.join(", ")}`,
+    observed: `no address has been assigned to Service ${names.join(", ")}`,
     remedy:
-      "wait: a load balancer may take minutes; if it lasts, read the Service's events, choose spec.externalAccess.type NodePort, or remove spec.externalAccess",
+      "wait: a load balancer may take minutes; if this persists, read the Service's events, choose spec.externalAccess.type NodePort, or remove spec.externalAccess",
     command: describeCommand("service", { namespace: metadata.namespace, name: names[0] ?? "" }),
   };
 }

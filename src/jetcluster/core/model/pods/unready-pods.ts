@@ -65,7 +65,7 @@ function explainNonEngineCause(
   if (lacking) return placementError(observation, pod, lacking);
   const other = pod.otherContainer;
   if (!other && pod.readyButForSidecar) {
-    const remedy = "wait; if it lasts, repair what is to set the gate's condition, or remove the gate";
+    const remedy = "wait; if this persists, repair the controller that sets the gate's condition, or remove the gate";
     return { observed: "waits for a readiness gate", remedy, command: describeCommand("pod", ref) };
   }
   if (!other || (other.name.startsWith(operatorNamePrefix) && !other.name.startsWith(classesPrefix))) return undefined;

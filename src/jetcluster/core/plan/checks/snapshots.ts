@@ -139,7 +139,7 @@ export function lostBySuspension(context: LedgerContext): string | undefined {
   );
   if (operation?.lossAccepted || lacking.length === 0) return undefined;
   const losses = lacking.map((job) => `${nameAndId(job)}: ${describeSnapshotLoss(job)}`).join("; ");
-  return `a job's last snapshot lacks entries, which are lost whether it goes on or not: ${losses}`;
+  return `a job's last snapshot lacks entries, which are lost whether it continues or not: ${losses}`;
 }
 
 /**

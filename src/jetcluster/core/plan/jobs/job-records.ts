@@ -101,7 +101,7 @@ function isStillWaiting(waiting: WaitingJob, context: ClusterContext): boolean {
   if (!job || job.status === "RUNNING" || hasEnded(job)) return false;
   if (job.status !== "SUSPENDED") return true;
   if (job.suspension) return false;
-  // A side of a split was told to suspend the job and never responded again, so this may be that side's copy.
+  // A side of a split was asked to suspend the job and never responded again, so this may be that side's copy.
   const hasUnconfirmedSide = (waiting.asked?.length ?? 0) > waiting.snapshots.length;
   return waiting.snapshots.length === 0 || hasUnconfirmedSide || isAtRecordedSnapshot(job, waiting);
 }

@@ -54,7 +54,7 @@ export function allStateKept(assessment: Assessment): ConditionResult {
   }
   const message = accepted
     ? "Stopping all members loses only what spec.losslessRestart.mayLose accepts."
-    : "Stopping all members keeps everything that they are known to hold.";
+    : "Stopping all members keeps all of their known state.";
   return { type, status: "True", reason: "NothingLost", message };
 }
 
@@ -88,7 +88,7 @@ export function lossAtStop({ context, cluster }: Assessment): StopLoss {
   const all = [...jobs];
   let unknown: string | undefined;
   if (keepsStateOnMemberVolumes({ cluster })) {
-    unknown = "What a stop keeps beside jobs depends on the engine's own persistence: see its documentation.";
+    unknown = "What a stop keeps besides jobs depends on the engine's own persistence: see its documentation.";
   } else {
     const { stateSize } = context;
     const structures = stateSize?.known ? stateSize.notKept : undefined;
@@ -126,9 +126,9 @@ function unreadableJobsMessage(names: readonly string[]): string {
 }
 
 function unknownContentsMessage(stateSize: Observation["stateSize"]): string {
-  if (!stateSize) return "The members have not been asked yet what they hold.";
+  if (!stateSize) return "The operator has not queried the members' data yet.";
   const reason = stateSize.known ? "" : ` (${stateSize.reason})`;
-  return `The operator cannot ask the members what they hold${reason}. A stop still saves all that it can; what it would lose is not known.`;
+  return `The operator cannot query the members' data${reason}. A stop still saves all that it can; what it would lose is not known.`;
 }
 
 const inStore = "not archived because it has a store, so only what the store holds comes back";
@@ -163,5 +163,5 @@ function lossMessage(lost: readonly UnsavedItem[]): string {
   });
   const [first] = lost;
   const example = first && `${first.kind}/${first.name}`;
-  return `Stopping all members would lose: ${parts.join("; ")}. A stop does not wait for that. To be told no more of a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`;
+  return `Stopping all members would lose: ${parts.join("; ")}. This does not block a stop. To silence the warning for a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`;
 }

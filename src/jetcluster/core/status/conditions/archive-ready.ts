@@ -29,20 +29,21 @@ export function archiveReady(assessment: Assessment): ConditionResult {
   }
   const noImage = archiveImageKnown(assessment.context);
   if (noImage) {
-    const message = `A stop can save nothing: ${noImage.observed}. What helps: ${noImage.remedy}.`;
+    const message = `A stop cannot save any state: ${noImage.observed}. To fix this: ${noImage.remedy}.`;
     return { type, status: "False", reason: noImage.check, message };
   }
   const unavailable = volumeUnavailable(assessment, claim);
   if (unavailable) return unavailable;
   const foreign = noForeignArchive(assessment.context);
   if (foreign) {
-    const message = `${foreign.observed}: a stop saves nothing over it. What helps: ${foreign.remedy}.`;
+    const message = `${foreign.observed}: a stop does not overwrite it. To fix this: ${foreign.remedy}.`;
     return { type, status: "False", reason: foreign.check, message };
   }
   if (last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
     const isStopPending = isStopRequested(assessment.context) || needsFullRestart(assessment.context);
     const next = isStopPending ? "The operator tries again every minute." : "The next stop tries again.";
-    const again = assessment.step.kind === "blocked" ? "What the next attempt needs: see the condition Stalled." : next;
+    const again =
+      assessment.step.kind === "blocked" ? "The next attempt is blocked: see the condition Stalled." : next;
     return {
       type,
       status: "False",
@@ -74,7 +75,7 @@ function volumeUnavailable(
   if (claim.bound) return undefined;
   const verdict = { type, status: "False", reason: "ArchiveVolumeUnavailable" } as const;
   if (claim.withoutClass) {
-    const message = `The claim ${claim.name} gets no volume: it names no StorageClass and there is no default one. Mark a class as the default, or give the claim a volume. To do without, set spec.losslessRestart.mode to Disabled.`;
+    const message = `The claim ${claim.name} gets no volume: it names no StorageClass and there is no default one. Mark a class as the default, or give the claim a volume. To run without archives, set spec.losslessRestart.mode to Disabled.`;
     return { ...verdict, message };
   }
   const warningText = findWarningEvent(context, `PersistentVolumeClaim/${claim.name}`);
@@ -106,7 +107,7 @@ function previousSizeCondition({ cluster }: Assessment): ConditionResult | undef
 function describeStateSize({ context: { stateSize } }: Assessment): string {
   if (!stateSize) return "the state of jobs and the maps";
   if (stateSize.known) return `about ${formatSize(stateSize.bytes)}`;
-  return `the state of jobs and the maps (how much is not known: ${stateSize.reason})`;
+  return `the state of jobs and the maps (size unknown: ${stateSize.reason})`;
 }
 
 /** Uses the PVC's actual capacity if known. An unbound PVC may get more than it requests. */
@@ -119,7 +120,7 @@ function volumeTooSmall(
   const { keep } = assessment.cluster.spec.losslessRestart.archive;
   const needed = requiredArchiveCapacity(size?.bytes ?? 0, keep, assessment.ledger?.archive);
   if (capacity === undefined || needed <= capacity) return undefined;
-  const message = `The claim ${claim.name} has ${formatSize(capacity)}; ${keep + 1} archives (keep, and the next one, which may be half as large again) need ${formatSize(needed)}. Make spec.losslessRestart.archive.storage.size larger, keep fewer, or leave maps out (archive.maps.exclude).`;
+  const message = `The claim ${claim.name} has ${formatSize(capacity)}; ${keep + 1} archives (those kept, plus the next one, which may be 50 % larger) need ${formatSize(needed)}. Make spec.losslessRestart.archive.storage.size larger, keep fewer, or leave maps out (archive.maps.exclude).`;
   return { type, status: "False", reason: "ArchiveVolumeTooSmall", message };
 }
 
@@ -135,7 +136,7 @@ function mapsNotArchived({ lacking }: StateSize): ConditionResult | undefined {
 
 /** A small loss does not prevent a stop, but the user should know about it beforehand. */
 function unsavedStateHint(assessment: Assessment): string[] {
-  return lossAtStop(assessment).lost.length === 0 ? [] : ["Some things are not kept: see the condition AllStateKept."];
+  return lossAtStop(assessment).lost.length === 0 ? [] : ["Some state is not kept: see the condition AllStateKept."];
 }
 
 /**
@@ -159,7 +160,7 @@ function describeSaveDuration({ cluster, ledger }: Assessment, size: StateSize |
   if (!size) return [`${before}.`];
   const seconds = size.bytes / rate;
   return [
-    `${before}: with the next stop, jobs and clients wait about ${formatDuration(seconds)} for the copy, beside the jobs' last snapshots and the end of the pods.`,
+    `${before}: with the next stop, jobs and clients wait about ${formatDuration(seconds)} for the copy, in addition to the jobs' final snapshots and pod termination.`,
     ...deletionTimeoutWarning(cluster.spec.deletion, seconds),
   ];
 }

@@ -21,8 +21,8 @@ export function backedUp(assessment: Assessment): ConditionResult {
   const blockingReason = whyBackupsImpossible(assessment);
   if (blockingReason) return { type, status: "False", ...blockingReason };
   const newestBackupText = archive
-    ? `The newest good ${describeArchive(archive)}.${bucketText(assessment)}`
-    : "There is none to go back to.";
+    ? `The latest usable ${describeArchive(archive)}.${bucketText(assessment)}`
+    : "There is no backup to restore.";
   const failure = currentFailure(assessment) ?? earlierFailure(assessment);
   if (failure) {
     const command = "command" in failure ? ` (${failure.command})` : "";
@@ -35,14 +35,14 @@ export function backedUp(assessment: Assessment): ConditionResult {
   }
   const undecided = pendingLossDecision(assessment);
   if (undecided) {
-    const message = `No backup is made by itself before you have decided what the cluster goes on with: ${undecided.message}. ${newestBackupText}`;
+    const message = `Automatic backups are paused until you decide which state the cluster continues with: ${undecided.message}. ${newestBackupText}`;
     return { type, status: "False", reason: undecided.reason, message };
   }
   if (archive) return { type, status: "True", reason: "BackupKept", message: newestBackupText };
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
   const message = isScheduled
-    ? "The first backup comes by schedule."
-    : "No backup is made before somebody asks for one.";
+    ? "The first backup will run on schedule."
+    : "Backups run only on request.";
   return { type, status: "Unknown", reason: "NoBackupYet", message };
 }
 
@@ -54,7 +54,7 @@ export function backupInBucketStatus({ ledger, cluster }: Assessment): Pick<JetC
 function bucketText({ ledger, cluster }: Assessment): string {
   if (!cluster.spec.backup?.to || ledger?.archive?.location !== undefined) return "";
   const { at } = ledger?.inBucket ?? {};
-  return ` It is on the volume alone; ${at === undefined ? "none is known to be in the bucket" : `the bucket has the state of ${at}`}.`;
+  return ` It is only on the volume; ${at === undefined ? "none is known to be in the bucket" : `the bucket has the state of ${at}`}.`;
 }
 
 const isBackupRunning = ({ phase }: ArchiveJobFacts) => phase === "Starting" || phase === "Ready";
@@ -95,7 +95,7 @@ function currentFailure(assessment: Assessment): Failure | undefined {
   const { namespace } = assessment.cluster.metadata;
   const { name, problem = "its pod is gone", failedIn } = failed;
   return {
-    message: `${failed === stuck ? "A backup fails and is tried again" : "The last backup failed"}: ${problem}`,
+    message: `${failed === stuck ? "A backup is failing and is being retried" : "The last backup failed"}: ${problem}`,
     command: failedIn
       ? logCommand({ namespace, name: failedIn.pod }, failedIn.container)
       : describeCommand("job", { namespace, name }),
@@ -125,7 +125,7 @@ function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undef
   if (blockingReason)
     return {
       reason: blockingReason.check,
-      message: `No backup is made: ${blockingReason.observed}. What helps: ${blockingReason.remedy}.`,
+      message: `Backups cannot run: ${blockingReason.observed}. To fix this: ${blockingReason.remedy}.`,
     };
   const refused = context.rejectedRequests.find(({ object }) => object.startsWith("CronJob/"));
   if (!refused) return undefined;
@@ -137,10 +137,10 @@ function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefi
   if (hasLoss(context, "Total")) return { reason: "StateLost", message: "see StateLost" };
   const partLost = partialLossSinceArchive(context);
   if (!partLost) return undefined;
-  const message = `a part ${partLost.certain ? "is" : "may be"} lost (${partLost.message})`;
+  const message = `part of the state ${partLost.certain ? "is" : "may be"} lost (${partLost.message})`;
   return { reason: "StatePartlyLost", message };
 }
 
 function describeArchive({ generation, at, live }: Archive): string {
-  return live ? `one, ${generation}, has the state of ${at}` : `one is the archive that a stop saved ${at}`;
+  return live ? `backup, ${generation}, has the state of ${at}` : `backup is the archive that a stop saved at ${at}`;
 }

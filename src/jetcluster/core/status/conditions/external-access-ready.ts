@@ -30,7 +30,7 @@ function evaluateExternalAccess(context: ClusterContext): Omit<ConditionResult, 
   }
   const moved = pods.filter((pod) => hasAddressChanged(context, pod)).map(({ name }) => name);
   if (moved.length > 0) {
-    const message = `The Service of ${moved.join(", ")} has another address than the member gives to clients. Unless members are being replaced already: ${restartCommand(cluster.metadata)}`;
+    const message = `The Service of ${moved.join(", ")} has a different address from the one that the member advertises. Unless members are already being replaced, run: ${restartCommand(cluster.metadata)}`;
     return { status: "False", reason: "AddressChanged", message };
   }
   const { policy, clients } = cluster.spec.network;
@@ -41,7 +41,7 @@ function evaluateExternalAccess(context: ClusterContext): Omit<ConditionResult, 
   return {
     status: "True",
     reason: "AddressesInUse",
-    message: "Each member gives clients its address in status.members[].publicAddress.",
+    message: "Each member advertises to clients the address in status.members[].publicAddress.",
   };
 }
 

@@ -80,7 +80,7 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   if (doubt) return { type, status: "Unknown", ...doubt };
   const missing = unlistedJobs(assessment).map(nameAndId);
   if (missing.length > 0) {
-    const message = `The engine does not list ${missing.join(", ")}. Whether they are gone shows when all members are connected and all backups are in place.`;
+    const message = `The engine does not list ${missing.join(", ")}. Whether they are lost will be known when all members are connected and all backups are in place.`;
     return { type, status: "Unknown", reason: "JobsUnknown", message };
   }
   return { type, status: "True", reason: "JobsRunning", message: "Every active job runs or is suspended on request." };
@@ -98,12 +98,12 @@ function uncertainSuspensions(
   if (suspendedNow.length === 0) return undefined;
   const ran = suspendedNow.filter(({ id }) => assessment.ledger?.jobs?.unscaled?.jobs.includes(id)).map(nameAndId);
   if (ran.length > 0 && assessment.views.views.length > 1) {
-    const message = `Suspended by a user, or because members are cut off: ${ran.join(", ")}. Which of the two shows when all members are connected again.`;
+    const message = `Suspended by a user, or because members are cut off: ${ran.join(", ")}. The cause will be known when all members are connected again.`;
     return { reason: "ViewsDiffer", message };
   }
   const unseen = whyLossUnknown(assessment);
-  const says = "Every active job runs or is suspended on request, but one that is suspended may have lost state.";
-  return unseen && { ...unseen, message: `${says} ${unseen.message}` };
+  const message = "Every active job runs or is suspended on request, but one that is suspended may have lost state.";
+  return unseen && { ...unseen, message: `${message} ${unseen.message}` };
 }
 
 /**
@@ -114,7 +114,7 @@ function isCompletingTooLong({ status, transition }: JobFacts): boolean {
   return status === "COMPLETING" && (transition?.forMillis ?? 0) > 60_000;
 }
 
-const sentence = ({ message: says }: JobProblem) => `${says}.`;
+const sentence = ({ message }: JobProblem) => `${message}.`;
 
 function jobProblems(context: ClusterContext): JobProblem[] {
   return unfinishedJobs(context).flatMap((job) => statusProblem(job) ?? hangProblem(job, context) ?? []);
@@ -123,18 +123,18 @@ function jobProblems(context: ClusterContext): JobProblem[] {
 function describeIncompleteSnapshots(context: ClusterContext): string | undefined {
   const losing = unfinishedJobs(context).filter((job) => job.completeness.kind === "Incomplete");
   if (losing.length === 0) return undefined;
-  const says = `${losing.map(incompleteSnapshotMessage).join(" ")} ${capitalizeSentence(incompleteSnapshotRemedy)}.`;
-  if (!losing.some(isRunningOrStarting)) return says;
-  return `${says} Until then no pod can be evicted (kubectl drain waits). To allow evictions all the same, and lose what is missing: ${acceptCommand(context, "lose-data")}.`;
+  const message = `${losing.map(incompleteSnapshotMessage).join(" ")} ${capitalizeSentence(incompleteSnapshotRemedy)}.`;
+  if (!losing.some(isRunningOrStarting)) return message;
+  return `${message} Until then no pod can be evicted (kubectl drain waits). To allow evictions anyway and lose the missing state: ${acceptCommand(context, "lose-data")}.`;
 }
 
 /** Describes a job's incomplete snapshot. If the job is already suspended, the missing entries are permanently lost. */
 function incompleteSnapshotMessage(job: JobFacts): string {
-  const says = `The snapshot of job ${nameAndId(job)} is incomplete: ${describeSnapshotLoss(job)}.`;
-  if (job.status === "SUSPENDED") return `${says} The job was suspended with it, so the rest is lost.`;
+  const message = `The snapshot of job ${nameAndId(job)} is incomplete: ${describeSnapshotLoss(job)}.`;
+  if (job.status === "SUSPENDED") return `${message} The job was suspended with it, so the rest is lost.`;
   return isRunningOrStarting(job)
-    ? `${says} The job still runs correctly, but would lose the rest if it restarted.`
-    : says;
+    ? `${message} The job still runs correctly, but would lose the rest if it restarted.`
+    : message;
 }
 
 interface JobProblem {
@@ -144,7 +144,7 @@ interface JobProblem {
 }
 
 function statusProblem(job: JobFacts): JobProblem | undefined {
-  const unhealthy = (says: string, damaged = false) => ({ message: `Job ${nameAndId(job)} ${says}`, damaged });
+  const unhealthy = (text: string, damaged = false) => ({ message: `Job ${nameAndId(job)} ${text}`, damaged });
   switch (job.status) {
     case "NOT_RUNNING":
       return unhealthy(job.quorum ? `is not running (it needs ${job.quorum} members)` : "is not running");
@@ -171,8 +171,8 @@ function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undef
   const gracePeriodFlag = runningEngine(context).line === "jet" ? " --grace-period=30" : "";
   const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
   const master = findMasterPod(context)?.name ?? `${name}-…`;
-  const says = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: it may hang. If no data comes out of it, delete the master's pod${cost}, and the next master starts it again from there: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
-  return { message: says, damaged: false };
+  const message = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: it may hang. If it produces no output, delete the master's pod${cost}, and the next master restarts it from that state: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
+  return { message, damaged: false };
 }
 
 function describeVanishedJobs({ context }: Assessment): string | undefined {
@@ -197,6 +197,6 @@ function describeWaitingJobs({ context }: Assessment): string[] {
   );
   return waiting.map((job) => {
     const blocker = resumeBlocker(context, job);
-    return `Job ${nameAndId(job)} is suspended, and not resumed yet. ${blocker ? explainCheck(blocker) : "The operator is about to resume it."}`;
+    return `Job ${nameAndId(job)} is suspended and has not been resumed yet. ${blocker ? explainCheck(blocker) : "The operator is about to resume it."}`;
   });
 }

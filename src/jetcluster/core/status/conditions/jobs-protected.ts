@@ -23,7 +23,7 @@ export function jobsProtected(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "JobsUnknown", message };
   }
   if (unprotected.length === 0) {
-    return { type, status: "True", reason: "AllProtected", message: "No active job lacks split-brain protection." };
+    return { type, status: "True", reason: "AllProtected", message: "Every active job has split-brain protection." };
   }
   const names = unprotected.map(nameAndId).sort().join(", ");
   return {

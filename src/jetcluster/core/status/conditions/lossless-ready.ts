@@ -9,7 +9,7 @@ const notTrusted = {
   status: "False",
   reason: "SaverNotTrusted",
   message:
-    "Members of stand-alone Jet 4.x tell their version only to config.hazelcast.management-center.trusted-interfaces, and the pod that saves needs it. Take the key away; a single member needs spec.replicas 3 with that edit, and can be alone again afterwards.",
+    "Members of stand-alone Jet 4.x report their version only to config.hazelcast.management-center.trusted-interfaces, and the archive pod needs it. Remove that key; with a single member, set spec.replicas to 3 in the same edit and scale back afterwards.",
 } as const;
 
 const disabledMessage =
@@ -37,7 +37,7 @@ export function losslessReady(assessment: Assessment): ConditionResult {
   const size = assessment.ledger?.stopped ? (assessment.ledger.formedSize ?? 0) : assessment.context.replicas;
   const bound = assessment.context.claims.filter((c) => c.bound && !c.deleting && c.ordinal < size).length;
   const note =
-    "HotRestart needs the licensed engine, on which this operator has not been run: its tests use a fake member that does what the engine's documentation says.";
+    "HotRestart needs the licensed engine, on which this operator has not been run: its tests use a fake member that follows the engine's documentation.";
   if (size === 0 || bound < size) {
     return {
       type,

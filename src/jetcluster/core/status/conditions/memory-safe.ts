@@ -41,7 +41,7 @@ export function memorySafe(assessment: Assessment): ConditionResult {
       type,
       status: "False",
       reason: "HeapsExceedNode",
-      message: `${podNames(crowded)} run on one node without a memory limit: each may take ${jvm.heapPercent} % of the node's memory for its heap, ${crowded.length * jvm.heapPercent} % together, and is killed when they do. Add nodes, or set spec.resources.limits.memory to what the node has for each member: ${share}.`,
+      message: `${podNames(crowded)} run on one node without a memory limit: each may take ${jvm.heapPercent} % of the node's memory for its heap, ${crowded.length * jvm.heapPercent} % together, and may then be killed. Add nodes, or set spec.resources.limits.memory to what the node has for each member: ${share}.`,
     };
   }
   return { type, status: "True", reason: "EnoughMemory", message: "The members' heaps fit on their nodes." };

@@ -82,7 +82,7 @@ function crowdedNode(pods: readonly PodFacts[], backupCount: number): readonly s
 function backupCountRemedy(needed: number, keepsState: boolean): string {
   if (needed <= maxBackupCount) {
     const first = keepsState ? "Set" : "Set spec.losslessRestart.mode to Archive, or jobs would be lost; then set";
-    return `${first} spec.backupCount to ${needed}: all members restart together, and jobs go on.`;
+    return `${first} spec.backupCount to ${needed}: all members restart together, and jobs resume.`;
   }
   return `More than ${maxBackupCount} are not possible: only a cluster of ${2 * maxBackupCount + 1} members or fewer is safe from that.`;
 }

@@ -31,7 +31,7 @@ export function partitionsSafe(assessment: Assessment): ConditionResult {
     const message = `The engine keeps ${kept} of ${formatCount(spec.backupCount, "backup")}: ${explainFewerBackups(assessment)}; all members then restart together.`;
     return { type, status: "False", reason: "BackupsFewer", message };
   }
-  return { type, status: "True", reason: "AllSafe", message: "Every member says that all backups are in place." };
+  return { type, status: "True", reason: "AllSafe", message: "Every member reports that all backups are in place." };
 }
 
 function explainFewerBackups({ context, cluster: { spec } }: Assessment): string {
@@ -40,6 +40,6 @@ function explainFewerBackups({ context, cluster: { spec } }: Assessment): string
     return `each copy needs a zone of its own, and members run in ${formatCount(zones, "zone")}. Let them run in more zones, or lower spec.backupCount`;
   }
   return hasUnresolvablePartitionGroups(spec)
-    ? "members cannot tell the groups that config.hazelcast.partition-group asks for. Remove that key"
+    ? "members cannot determine the groups that config.hazelcast.partition-group requires. Remove that key"
     : "config.hazelcast.partition-group keeps them in different groups, and too few groups have a member. Change its member-group, or remove that key";
 }

@@ -31,7 +31,7 @@ function quorumRemedy({ context, cluster }: Assessment, neededBy: string, needed
   if (!runningEngine(context).jobConfigUpdate) return `To tolerate more failures, resubmit the job or ${grow}.`;
   const how =
     cluster.spec.jobs.quorumRefresh === "Automatic"
-      ? "The operator lowers the job's quorum when the job is running with complete snapshots, the cluster is healthy and no maintenance window has to be awaited."
+      ? "The operator lowers the job's quorum when the job is running with complete snapshots, the cluster is healthy and maintenance windows allow it."
       : "To lower the job's quorum, set spec.jobs.quorumRefresh to Automatic.";
   return `${how} A job without snapshots must be resubmitted instead.`;
 }

@@ -76,8 +76,8 @@ export function ready(assessment: Assessment): ConditionResult {
   };
 }
 
-function aboutToAct({ message: says }: Pick<Extract<Step, { kind: "effect" }>, "message">): ConditionResult {
-  return { type, status: "False", reason: "Reconciling", message: `About to act: ${says}.` };
+function aboutToAct({ message }: Pick<Extract<Step, { kind: "effect" }>, "message">): ConditionResult {
+  return { type, status: "False", reason: "Reconciling", message: `Next action: ${message}.` };
 }
 
 /**

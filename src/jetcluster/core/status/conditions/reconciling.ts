@@ -28,5 +28,5 @@ export function reconciling(assessment: Assessment): ConditionResult {
       message: `${capitalizeSentence(explainPostponed(assessment.step.postponed))}.`,
     };
   }
-  return { type, status: "False", reason: "Settled", message: "The cluster is as its spec asks." };
+  return { type, status: "False", reason: "Settled", message: "The cluster matches its spec." };
 }

@@ -17,7 +17,7 @@ export function secretsCurrent(assessment: Assessment): ConditionResult {
       type,
       status: "True",
       reason: "SecretsUnchanged",
-      message: "No pod has seen a value of spec.config.secrets change.",
+      message: "No value in spec.config.secrets is known to have changed since the pods started.",
     };
   }
   const names = [...new Set(outdated.flatMap(({ changedSecrets = [] }) => changedSecrets))].sort();

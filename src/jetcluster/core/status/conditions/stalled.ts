@@ -27,7 +27,7 @@ export function stalled(assessment: Assessment): ConditionResult {
   }
   const failed = previousAttemptFailure(assessment);
   if (failed) return { type, status: "True", ...failed };
-  return { type, status: "False", reason: "Progressing", message: "Nothing stands in the way." };
+  return { type, status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
 }
 
 /**
@@ -42,7 +42,7 @@ function previousAttemptFailure({
   const last = ledger?.lastOperation;
   const isStopPending = usesArchive(context) && (isStopRequested(context) || needsFullRestart(context));
   if (isStopPending && last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
-    return { reason: "SaveFailed", message: `The last stop failed and is tried again: ${last.message}.` };
+    return { reason: "SaveFailed", message: `The last stop failed and is being retried: ${last.message}.` };
   }
   const previous = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
   const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(context);

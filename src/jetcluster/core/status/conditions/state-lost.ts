@@ -55,7 +55,7 @@ export function whyLossUnknown({
   const seen = views.views.flatMap(({ members }) => members.map(({ uuid }) => uuid));
   if (before.length > 0 && !before.some((uuid) => seen.includes(uuid))) {
     const message =
-      "None of the members that were last connected answers. Whether jobs or data are lost shows when all members are connected.";
+      "None of the members that were last connected answers. Whether jobs or data are lost will be known when all members are connected.";
     return { reason: "MembersReplaced", message };
   }
   const backups = currentBackupCount(context);
@@ -71,6 +71,6 @@ export function whyLossUnknown({
   const apart = `${size - live} of ${size} members are not connected to the others, ${formatFewBackups(backups)}.`;
   return {
     reason: "ViewsDiffer",
-    message: `${apart} Whether jobs or data are lost shows when they are connected again.`,
+    message: `${apart} Whether jobs or data are lost will be known when they are connected again.`,
   };
 }

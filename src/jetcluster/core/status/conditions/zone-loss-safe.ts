@@ -41,7 +41,7 @@ function evaluateZones({ context, cluster, quorum }: Assessment): Omit<Condition
     return { status: zones.length === 0 ? "False" : "Unknown", reason: "ZonesNotInUse", message };
   }
   const spread = `Members by zone: ${zones.map(([zone, pods]) => `${pods.length} in ${zone}`).join(", ")}.`;
-  const remedy = `With three members or more and room in three zones, spread them anew: ${restartCommand(cluster.metadata)}`;
+  const remedy = `With three members or more and capacity in three zones, redistribute them: ${restartCommand(cluster.metadata)}`;
   if (zones.length === 1) {
     return { status: "False", reason: "OneZone", message: `${spread} If it fails, everything is lost. ${remedy}` };
   }

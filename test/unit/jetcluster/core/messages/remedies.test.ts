@@ -6,7 +6,7 @@ const ownerReferenceForbidden =
   'persistentvolumeclaims "orders-archive" is forbidden: cannot set an ownerRef on a resource you can\'t delete: , <nil>';
 
 test.each([
-  ["a claim that may not be given an owner", ownerReferenceForbidden, "persistentVolumeClaims.allowDelete"],
+  ["a PVC on which an owner reference is forbidden", ownerReferenceForbidden, "persistentVolumeClaims.allowDelete"],
   [
     "a right that is missing",
     'services "orders" is forbidden: User "x" cannot patch resource "services" in API group "" in the namespace "shop"',

@@ -77,7 +77,7 @@ describe("while an archive is", () => {
 
   test.each<[string, Case, string]>([
     [
-      "does not count as stalled while it tells how far it is",
+      "does not count as stalled while it reports progress",
       { ...savingCase, archiveProgress: reportedProgress },
       "False",
     ],
@@ -148,12 +148,12 @@ describe("LosslessReady of a cluster in Archive mode", () => {
   test.each<[string, Case, string, ...(readonly string[])]>([
     ["before anything is known of what it holds", idleCluster(), "True ArchiveVolume", "orders-archive"],
     [
-      "where the members do not say what they hold",
+      "where the members do not report their state size",
       idleCluster({ stateSize: { known: false, reason: "NoAnswer: x" } }),
       "True ArchiveVolume",
       "NoAnswer: x",
     ],
-    ["with room enough", idleCluster({ stateSize: holds(2e9) }), "True ArchiveVolume", "2 GB", "10 s", "80 s"],
+    ["with enough free space", idleCluster({ stateSize: holds(2e9) }), "True ArchiveVolume", "2 GB", "10 s", "80 s"],
     ["that holds next to nothing", idleCluster({ stateSize: holds(1e6) }), "True ArchiveVolume", "1 MB", " 1 s "],
     [
       "that a deletion may not save in its time",
@@ -165,7 +165,7 @@ describe("LosslessReady of a cluster in Archive mode", () => {
       "spec.deletion.timeoutSeconds",
     ],
     [
-      "with too little room",
+      "with too little free space",
       idleCluster({ stateSize: holds(4e9) }),
       "False ArchiveVolumeTooSmall",
       " 10 GB",
@@ -186,7 +186,7 @@ describe("LosslessReady of a cluster in Archive mode", () => {
       " 10 min",
     ],
     [
-      "that was saved once, before it was asked again",
+      "that was saved once and has not been queried since",
       idleCluster({ ledger: formedLedger(3, { archive: { ...measured } }) }),
       "True ArchiveVolume",
       ...["2 GB", "20 s", "100 MB/s"],
@@ -198,7 +198,7 @@ describe("LosslessReady of a cluster in Archive mode", () => {
       ...["1 GB", "5 s", "40 s"],
     ],
     [
-      "that holds little now, beside archives that leave no room for the next one",
+      "with little state, whose existing archives leave no space for the next one",
       idleCluster({
         stateSize: holds(1e6),
         ledger: formedLedger(3, { archive: { ...measured, storedBytes: 2e9, olderStoredBytes: [5e9] } }),
@@ -207,20 +207,20 @@ describe("LosslessReady of a cluster in Archive mode", () => {
       "11 GB",
     ],
     [
-      "whose claim is not bound yet, by what it asks for",
+      "whose PVC is not bound yet, using the requested size",
       idleCluster({ stateSize: holds(1e9), archive: { claim: { ...claim, requested: "2Gi" }, work: undefined } }),
       "False ArchiveVolumeTooSmall",
       "2.1 GB",
       "3.9 GB",
     ],
     [
-      "whose claim waits for its first pod",
+      "whose PVC waits for its first pod",
       idleCluster({ archive: { claim: { ...claim, bound: false }, work: undefined } }),
       "True ArchiveVolume",
       "orders-archive",
     ],
     [
-      "whose claim nothing can be made for",
+      "whose PVC cannot be provisioned",
       idleCluster({ archive: { claim: { ...claim, bound: false, withoutClass: true }, work: undefined } }),
       "False ArchiveVolumeUnavailable",
       "StorageClass",

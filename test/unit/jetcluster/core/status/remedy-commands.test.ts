@@ -102,7 +102,7 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
     "kubectl create configmap -n shop zone --from-env-file=/dev/stdin",
   ],
   [
-    "a version in which jobs do not go on by themselves",
+    "a version on which jobs do not resume automatically",
     {
       jobs: [{ id: "r", name: "payments" }],
       size: 3,
@@ -140,7 +140,7 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
 
 test.each(cases)("the status has the complete remedy command for %s", (_, scenario, check, command) => {
   const blocked = statusAt(scenario).blockedBy?.find((each) => each.check === check);
-  expect(blocked, "the check is told").toBeDefined();
+  expect(blocked, "the check is reported").toBeDefined();
   expect(blocked?.command).toBe(command);
 });
 

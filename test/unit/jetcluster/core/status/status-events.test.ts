@@ -30,13 +30,13 @@ const stuck = status(["False", "Rolling"], ["True", "PodsNotReady"], "Roll");
 
 const cases: [string, JetClusterStatus | undefined, JetClusterStatus, string[]][] = [
   ["the first word about a cluster is no warning", undefined, status(["False", "Paused"]), ["Normal Paused"]],
-  ["that it forms, nothing: the StatefulSet's creation tells it", undefined, status(["False", "Forming"]), []],
+  ["nothing for Forming, which the StatefulSet's creation reports", undefined, status(["False", "Forming"]), []],
   ["a cluster that becomes ready", rolling, isReady, ["Normal Ready"]],
   ["a member that is missing", isReady, status(["False", "PodsNotReady"]), ["Warning PodsNotReady"]],
   ["the same as before, nothing", isReady, isReady, []],
-  ["what is about to be done, nothing: it is told once it is done", isReady, status(["False", "Reconciling"]), []],
-  ["a wait before an operation that was asked for", isReady, status(["False", "BudgetOpen"]), ["Normal BudgetOpen"]],
-  ["a start that was asked for", stopped, status(["False", "Starting"]), ["Normal Starting"]],
+  ["nothing for a pending action, which is reported once it is done", isReady, status(["False", "Reconciling"]), []],
+  ["a wait before a requested operation", isReady, status(["False", "BudgetOpen"]), ["Normal BudgetOpen"]],
+  ["a requested start", stopped, status(["False", "Starting"]), ["Normal Starting"]],
   ["a start that waits for the save's pod", stopped, status(["False", "ArchiveBusy"]), ["Normal ArchiveBusy"]],
   ["an operation that began", isReady, rolling, ["Normal Rolling"]],
   ["a refusal, once", isReady, refused, ["Warning JobsWouldStrand"]],

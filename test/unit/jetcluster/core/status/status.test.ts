@@ -129,7 +129,7 @@ describe("conditions", () => {
     [
       "Ready",
       "False Reconciling",
-      "a larger size asked for and about to be acted on",
+      "a requested scale-up that is about to start",
       { size: 3, spec: { replicas: 5 } },
     ],
     ["Ready", "False ViewsDiffer", "a split", split],
@@ -148,13 +148,13 @@ describe("conditions", () => {
     [
       "Ready",
       "True Ready",
-      "a whole cluster that is paused",
+      "a complete cluster that is paused",
       { size: 3, metadata: { annotations: { [annotation.paused]: "true" } } },
     ],
     [
       "Ready",
       "False Paused",
-      "a paused cluster of another size than is asked for",
+      "a paused cluster whose size differs from the spec",
       { size: 3, spec: { replicas: 5 }, metadata: { annotations: { [annotation.paused]: "true" } } },
     ],
     ["JobsHealthy", "False SnapshotIncomplete", "a job whose snapshots lack entries", losing("RUNNING")],
@@ -256,7 +256,7 @@ describe("conditions", () => {
     [
       "QuorumMet",
       "Unknown MembersUnknown",
-      "too few that answer",
+      "too few members that respond",
       { size: 3, member: { 0: "timeout", 1: "timeout", 2: "timeout" } },
     ],
     ["QuorumMet", "Unknown NotFormed", "no cluster yet", {}],

@@ -30,12 +30,12 @@ describe("a job's snapshots", () => {
   test.each<[string, readonly SnapshotComparison[], string]>([
     ["are unchecked before the first comparison", [], "Unchecked"],
     [
-      "are unchecked after two whole ones: with large states some are",
+      "are unchecked after two complete ones, which can be chance with large states",
       [completeComparison, completeComparison],
       "Unchecked",
     ],
     [
-      "are complete after three whole ones in a row",
+      "are complete after three complete comparisons in a row",
       [completeComparison, completeComparison, completeComparison],
       "Complete",
     ],
@@ -45,9 +45,9 @@ describe("a job's snapshots", () => {
       [completeComparison, completeComparison, completeComparison, lossyComparison],
       "Incomplete",
     ],
-    ["stay incomplete after two whole ones", [lossyComparison, completeComparison, completeComparison], "Incomplete"],
+    ["stay incomplete after two good ones", [lossyComparison, completeComparison, completeComparison], "Incomplete"],
     [
-      "are complete again after three whole ones",
+      "are complete again after three complete comparisons",
       [lossyComparison, completeComparison, completeComparison, completeComparison],
       "Complete",
     ],

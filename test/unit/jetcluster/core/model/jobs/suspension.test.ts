@@ -38,7 +38,7 @@ describe("a job that was suspended by a member loss", () => {
       "ran and had no snapshot then and has none now",
       { lastActive: { snapshot: undefined }, snapshot: undefined, recordedAt: 1 },
     ],
-    ["went on for long after its last snapshot", { recordedAt: 108_050 }],
+    ["kept running long after its last snapshot", { recordedAt: 108_050 }],
     [
       "stands on a snapshot that came in turn",
       { lastActive: { snapshot: third }, snapshot: onSchedule, recordedAt: 110_200 },
@@ -53,13 +53,13 @@ describe("a job whose suspension is not attributed to a member loss", () => {
   const soon = { id: 4, startedAt: 105_049, endedAt: 105_099 };
   const late = { id: 4, startedAt: 105_551, endedAt: 105_600 };
   test.each<[string, Partial<JobFacts>]>([
-    ["was suspended right after a snapshot, and nobody saw it run", {}],
+    ["was suspended right after a snapshot and was never observed running", {}],
     ["was suspended seconds after a snapshot, by members that starve", { recordedAt: 107_950 }],
     ["took a snapshot out of turn", { lastActive: { snapshot: third }, snapshot: offSchedule, recordedAt: 103_150 }],
     ["took one a moment too soon", { lastActive: { snapshot: third }, snapshot: soon, recordedAt: 105_200 }],
     ["took one later than its turn", { lastActive: { snapshot: third }, snapshot: late, recordedAt: 105_700 }],
     ["had taken none when it last ran", { lastActive: { snapshot: undefined } }],
-    ["scales by itself: no loss suspends it", { autoScaling: true, recordedAt: 108_050 }],
+    ["has auto-scaling, so a member loss does not suspend it", { autoScaling: true, recordedAt: 108_050 }],
     ["has a configuration that could not be read", { autoScaling: undefined, recordedAt: 108_050 }],
     ["keeps no state: a loss would have ended it", { keepsState: false, recordedAt: 108_050 }],
     ["has a record that could not be read", { recordedAt: undefined, lastActive: { snapshot: third } }],

@@ -35,7 +35,7 @@ test.each<[string, Ledger | undefined, "open" | "closed"]>([
   ["while a stop that was given up is undone", enterStep(preparing, "ResumingJobs", at), "open"],
   ["in a stop that has nothing to prepare", beginStop(formedLedger(3), 3, "Suspend", at), "closed"],
   ["while all go", halting, "closed"],
-  ["while nobody runs", finishStop(halting, at), "closed"],
+  ["while no member runs", finishStop(halting, at), "closed"],
 ])("client access %s", (_, ledger, gate) => {
   expect(clientAccess(ledger)).toBe(gate);
 });

@@ -18,7 +18,7 @@ const job = (completeness: SnapshotCompleteness, status: JobFacts["status"] = "R
 });
 
 test.each<[string, Case, 0 | 1]>([
-  ["one of a cluster that is whole and quiet", { size: 3, ...closed }, 1],
+  ["one of a complete, idle cluster", { size: 3, ...closed }, 1],
   ["none where no backup covers it", { size: 3, spec: { backupCount: 0 } }, 0],
   ["none where not more than half would stay", { size: 1 }, 0],
   [
@@ -26,9 +26,9 @@ test.each<[string, Case, 0 | 1]>([
     { size: 3, ...open, ...job(incomplete) },
     0,
   ],
-  ["one where somebody has accepted that loss", { size: 3, ...accepted, ...job(incomplete) }, 1],
+  ["one where the user has accepted that loss", { size: 3, ...accepted, ...job(incomplete) }, 1],
   ["one where the job is suspended: nothing more is lost", { size: 3, ...job(incomplete, "SUSPENDED") }, 1],
-  ["one where large snapshots are whole", { size: 3, ...closed, ...job(complete) }, 1],
+  ["one where large snapshots are complete", { size: 3, ...closed, ...job(complete) }, 1],
   ["none more while snapshots are being compared", { size: 3, ...closed, ...job(unchecked(1)) }, 0],
   ["as before while snapshots are being compared", { size: 3, ...open, ...job(unchecked(1)) }, 1],
   ["one where snapshots cannot be compared", { size: 3, ...closed, ...job(unchecked(11)) }, 1],

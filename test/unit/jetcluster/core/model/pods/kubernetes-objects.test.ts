@@ -25,7 +25,7 @@ test.each<[string, Record<string, object>, boolean]>([
 
 test.each<[string, object, boolean]>([
   ["the node stopped reporting", { status: "False" }, true],
-  ["the kubelet says that a readiness gate is open", { status: "False", reason: "ReadinessGatesNotReady" }, false],
+  ["the kubelet reports an unmet readiness gate", { status: "False", reason: "ReadinessGatesNotReady" }, false],
 ])("detects a lost node from an unready pod whose containers are ready: %s", (_, ready, nodeLost) => {
   const conditions = [
     { type: "Ready", ...ready },
@@ -79,7 +79,7 @@ test.each<[string, object, number | undefined, object]>([
 });
 
 test.each<[string, object, object, boolean]>([
-  ["the kubelet tells one", {}, { resources: { limits: { memory: "1Gi" } } }, true],
+  ["the kubelet reports one", {}, { resources: { limits: { memory: "1Gi" } } }, true],
   [
     "a LimitRange has set one",
     {
@@ -98,7 +98,7 @@ test.each<[string, object, object, boolean]>([
     {},
     false,
   ],
-  ["nobody has set one", {}, { resources: { limits: { cpu: "1" } } }, false],
+  ["none is set", {}, { resources: { limits: { cpu: "1" } } }, false],
 ])("detects a memory limit that the spec does not set: %s", (_, annotations, more, limitedElsewhere) => {
   const engine = { name: "engine", image: "", imageID: "", ready: true, restartCount: 0, ...more };
   const pod = { metadata: { name: "orders-0", annotations }, status: { containerStatuses: [engine] } };

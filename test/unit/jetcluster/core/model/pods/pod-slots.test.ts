@@ -31,10 +31,10 @@ describe("a pod slot", () => {
     [
       "Pending",
       "None",
-      "whose pod has had no room for a moment",
+      "whose pod has been unschedulable briefly",
       withLastPod({ ...unschedulable, createdAt: now - 20_000, waitingReason: "0/3 nodes" }),
     ],
-    ["CannotStart", "None", "whose pod has long had no room", withLastPod(unschedulable)],
+    ["CannotStart", "None", "whose pod has long been unschedulable", withLastPod(unschedulable)],
     ["Crashing", "None", "whose container ends again and again", withLastPod(crashing)],
     ["Starting", "None", "whose pod is about to be made", withLastPod({}, { pods: [0, 1] })],
     [

@@ -61,7 +61,7 @@ test.each<[string, Case, RegExp, RegExp, string | undefined]>([
     /spec\.config/,
     edit,
   ],
-  ["something that nobody has recorded", withTermination({ exitCode: 2 }), /\b2$/, /./, log],
+  ["an unrecorded cause", withTermination({ exitCode: 2 }), /\b2$/, /./, log],
 ])(
   "reports the cause and a remedy for a member that was terminated by %s",
   (_, scenario, observed, remedy, command) => {

@@ -98,9 +98,9 @@ describe("AllStateKept", () => {
       "False StateNotKept",
       ["event journal/a"],
     ],
-    ["nobody was asked yet", { ...whole, stateSize: undefined, jobs: [] }, "Unknown LossUnknown", []],
+    ["no member was queried yet", { ...whole, stateSize: undefined, jobs: [] }, "Unknown LossUnknown", []],
     [
-      "nobody answers, but the jobs are known",
+      "no member responds, but the jobs are known",
       { ...whole, stateSize: { known: false, reason: "NoAnswer: x" } },
       "False StateNotKept",
       ["job/clicks"],

@@ -27,7 +27,7 @@ describe("StateLost is Unknown", () => {
       "ViewsDiffer",
     ],
     [
-      "while nobody of the last whole cluster answers",
+      "while no member of the last complete cluster responds",
       {
         size: 3,
         ledger: formedLedger(3, { members: ["a", "b", "c"] }),
