@@ -43,8 +43,8 @@ public final class PodDiscovery extends AbstractDiscoveryStrategy {
         super(logger, properties);
         this.own = own;
         this.zone = read(ZONE);
-        String told = read(PUBLIC_ADDRESS);
-        this.outside = told == null ? own : unresolved(told);
+        String publicAddress = read(PUBLIC_ADDRESS);
+        this.outside = publicAddress == null ? own : unresolved(publicAddress);
     }
 
     @Override

@@ -88,7 +88,7 @@ export function restartedWhilePassive({ members, ledger: { members: before } }: 
     return before.every((uuid) => member.view.some((seen) => seen.uuid === uuid)) ? [] : [member.pod];
   });
   if (fresh.length === 0) return undefined;
-  return `${fresh.join(", ")} restarted while the cluster was PASSIVE, so the engine drops the data of the restarted members`;
+  return `${fresh.join(", ")} restarted while the cluster was PASSIVE, and the engine then drops what such a member held`;
 }
 
 /**
