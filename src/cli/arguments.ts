@@ -163,15 +163,15 @@ export function checkClusterName(name: string): void {
 }
 
 /** @throws UsageError */
-export function checkNamespace(flag: string, optionValues: string | undefined): void {
-  if (optionValues === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(optionValues)) return;
-  throw new UsageError(`invalid --${flag} "${optionValues}": a namespace has at most 63 characters (a-z, 0-9 and "-")`);
+export function checkNamespace(flag: string, value: string | undefined): void {
+  if (value === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(value)) return;
+  throw new UsageError(`invalid --${flag} "${value}": a namespace has at most 63 characters (a-z, 0-9 and "-")`);
 }
 
 /** @throws UsageError */
-export function checkOutput(optionValues: string | undefined): void {
-  if (optionValues !== undefined && optionValues !== "json")
-    throw new UsageError(`invalid --output "${optionValues}": expected json`);
+export function checkOutput(value: string | undefined): void {
+  if (value !== undefined && value !== "json")
+    throw new UsageError(`invalid --output "${value}": expected json`);
 }
 
 /** @throws UsageError */

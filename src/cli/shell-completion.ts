@@ -91,7 +91,7 @@ function parseLeniently(before: readonly string[], commands: readonly Command[])
   // A missing positional argument is not an error during completion.
   const lenient = commands.map((command) => ({
     ...command,
-    words: [{ name: "", required: false, many: true as const }],
+    positionals: [{ name: "", required: false, many: true as const }],
   }));
   return parseArguments(before, lenient);
 }

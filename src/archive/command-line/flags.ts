@@ -35,7 +35,7 @@ export const nonceFlag = matchingFlag(
 );
 
 /** The generations that retention must not delete. */
-export const protectedGenerationFlags = { retainedNonce: nonceFlag.exactOptional(), pinned: nonceFlag.exactOptional() };
+export const protectedGenerationFlags = { noted: nonceFlag.exactOptional(), pinned: nonceFlag.exactOptional() };
 
 /** The limits of a backup, both on the volume and in a bucket. */
 export const backupLimitFlags = {

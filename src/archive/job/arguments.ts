@@ -55,7 +55,7 @@ export interface ArchivingTask extends Common {
   /** The number of verified generations of this kind to keep, including the new one. */
   readonly keep: number;
   /** The nonce of the cluster's current archive, which is kept in addition to those. */
-  readonly retainedNonce?: string;
+  readonly noted?: string;
   /** Nonce of the generation that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
   readonly exclude: readonly string[];
@@ -85,7 +85,7 @@ export interface BackupTask extends ArchivingTask {
   readonly clusterId?: string;
   /** The maximum rate at which data is read from the members. Undefined means unlimited. */
   readonly bytesPerSecond?: number;
-  /** Backups that are older than this many days are removed after this one, except for the `retainedNonce` one. */
+  /** Backups that are older than this many days are removed after this one, except for the `noted` one. */
   readonly keepDays?: number;
 }
 

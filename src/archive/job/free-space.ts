@@ -10,7 +10,7 @@ import type { ArchivingTask, BackupTask } from "./arguments.ts";
 /**
  * Checks, before anything is stopped, that the volume belongs to this cluster, is writable and has space for another
  * archive. It first removes the leftovers of interrupted saves and the archives beyond `keep`, so that lowering `keep`
- * frees space immediately. The newest verified archive and the `retainedNonce` one are always kept.
+ * frees space immediately. The newest verified archive and the `noted` one are always kept.
  * @returns the size in bytes of each verified archive, newest first
  * @throws ArchiveError that names the volume and a remedy
  */
@@ -18,16 +18,16 @@ export async function prepareVolume({
   directory,
   owner,
   keep,
-  retainedNonce,
+  noted,
   pinned,
 }: ArchivingTask): Promise<number[]> {
   await claimVolume(directory, owner);
   for (const each of [directory, ...(await findBackupDirectories(directory))]) {
     await removeInterrupted(each);
-    await removeUnverified(each, retainedNonce);
+    await removeUnverified(each, noted);
   }
   // An archive that cannot be removed reduces the free space, which is checked below.
-  await tryPrune(directory, keep, [retainedNonce, pinned]);
+  await tryPrune(directory, keep, [noted, pinned]);
   await requireWritable(directory);
   const sizes = await verifiedSizes(directory);
   const needed = requiredFreeBytes(sizes[0] ?? 0);
@@ -58,9 +58,9 @@ export async function removeExpiredBackups(
     directory,
     keepDays,
     nonce,
-    retainedNonce,
+    noted,
     pinned,
-  }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "retainedNonce" | "pinned">,
+  }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted" | "pinned">,
   now: number,
 ): Promise<void> {
   if (keepDays === undefined) return;
@@ -68,7 +68,7 @@ export async function removeExpiredBackups(
     ({ content }) =>
       content.kind === "complete" && now - Date.parse(content.manifest.createdAt) <= keepDays * dayMillis,
   );
-  await tryPrune(directory, 1, [nonce, retainedNonce, pinned, ...recent.map((each) => each.nonce)]);
+  await tryPrune(directory, 1, [nonce, noted, pinned, ...recent.map((each) => each.nonce)]);
 }
 
 async function verifiedSizes(volume: string): Promise<number[]> {

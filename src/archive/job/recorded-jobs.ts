@@ -29,11 +29,11 @@ export async function recordJobs(cluster: OpenCluster): Promise<RecordedJob[]> {
  */
 export async function waitUntilQuiesced(
   cluster: OpenCluster,
-  retainedNonce: readonly RecordedJob[],
+  recordedJobs: readonly RecordedJob[],
   busy: readonly JobId[],
   whileWaiting: () => Promise<void> = async () => {},
 ): Promise<RecordedJob[]> {
-  const all = new Map(retainedNonce.map((job) => [job.id, job]));
+  const all = new Map(recordedJobs.map((job) => [job.id, job]));
   for (let polls = 0; ; polls += 1) {
     const isDue = polls % (polls < initialPolls ? pollsBetweenLists.atFirst : pollsBetweenLists.later) === 0;
     const isListed = isDue || isQuiesced(await cluster.maps.state(), busy);

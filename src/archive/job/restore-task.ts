@@ -17,17 +17,17 @@ export async function runRestoreTask(
   { access, health, signal }: TaskContext,
 ): Promise<ArchiveJobResult> {
   const { directory, owner, nonce, digest, mostQuorum, jobs, mapStores, include, unrestorable } = task;
-  const retainedNonce = { number: task.generation, nonce, digest };
+  const requested = { number: task.generation, nonce, digest };
   const startedAt = performance.now();
   let meter: ProgressMeter | undefined;
-  const generation = await openGeneration({ directory, owner }, retainedNonce, {
+  const generation = await openGeneration({ directory, owner }, requested, {
     signal,
     onFound: (manifest) => {
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
     },
     onBlock: (counts) => meter?.add(counts),
   });
-  if (task.kind === "check") return buildJobResult({ ...retainedNonce, manifest: generation.manifest }, startedAt);
+  if (task.kind === "check") return buildJobResult({ ...requested, manifest: generation.manifest }, startedAt);
   health.ready();
   const lowered = mostQuorum === undefined ? {} : { mostQuorum };
   const options = {
@@ -43,7 +43,7 @@ export async function runRestoreTask(
   const { manifest } = generation;
   const skipped = restored.skipped && { dropped: shortList(restored.skipped) };
   return {
-    ...buildJobResult({ ...retainedNonce, manifest }, startedAt),
+    ...buildJobResult({ ...requested, manifest }, startedAt),
     ...summarizeRestoredJobs(manifest, restored),
     ...skipped,
   };

@@ -64,13 +64,13 @@ export async function copyAndVerify(
   { access, health, signal }: TaskContext,
   { files, older, copy }: CopyStep,
 ): Promise<ArchiveJobResult> {
-  const { directory, owner, nonce, retainedNonce, uid, size: formedSize, exclude, include, mapStores, declared } = task;
+  const { directory, owner, nonce, noted, uid, size: formedSize, exclude, include, mapStores, declared } = task;
   const startedAt = performance.now();
   const copied = { files, streams: streamCounts.save, signal, onProgress: health.progress };
   const request = { cluster: access, uid, formedSize, choice: { exclude, include, mapStores, declared }, ...copied };
   let meter: ProgressMeter | undefined;
   const kept = await writeVerifiedGeneration({ directory, owner }, task.keep, {
-    ...{ nonce, signal, files, retainedNonce, pinned: task.pinned },
+    ...{ nonce, signal, files, noted, pinned: task.pinned },
     async copy(generation) {
       const manifest = await copy(request, generation);
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
@@ -116,9 +116,9 @@ async function prepareAndWaitForStop(task: SaveTask, { access, health, signal }:
   const unflushed = checked((await unlessPassive(() => flushSlowMaps(maps, writeBehindOptions))) ?? new Map());
   await listIndexes();
   health.ready();
-  const retainedNonce = await waitUntilQuiesced(cluster, jobs, task.busy, listIndexes);
+  const recordedJobs = await waitUntilQuiesced(cluster, jobs, task.busy, listIndexes);
   const unwritten = new Set([...unflushed, ...checked(await drainQueues(maps, writeBehindOptions))]);
-  return { recordedJobs: retainedNonce, indexes, unwritten: [...unwritten] };
+  return { recordedJobs, indexes, unwritten: [...unwritten] };
 }
 
 interface StoppedCluster {

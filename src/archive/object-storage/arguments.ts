@@ -134,11 +134,11 @@ const storageCommands: CommandTable<StorageTask> = {
         ...backupLimitFlags,
         keep: integerFlag(1, 99_999).exactOptional(),
       },
-      toTask({ keep, keepDays, retainedNonce, pinned, bytesPerSecond, ...values }) {
+      toTask({ keep, keepDays, noted, pinned, bytesPerSecond, ...values }) {
         const retention = {
           ...(keep !== undefined && { keep }),
           ...(keepDays !== undefined && { days: keepDays }),
-          ...(retainedNonce !== undefined && { retainedNonce }),
+          ...(noted !== undefined && { noted }),
           ...(pinned !== undefined && { pinned }),
         };
         return { kind: "upload", ...toTransfer(values), retention, bytesPerSecond };

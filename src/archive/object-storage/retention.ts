@@ -9,7 +9,7 @@ export interface Retention {
    * The nonce of the generation that the operator has recorded as good. It is kept, because a newer one may come from a
    * cluster that had just lost part of its data.
    */
-  readonly retainedNonce?: string;
+  readonly noted?: string;
   /** Nonce of the backup that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
 }
@@ -32,7 +32,7 @@ export const abandonedAfterMillis = dayMillis;
  */
 export function supersededGenerations(
   all: readonly StoredGeneration[],
-  { keep, days, retainedNonce, pinned }: Retention,
+  { keep, days, noted, pinned }: Retention,
   now: number,
   uploaded?: string,
 ): StoredGeneration[] {
@@ -51,7 +51,7 @@ export function supersededGenerations(
     generation.content.kind === "interrupted" ? ageMillis(generation) > abandonedAfterMillis : isBounded;
   return generations
     .slice(generations.indexOf(oldest) + 1)
-    .filter(({ nonce }) => nonce !== uploaded && nonce !== retainedNonce && nonce !== pinned)
+    .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && nonce !== pinned)
     .filter(isRemovable);
 }
 

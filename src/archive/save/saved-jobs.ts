@@ -40,7 +40,7 @@ const noJobChangesRemedy = "do not submit or resume jobs during a stop";
  */
 export async function readJobsToSave(
   cluster: OpenCluster,
-  retainedNonce: readonly RecordedJob[],
+  recordedJobs: readonly RecordedJob[],
   busy: readonly JobId[],
 ): Promise<SavedJob[]> {
   const listed = (await liveJobs(cluster)).filter(({ light }) => !light);
@@ -52,7 +52,7 @@ export async function readJobsToSave(
       noJobChangesRemedy,
     );
   }
-  const before = new Map(retainedNonce.map(({ id, status }) => [id, status]));
+  const before = new Map(recordedJobs.map(({ id, status }) => [id, status]));
   const details = await fetchJobDetails(
     cluster,
     listed.map(({ id }) => id),

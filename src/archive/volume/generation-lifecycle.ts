@@ -54,7 +54,7 @@ export async function writeVerifiedGeneration(
     /** Lets the caller identify the generation later. Defaults to a random value. */
     readonly nonce?: string;
     /** The nonce of the generation that the cluster's ledger names. */
-    readonly retainedNonce?: string | undefined;
+    readonly noted?: string | undefined;
     /** Nonce of the generation that a user has asked to restore, which is never deleted. */
     readonly pinned?: string | undefined;
   },
@@ -81,7 +81,7 @@ export async function writeVerifiedGeneration(
     nonce,
     digest,
     manifest,
-    ...(await tryPrune(directory, keep, [nonce, options.retainedNonce, options.pinned])),
+    ...(await tryPrune(directory, keep, [nonce, options.noted, options.pinned])),
   };
 }
 
@@ -122,7 +122,7 @@ async function findParentDirectory(volume: string, { number, nonce }: ArchiveNam
  */
 export async function openGeneration(
   { directory, owner }: ArchiveVolume,
-  retainedNonce: ArchiveName,
+  name: ArchiveName,
   options: VerifyOptions & {
     /** Called with the manifest before verification starts. */
     readonly onFound?: (manifest: Manifest) => void;
@@ -130,8 +130,8 @@ export async function openGeneration(
 ): Promise<VerifiedGeneration & Generation> {
   await checkVolume(directory, owner);
   const { manifest, ...generation } = await findGeneration(
-    await findParentDirectory(directory, retainedNonce),
-    retainedNonce,
+    await findParentDirectory(directory, name),
+    name,
   );
   options.onFound?.(manifest);
   await requireVerified(generation, manifest, { ...options, wasVerified: true });

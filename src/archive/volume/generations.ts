@@ -123,12 +123,12 @@ export async function markVerified({ directory }: Generation, digest: string): P
  */
 export async function findGeneration(
   volume: string,
-  retainedNonce: { readonly number: number; readonly nonce: string; readonly digest: string },
+  expected: { readonly number: number; readonly nonce: string; readonly digest: string },
 ): Promise<Generation & ReadManifest> {
-  const generation = generationAt(volume, retainedNonce);
+  const generation = generationAt(volume, expected);
   const read = await readManifest(generation);
-  if (read.digest === retainedNonce.digest) return { ...generation, ...read };
-  const mismatch = { found: read.digest, expected: retainedNonce.digest };
+  if (read.digest === expected.digest) return { ...generation, ...read };
+  const mismatch = { found: read.digest, expected: expected.digest };
   throw new WrongFileError(join(generation.directory, manifestName), "the digest", mismatch);
 }
 
@@ -148,9 +148,9 @@ export async function removeInterrupted(volume: string): Promise<Generation[]> {
  * @returns the removed generations
  * @throws ArchiveIoError
  */
-export async function removeUnverified(volume: string, retainedNonce?: string): Promise<Generation[]> {
+export async function removeUnverified(volume: string, noted?: string): Promise<Generation[]> {
   const isLeftover = ({ nonce, content }: FoundGeneration) =>
-    content.kind === "complete" && !content.verified && nonce !== retainedNonce;
+    content.kind === "complete" && !content.verified && nonce !== noted;
   return removeAll((await listGenerations(volume)).filter(isLeftover));
 }
 

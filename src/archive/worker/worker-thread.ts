@@ -63,7 +63,7 @@ interface PendingRequest {
 class WorkerConnection {
   readonly #worker = new Worker(workerEntryPoint);
   readonly #pendingRequests = new Map<number, PendingRequest>();
-  #questions = 0;
+  #requestCount = 0;
   #failure: Error | undefined;
 
   constructor() {
@@ -73,7 +73,7 @@ class WorkerConnection {
   }
 
   request(
-    question: WorkerRequest,
+    request: WorkerRequest,
     {
       onBlock,
       transfer = [],
@@ -84,9 +84,9 @@ class WorkerConnection {
         reject(this.#failure);
         return;
       }
-      const number = this.#questions++;
+      const number = this.#requestCount++;
       this.#pendingRequests.set(number, { onBlock, resolve, reject });
-      this.#worker.postMessage({ number, question }, [...transfer]);
+      this.#worker.postMessage({ number, request }, [...transfer]);
     });
   }
 

@@ -125,5 +125,5 @@ function isRemovingFinalizer({ observation }: ReconcileContext, step: Step): boo
 }
 
 function isStatusOnly(step: Step): boolean {
-  return step.kind === "blocked" && step.by.some(({ check }) => blockReasons[check] === "HandsOff");
+  return step.kind === "blocked" && step.by.some(({ check }) => blockReasons[check] === "StatusOnly");
 }

@@ -30,7 +30,7 @@ describe("a read-only volume", () => {
     const result = await runScenarioOnTmpfs<Record<string, unknown>>(freshDirectory(), "readOnly", "size=8m");
     expect(result["save"]).toMatch(/^ArchiveIoError .*generation-2-\w+: .*EROFS/);
     expect(result["verify"]).toBe(0);
-    expect(result["said"]).toEqual([naming(/\b1\b/, " 50 ", "1.0 MB")]);
+    expect(result["output"]).toEqual([naming(/\b1\b/, " 50 ", "1.0 MB")]);
     expect(result["states"]).toEqual(["1 complete true"]);
   }, 120_000);
 });

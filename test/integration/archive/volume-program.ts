@@ -123,10 +123,10 @@ async function readOnlyVolume(volume: string) {
   await saveSampleArchive(volume, 1_000_000);
   execFileSync("mount", ["-o", "remount,ro", volume]);
   const save = await describeOutcome(() => saveSampleArchive(volume, 1_000));
-  const said: string[] = [];
-  const output = { print: (text: string) => said.push(text), printError: (text: string) => said.push(text) };
+  const lines: string[] = [];
+  const output = { print: (text: string) => lines.push(text), printError: (text: string) => lines.push(text) };
   const verify = await runCommand(["verify", volume], output);
-  return { save, verify, output: said, states: await describeGenerations(volume) };
+  return { save, verify, output: lines, states: await describeGenerations(volume) };
 }
 
 /** Returns the outcome of starting a restore Job and a save Job on the volume in its current state. */
@@ -164,9 +164,9 @@ async function workKeepFewer(volume: string) {
   await saveSampleArchive(volume, 8_000_000);
   await saveSampleArchive(volume, 8_000_000);
   const remainingGenerations = async () => (await listGenerations(volume)).map(({ number }) => number);
-  const retainedNonce = (await listGenerations(volume))[1]?.nonce ?? "";
+  const noted = (await listGenerations(volume))[1]?.nonce ?? "";
   const two = { ...(await attemptSave(volume, { keep: 2 })), left: await remainingGenerations() };
-  const withNoted = { ...(await attemptSave(volume, { keep: 1, retainedNonce })), left: await remainingGenerations() };
+  const withNoted = { ...(await attemptSave(volume, { keep: 1, noted })), left: await remainingGenerations() };
   const one = { ...(await attemptSave(volume, { keep: 1 })), left: await remainingGenerations() };
   return { two, noted: withNoted, one };
 }

@@ -109,27 +109,27 @@ export class ArchiveProgram {
     volume.claim(owner);
     await this.#removeInterrupted(volume.backups);
     await this.#removeInterrupted();
-    await this.#prune(task.keep, task.retainedNonce);
+    await this.#prune(task.keep, task.noted);
     volume.requireRoom();
-    const retainedNonce = new Set(this.#jobIds());
+    const noted = new Set(this.#jobIds());
     await this.#step("has noted the jobs");
     this.onReady();
     while (this.#look().island.state !== requiredClusterState(task)) {
       await this.#step(`waits for ${requiredClusterState(task)}`, statePollMillis);
-      for (const id of this.#jobIds()) retainedNonce.add(id);
+      for (const id of this.#jobIds()) noted.add(id);
     }
     if (this.#parts.bend.pruneFirst) await this.#prune(task.keep - 1, undefined);
     await this.#removeInterrupted();
     const generation = volume.create(task.nonce);
     try {
-      const manifest = await this.#copy(generation, retainedNonce, task);
+      const manifest = await this.#copy(generation, noted, task);
       await this.#step("writes the manifest");
       volume.complete(generation, manifest);
       if (this.#parts.bend.markFirst) await this.#mark(generation, task);
       await this.#readBack(generation);
       await this.#step("marks it");
       generation.verified = true;
-      await this.#prune(task.keep, task.retainedNonce, generation);
+      await this.#prune(task.keep, task.noted, generation);
       return successResult(generation);
     } catch (error) {
       // A killed program does not clean up.
@@ -144,7 +144,7 @@ export class ArchiveProgram {
     await this.#step("claims the volume");
     this.volume.claim(`${task.owner.namespace}/${task.owner.name}`);
     await this.#removeInterrupted(backups);
-    await this.#prune(task.keep, task.retainedNonce, undefined, backups);
+    await this.#prune(task.keep, task.noted, undefined, backups);
     backups.requireRoom();
     await this.#step("has room");
     this.onReady();
@@ -164,7 +164,7 @@ export class ArchiveProgram {
       await this.#step("marks it");
       if (!backups.generations.includes(generation)) throw new VolumeError("the backup has been removed");
       generation.verified = true;
-      await this.#prune(task.keep, task.retainedNonce, generation, backups);
+      await this.#prune(task.keep, task.noted, generation, backups);
       return successResult(generation);
     } catch (error) {
       if (this.alive && !generation.verified) backups.remove(generation);
@@ -172,9 +172,9 @@ export class ArchiveProgram {
     }
   }
 
-  async #mark(generation: StoredGeneration, { keep, retainedNonce }: SaveTask): Promise<void> {
+  async #mark(generation: StoredGeneration, { keep, noted }: SaveTask): Promise<void> {
     generation.verified = true;
-    await this.#prune(keep, retainedNonce);
+    await this.#prune(keep, noted);
   }
 
   async #removeInterrupted(directory = this.volume): Promise<void> {
@@ -184,13 +184,13 @@ export class ArchiveProgram {
     }
   }
 
-  async #copy(generation: StoredGeneration, retainedNonce: ReadonlySet<string>, task: SaveTask) {
+  async #copy(generation: StoredGeneration, noted: ReadonlySet<string>, task: SaveTask) {
     const before = this.#standingStill(task);
     const jobs = before.jobs.all();
     for (const { id, status } of jobs) {
       if (status !== "SUSPENDED" && !task.busy.includes(id) && !this.#parts.bend.takesAnyJob)
         throw new ProgramAborted(`job ${id} is ${status}, not SUSPENDED`);
-      if (!retainedNonce.has(id)) throw new ProgramAborted(`job ${id} came after the jobs were noted`);
+      if (!noted.has(id)) throw new ProgramAborted(`job ${id} came after the jobs were noted`);
     }
     const members = memberUuidList(before);
     const snapshots = new Map(jobs.map(({ id, snapshot }) => [id, snapshot?.id]));
@@ -228,13 +228,13 @@ export class ArchiveProgram {
 
   async #prune(
     keep: number,
-    retainedNonce: string | undefined,
+    noted: string | undefined,
     own?: StoredGeneration,
     directory = this.volume,
   ): Promise<void> {
     const [newest] = directory.marked;
     const oldest = directory.marked[keep - 1];
-    const stays = this.#parts.bend.ignoresNoted ? undefined : retainedNonce;
+    const stays = this.#parts.bend.ignoresNoted ? undefined : noted;
     const superseded = directory.generations.filter((each) => {
       if (!newest || (each.number >= newest.number && keep > 0) || each.nonce === stays || each === own) return false;
       return keep === 0 || !each.manifest || !each.verified || (oldest !== undefined && each.number < oldest.number);

@@ -75,7 +75,7 @@ describe("docs/troubleshooting.md", () => {
 
   test("separates the checks that clear on their own from those that need the user", () => {
     const misplaced = Object.entries(blockReasons).filter(
-      ([check, ending]) => !namesIn(ending === "ByItself" ? waiting : blocked).includes(check),
+      ([check, ending]) => !namesIn(ending === "Transient" ? waiting : blocked).includes(check),
     );
     expect(misplaced).toEqual([]);
   });

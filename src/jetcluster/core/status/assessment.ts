@@ -69,13 +69,13 @@ export function largestView(views: Views): View | undefined {
 }
 
 /** Formats a failed check as a message with what was observed, what is needed and the remedy. */
-export function explainCheck(blockers: Blocker): string {
-  return `${capitalizeSentence(blockers.observed)}. Needed: ${blockers.needed}. ${capitalizeSentence(blockers.remedy)}.`;
+export function explainCheck(blocker: Blocker): string {
+  return `${capitalizeSentence(blocker.observed)}. Needed: ${blocker.needed}. ${capitalizeSentence(blocker.remedy)}.`;
 }
 
 /** Like `explainCheck`, but also names the operation that is on hold. */
-export function explainCheckWithOperation(assessment: Assessment, blockers: Blocker): string {
-  return explainCheck({ ...blockers, observed: observedWithOperation(assessment, blockers) });
+export function explainCheckWithOperation(assessment: Assessment, blocker: Blocker): string {
+  return explainCheck({ ...blocker, observed: observedWithOperation(assessment, blocker) });
 }
 
 /**

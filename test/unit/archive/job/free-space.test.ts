@@ -55,7 +55,7 @@ test("removes expired backups except the new one and the recorded one", async ()
     });
     nonces.push(made.nonce);
   }
-  const task = { directory, keepDays: 3, nonce: nonces[4]!, retainedNonce: nonces[1]! };
+  const task = { directory, keepDays: 3, nonce: nonces[4]!, noted: nonces[1]! };
   await removeExpiredBackups(task, Date.parse("2026-01-10"));
   expect(await generationNumbers(directory)).toEqual([5, 4, 2]);
   await removeExpiredBackups(task, Date.parse("2027-01-01"));

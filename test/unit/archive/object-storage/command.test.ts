@@ -33,8 +33,8 @@ async function runCapturingOutput(...argv: string[]) {
   const terminationMessagePath = join(emptyDirectory(), "termination-log");
   writeFileSync(terminationMessagePath, "");
   const code = await runStorageCommand(argv, { output, signal, terminationMessagePath });
-  const words = readFileSync(terminationMessagePath, "utf8");
-  return { code, printed: printed.join(""), errors: errors.join(""), words };
+  const terminationMessage = readFileSync(terminationMessagePath, "utf8");
+  return { code, printed: printed.join(""), errors: errors.join(""), terminationMessage };
 }
 
 let directoryCount = 0;
@@ -55,9 +55,9 @@ test("upload, list and download print JSON with everything that a restore needs"
   expect(uploaded).toMatchObject({ code: 0, errors: "" });
   const location = `${bucketUrl}/generation-2-${nonce}`;
   expect(JSON.parse(uploaded.printed)).toMatchObject({ ...name, jobs: 1, entries: 4, removed: 0, location });
-  expect(JSON.parse(uploaded.words)).toEqual(JSON.parse(uploaded.printed));
+  expect(JSON.parse(uploaded.terminationMessage)).toEqual(JSON.parse(uploaded.printed));
   // The termination message has the same format as that of a save.
-  expect(readArchiveResult(uploaded.words)).toMatchObject(name);
+  expect(readArchiveResult(uploaded.terminationMessage)).toMatchObject(name);
 
   const listed = await runCapturingOutput("list", bucketUrl, ...storeFlags, "--json");
   expect(JSON.parse(listed.printed)).toMatchObject({
@@ -77,7 +77,7 @@ test("upload, list and download print JSON with everything that a restore needs"
     "recovery/prices",
   );
   expect(JSON.parse(downloaded.printed)).toMatchObject({ ...name, location });
-  expect(readArchiveResult(downloaded.words)).toMatchObject(name);
+  expect(readArchiveResult(downloaded.terminationMessage)).toMatchObject(name);
   expect(await volumeOwner(other)).toEqual({ namespace: "recovery", name: "prices" });
   expect(await listGenerations(other)).toMatchObject([{ number: 2, nonce, content: { verified: true, digest } }]);
 });
@@ -97,7 +97,7 @@ test("a download into the backups directory of a new volume can be restored from
     "--owner",
     "recovery/prices",
   );
-  const { generation: number, nonce, digest } = JSON.parse(downloaded.words);
+  const { generation: number, nonce, digest } = JSON.parse(downloaded.terminationMessage);
   expect(await openGeneration({ directory: other, owner }, { number, nonce, digest })).toMatchObject({ digest });
 });
 
@@ -162,7 +162,7 @@ test("selects a generation by directory name, by number and nonce, or by number"
       name,
       "--json",
     );
-    expect(JSON.parse(uploaded.words)).toMatchObject({ generation: 1, nonce });
+    expect(JSON.parse(uploaded.terminationMessage)).toMatchObject({ generation: 1, nonce });
   }
   await runCapturingOutput("upload", bucketUrl, "--directory", volume, ...storeFlags);
   const downloaded = await runCapturingOutput(
@@ -174,7 +174,7 @@ test("selects a generation by directory name, by number and nonce, or by number"
     "--name",
     `generation-1-${nonce}`,
   );
-  expect(JSON.parse(downloaded.words)).toMatchObject({ generation: 1, nonce });
+  expect(JSON.parse(downloaded.terminationMessage)).toMatchObject({ generation: 1, nonce });
 });
 
 test("reads credentials from a mounted Secret", async () => {
@@ -228,7 +228,7 @@ describe("exits with 1", () => {
       ...storeFlags,
     );
     const message = naming(/no generation/);
-    expect(nothing).toEqual({ code: 1, printed: "", errors: message, words: message });
+    expect(nothing).toEqual({ code: 1, printed: "", errors: message, terminationMessage: message });
     expect(
       await runCapturingOutput("download", bucketUrl, "--directory", emptyDirectory(), ...storeFlags),
     ).toMatchObject({
@@ -281,7 +281,7 @@ test.each([
   [["download", bucketUrl, "--directory=/archive", "--owner", "orders"], '--owner "orders"'],
   [["list", bucketUrl, "--endpoint", "store:9000"], "--endpoint"],
 ])("%j exits with 2 and names the invalid argument", async (argv, named) => {
-  const { code, errors, words } = await runCapturingOutput(...argv);
+  const { code, errors, terminationMessage } = await runCapturingOutput(...argv);
   const problem = naming(named);
-  expect({ code, problem: errors.split("\n")[0], words }).toEqual({ code: 2, problem, words: problem });
+  expect({ code, problem: errors.split("\n")[0], terminationMessage }).toEqual({ code: 2, problem, terminationMessage: problem });
 });

@@ -67,7 +67,7 @@ test("keeps the generation that was just uploaded, even if the others are dated 
 
 test("keeps the generation that the operator has recorded in addition to a newer one", () => {
   const all = storedGenerations(good(0, 1, 2));
-  expect(supersededGenerations(all, { keep: 1, retainedNonce: all[1]!.nonce }, now, all[0]!.nonce)).toEqual([all[2]]);
+  expect(supersededGenerations(all, { keep: 1, noted: all[1]!.nonce }, now, all[0]!.nonce)).toEqual([all[2]]);
 });
 
 test("a recreated JetCluster removes its own generations, but not those of its predecessor with the same name", () => {

@@ -114,5 +114,5 @@ export function waitFor(blocker: Blocker): Step {
 
 /** Returns a wait step for a transient reason, and a blocked step otherwise. */
 export function waitOrBlocked(blocker: Blocker): Step {
-  return blockReasons[blocker.check] === "ByItself" ? waitFor(blocker) : blocked(blocker);
+  return blockReasons[blocker.check] === "Transient" ? waitFor(blocker) : blocked(blocker);
 }

@@ -71,9 +71,9 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
     const message = `Every active job runs or is suspended on request, but ${part.message}: see StateLost.`;
     return { type, status: "Unknown", reason: "StatePartlyLost", message };
   }
-  const transition = jobs.filter(isCompletingTooLong).map(nameAndId);
-  if (transition.length > 0) {
-    const message = `These jobs have been ending, restarting or stopping for more than a minute: ${transition.join(", ")}.`;
+  const stuck = jobs.filter(isCompletingTooLong).map(nameAndId);
+  if (stuck.length > 0) {
+    const message = `These jobs have been ending, restarting or stopping for more than a minute: ${stuck.join(", ")}.`;
     return { type, status: "Unknown", reason: "JobMoving", message };
   }
   const doubt = uncertainSuspensions(assessment, jobs);

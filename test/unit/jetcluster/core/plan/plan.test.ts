@@ -417,7 +417,7 @@ describe("the preconditions of an effect", () => {
   test("name the observed state that the decision depends on", () => {
     const step = plan(observe({ size: 3, spec: { replicas: 5 }, metadata: { generation: 6 } }));
     expect(step).toMatchObject({
-      because: {
+      preconditions: {
         clusterUid,
         generation: 6,
         statefulSetUid: "statefulset-uid",

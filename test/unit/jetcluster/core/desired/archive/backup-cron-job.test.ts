@@ -31,7 +31,7 @@ describe("the backup CronJob", () => {
       keep: 12,
       bytesPerSecond: 20 * 2 ** 20,
       clusterId: "id-1",
-      retainedNonce: source.retainedNonce,
+      noted: source.retainedNonce,
       membersOf: { name: "orders-members", port: 5701 },
       owner: { namespace: "shop", name: "orders" },
     });
@@ -65,7 +65,7 @@ describe("the backup CronJob", () => {
   test("applies the same retention, by count and by age, to the volume and the bucket", () => {
     const made = buildCronJob({ keep: 3, keepDays: 14, to: { s3: { bucket: "backups" } } });
     expect(parseStorageTask(made.args)).toMatchObject({
-      retention: { keep: 3, days: 14, retainedNonce: source.retainedNonce },
+      retention: { keep: 3, days: 14, noted: source.retainedNonce },
     });
     const [, ...args] = made.jobTemplate?.spec?.template.spec?.initContainers?.[0]?.args ?? [];
     expect(parseTask("backup", args)).toMatchObject({ keep: 3, keepDays: 14 });

@@ -316,7 +316,7 @@ describe("members that are missing at the same time", () => {
     const five = beginRestore(formedLedger(3, { archive: savedArchive }), 5, { archive: savedArchive }, since);
     const ledger = beginReleasing(enterLoading(five, identity, since), identity, since);
     const scenario = { ...gone, size: 5, islands: [[2, 3, 4]], spec: { ...archiveMode, replicas: 5 }, ledger };
-    expect(recordedLoss(withLoss({}, scenario))).toMatchObject({ message: naming(/\b2\b.*\b5\b/) });
+    expect(recordedLoss(withLoss({}, scenario))).toMatchObject({ says: naming(/\b2\b.*\b5\b/) });
   });
 
   test("are recorded if user maps have fewer partition backups than jobs", () => {
@@ -350,7 +350,7 @@ describe("members that are missing at the same time", () => {
     };
 
     test("are recorded if they span more groups than there are effective backups, even within the configured count", () => {
-      expect(recordedLoss(withLoss({}, without(1, 2)))).toMatchObject({ message: naming(/\b2\b.*\b5\b.*\b1\b/) });
+      expect(recordedLoss(withLoss({}, without(1, 2)))).toMatchObject({ says: naming(/\b2\b.*\b5\b.*\b1\b/) });
     });
 
     test("are not recorded if they belong to one group", () => {
@@ -448,7 +448,7 @@ describe("a member that was replaced while the cluster was PASSIVE", () => {
   test("has lost its data, which is recorded even without an archive", () => {
     expect(lossAfter(["uuid-0", "uuid-1", "dead"], passive)).toMatchObject({
       certain: true,
-      message: expect.stringMatching(/^orders-2 /),
+      says: expect.stringMatching(/^orders-2 /),
     });
   });
 
