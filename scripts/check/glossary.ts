@@ -25,7 +25,8 @@ const glossary: readonly (readonly [pattern: string, instead: string])[] = [
  * Names that contain a rejected phrase but cannot change: released reasons and flags, a shell variable that is part of
  * the pod template's hash, and an error message of Node.
  */
-const releasedNames = /\b(JobWentOn|StatefulSetMended|last_words|store-patience-millis|storePatienceMillis|socket hang up)\b/g;
+const releasedNames =
+  /\b(JobWentOn|StatefulSetMended|last_words|store-patience-millis|storePatienceMillis|socket hang up)\b/g;
 
 const patterns = glossary.map(([pattern, instead]) => ({ pattern: new RegExp(`\\b(?:${pattern})\\b`), instead }));
 

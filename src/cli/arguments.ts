@@ -170,8 +170,7 @@ export function checkNamespace(flag: string, value: string | undefined): void {
 
 /** @throws UsageError */
 export function checkOutput(value: string | undefined): void {
-  if (value !== undefined && value !== "json")
-    throw new UsageError(`invalid --output "${value}": expected json`);
+  if (value !== undefined && value !== "json") throw new UsageError(`invalid --output "${value}": expected json`);
 }
 
 /** @throws UsageError */

@@ -14,13 +14,7 @@ import type { ArchivingTask, BackupTask } from "./arguments.ts";
  * @returns the size in bytes of each verified archive, newest first
  * @throws ArchiveError that names the volume and a remedy
  */
-export async function prepareVolume({
-  directory,
-  owner,
-  keep,
-  noted,
-  pinned,
-}: ArchivingTask): Promise<number[]> {
+export async function prepareVolume({ directory, owner, keep, noted, pinned }: ArchivingTask): Promise<number[]> {
   await claimVolume(directory, owner);
   for (const each of [directory, ...(await findBackupDirectories(directory))]) {
     await removeInterrupted(each);

@@ -129,10 +129,7 @@ export async function openGeneration(
   } = {},
 ): Promise<VerifiedGeneration & Generation> {
   await checkVolume(directory, owner);
-  const { manifest, ...generation } = await findGeneration(
-    await findParentDirectory(directory, name),
-    name,
-  );
+  const { manifest, ...generation } = await findGeneration(await findParentDirectory(directory, name), name);
   options.onFound?.(manifest);
   await requireVerified(generation, manifest, { ...options, wasVerified: true });
   return { ...generation, manifest };

@@ -283,5 +283,9 @@ test.each([
 ])("%j exits with 2 and names the invalid argument", async (argv, named) => {
   const { code, errors, terminationMessage } = await runCapturingOutput(...argv);
   const problem = naming(named);
-  expect({ code, problem: errors.split("\n")[0], terminationMessage }).toEqual({ code: 2, problem, terminationMessage: problem });
+  expect({ code, problem: errors.split("\n")[0], terminationMessage }).toEqual({
+    code: 2,
+    problem,
+    terminationMessage: problem,
+  });
 });
