@@ -15,14 +15,15 @@ export interface Config {
   /** When undefined, the operator uses its pod's service account. */
   readonly kubeconfig: string | undefined;
   /**
-   * The operator's own pod. It provides the operator's identity and the peer that the engines' NetworkPolicies admit.
+   * The operator's own pod. Its name is the operator's identity in leader election. The members' NetworkPolicies allow
+   * traffic from pods with its namespace and labels.
    */
   readonly pod: {
     readonly name: string;
     readonly namespace: string;
     readonly labels: Readonly<Record<string, string>>;
   };
-  /** The peers that may reach the engines' metrics port. */
+  /** The NetworkPolicy peers that may reach the engines' metrics port. */
   readonly metricsClients: readonly Peer[];
   readonly leaderElection: {
     readonly name: string;

@@ -1,3 +1,8 @@
+/**
+ * Formats obstacles, which are the reasons why the operator is waiting, and adapts the commands that they suggest to
+ * the user's session.
+ */
+
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { printableLine, printableText } from "../terminal/printable.ts";
 import { wrap } from "../terminal/wrap.ts";

@@ -25,7 +25,10 @@ const podOrdinal = ({ metadata }: Pod) => Number(/-(\d+)$/.exec(metadata.name)?.
 
 const ownContainers = [engineContainerName, "archive", "operator"];
 
-/** Finds the main container by name, because other containers may have been added to the pod, even before it. */
+/**
+ * Finds the main container by name, because other containers may have been added to the pod, even ahead of the main one
+ * in the list.
+ */
 export function mainContainer({ spec: { containers } }: Pod): string | undefined {
   return (containers.find(({ name }) => ownContainers.includes(name)) ?? containers[0])?.name;
 }

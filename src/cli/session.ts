@@ -23,7 +23,8 @@ export interface Session {
    */
   kubectl(command: string): string;
   /**
-   * Builds a command of this plugin with the same flags, which must follow the plugin's name.
+   * Builds a command of this plugin with the user's --kubeconfig and --context flags, which must follow the plugin's
+   * name.
    * @param rest the command and its arguments, such as `stop orders`
    */
   plugin(rest: string): string;

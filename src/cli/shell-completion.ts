@@ -134,7 +134,7 @@ async function completePositional(
   target: Target,
 ): Promise<Completion> {
   const positional = wanted[positionals.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
-  // Listing backups takes a pod, which is too slow for completion.
+  // Listing backups requires starting a pod, which is too slow for completion.
   if (!positional || positional.name === "ID") return { choices: [] };
   if (positional.name === "FILE") return { choices: [], files: true };
   if (positional.name === "ACTION") return { choices: Object.entries(actionDescriptions) };

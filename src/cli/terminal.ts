@@ -10,7 +10,7 @@ export interface Terminal {
    */
   readonly columns: number | undefined;
   readonly colors: boolean;
-  /** Writes the command's result to standard output. Resolves when the stream can accept more. */
+  /** Writes the command's result to standard output. Resolves when the stream can accept further output. */
   print(text: string): Promise<void> | void;
   /** Writes errors and notes to standard error. */
   printError(text: string): void;

@@ -11,8 +11,8 @@ import { parseStrictJson } from "./rest/strict-json.ts";
 /** Counts and closes the client connections of a member. No method throws. */
 export interface EngineClients {
   /**
-   * Counts the connections that do not belong to members, excluding the one for this request. Probes are briefly
-   * included in the count.
+   * Counts the connections that do not belong to members, excluding the one for this request. The connection of a
+   * health probe is counted for the short time that it is open.
    */
   connected(address: MemberAddress, signal: AbortSignal): Promise<Answer<number>>;
   /**
@@ -43,8 +43,9 @@ export function createEngineClients(addresses: AddressPolicy = podAddressPolicy(
         await session.request(admitClients(undefined));
       });
       if (disconnected.known) return known("Done");
-      // The filter must not stay in place. A client that the filter rejects does not retry, unlike one that the network
-      // blocks.
+      // The first request above installs a client filter that admits only the operator, and the second removes it.
+      // After a failure, try the removal again: a client that the filter rejects does not retry, unlike one that the
+      // network blocks.
       const filterRemoved = await ask(target, signal, (session) => session.request(admitClients(undefined)));
       return filterRemoved.known ? disconnected : filterRemoved;
     },

@@ -22,8 +22,8 @@ interface Connection {
 
 /**
  * Reads the state and version of the cluster. A member with `management-center.trusted-interfaces` returns them only to
- * those addresses. For any other address, the state is read from the REST API, and the Platform version is taken from
- * the authentication response.
+ * those addresses. For any other address, the state is read from the REST API, and the version of Hazelcast Platform
+ * (5.x) is taken from the authentication response.
  * @throws EngineError, MalformedError, NoAnswerError
  */
 export async function readClusterMetadata({ address, peer, request: ask }: Connection): Promise<ClusterMetadata> {

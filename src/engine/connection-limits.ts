@@ -2,12 +2,15 @@ import { readFileSync } from "node:fs";
 
 /** The file descriptor limit to assume if the system does not report one. */
 const defaultFileLimit = 1_024;
-/** Enough for 5,000 clusters of three members. Each connection costs about 10 kB. */
+/**
+ * The most file descriptors that the pools are sized for, which is enough for 5,000 clusters of three members. Each
+ * connection costs about 10 kB.
+ */
 const maxFileDescriptors = 25_000;
 
 /**
- * Returns the maximum size of each connection pool. A fifth of the process's file descriptors is reserved for
- * everything else.
+ * Returns the maximum size of each connection pool. A fifth of the process's file descriptors is left for uses other
+ * than these two pools.
  */
 export function connectionPoolSizes(limits = readProcessLimits()): { readonly health: number; readonly jobs: number } {
   const files = Math.min(maxFileDescriptors, Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? defaultFileLimit));

@@ -63,7 +63,7 @@ export interface JobsOptions {
   readonly copier: Copier;
   readonly signal: AbortSignal;
   readonly times?: Partial<SnapshotTimings>;
-  /** `Whole` fails the backup if one job cannot be copied. `Any` omits that job. */
+  /** With `Whole`, the backup fails if a job cannot be copied. With `Any`, that job is left out of the backup. */
   readonly snapshots: "Whole" | "Any";
 }
 
@@ -113,7 +113,7 @@ export async function copyJobs(
   return { copied, leftOut };
 }
 
-/** The reason why a job could not be copied. Its files have been removed. */
+/** The reason why a job could not be copied. The files that were already written for the job have been removed. */
 interface JobCopyProblem {
   readonly reason: RefusalReason;
   readonly observed: string;
@@ -152,7 +152,7 @@ async function copyJob(
   }
 }
 
-/** A running job still has in memory the state that its snapshot lacks. */
+/** Returns advice for a job with an incomplete snapshot. A running job still has the missing state in memory. */
 function remedyFor({ status }: Job): string {
   if (status === "SUSPENDED") return "cancel the job, whose state is lost, and submit it again";
   return "let the job run on, which has all of its state in memory, and add members or divide it into smaller ones";

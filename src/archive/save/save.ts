@@ -57,18 +57,18 @@ export interface SaveRequest extends CopyRequest {
   /** The jobs as they were before they were suspended. */
   readonly recordedJobs: readonly RecordedJob[];
   /**
-   * Applies when there are stuck jobs. `Gone` fails the save if a client is still connected, because its writes might
-   * not be saved.
+   * Applies when stuck jobs keep the cluster from becoming PASSIVE. With `Gone`, the save fails if a client is still
+   * connected, because its writes might not be saved. With `Any`, connected clients are tolerated.
    */
   readonly clients: "Gone" | "Any";
   /**
-   * The stuck jobs, which need not be suspended (src/archive/save/stuck-jobs.ts). A cluster with such a job cannot become
-   * PASSIVE, so it is saved in NO_MIGRATION.
+   * The stuck jobs, which need not be suspended (src/archive/save/stuck-jobs.ts). A cluster with such a job cannot
+   * become PASSIVE, so it is saved in NO_MIGRATION.
    */
   readonly busy: readonly JobId[];
-  /** `Whole` fails the save if one job's snapshot is damaged. `Any` saves the rest. */
+  /** With `Whole`, the save fails if a job's snapshot is damaged. With `Any`, it continues and notes the damage. */
   readonly snapshots: "Whole" | "Any";
-  /** The indexes, as listed before the cluster became PASSIVE. */
+  /** The map indexes, as listed before the cluster became PASSIVE. */
   readonly indexes?: AddedIndexes;
 }
 

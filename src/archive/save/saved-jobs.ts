@@ -124,7 +124,7 @@ function toSavedJob({ id, name, status }: Job, { record, isProtected, statusBefo
   return { record, busy: status !== "SUSPENDED", archived };
 }
 
-/** Lists the light jobs, which cannot be archived. */
+/** Lists the light jobs (jobs without records or snapshots, such as queries), which cannot be archived. */
 export async function lightJobs(cluster: OpenCluster): Promise<OmittedItem[]> {
   const light = (await liveJobs(cluster)).filter((job) => job.light);
   const reason = "the engine keeps neither a record nor snapshots of it";
@@ -139,7 +139,8 @@ export interface CopiedMaps {
 }
 
 /**
- * Checks that the copy has both records of every listed job, and no job record of any other job.
+ * Checks that the copy has the job record and the execution record of every listed job, and no job record of any other
+ * job.
  * @throws ArchiveRefusedError
  */
 export function checkJobRecords(jobs: readonly SavedJob[], copied: CopiedMaps): void {
@@ -167,8 +168,8 @@ export function checkJobRecords(jobs: readonly SavedJob[], copied: CopiedMaps): 
 
 /**
  * Returns the jobs whose last snapshot lacks chunks. The engine does not start such jobs.
- * @param needed `Whole` fails the save, and is used while the snapshot can still be repaired or the job canceled. `Any`
- * gives priority to saving the other jobs.
+ * @param needed with `Whole`, a damaged snapshot fails the save. That value is used while the snapshot can still be
+ * repaired or the job canceled. With `Any`, the save continues, so that the other jobs are saved.
  * @throws ArchiveRefusedError
  */
 export function damagedSnapshots(

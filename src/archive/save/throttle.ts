@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 /**
- * Accounts for copied bytes, and resolves when more may be copied.
+ * Accounts for copied bytes, and resolves when the rate limit allows the next bytes to be copied.
  * @throws the signal's reason if it is aborted
  */
 export type Throttle = (copied: number, signal: AbortSignal) => Promise<void>;

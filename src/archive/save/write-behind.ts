@@ -15,7 +15,10 @@ const pollMillis = 500;
 
 export interface WriteBehindOptions {
   readonly timeoutMillis: number;
-  /** Whether a queue is awaited for as long as it gets shorter. A deletion must not spend its timeout on a slow store. */
+  /**
+   * Whether to keep waiting for as long as a queue gets shorter. The deletion of a JetCluster must not spend its
+   * timeout on a slow store.
+   */
   readonly awaitsProgress: boolean;
   readonly signal: AbortSignal;
 }
@@ -43,8 +46,9 @@ async function writeBehindMaps(maps: ClusterMaps): Promise<WriteBehindMap[]> {
 }
 
 /**
- * Flushes the maps that cannot be awaited later, because a PASSIVE cluster rejects a flush. This shows that their stores
- * work. Hazelcast writes what arrives afterwards when the members shut down.
+ * Flushes the maps whose queues the stop cannot wait for, because their write delay is too long or their queue length
+ * is not reported. This must happen early, because a PASSIVE cluster rejects a flush. A successful flush shows that the
+ * store works. Hazelcast writes the entries that arrive after the flush when the members shut down.
  */
 export async function flushSlowMaps(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
   const slow = (await writeBehindMaps(maps)).filter(({ isAwaited }) => !isAwaited);

@@ -1,6 +1,6 @@
 /**
- * Combines the steps on a volume: creating, verifying and pruning generations for a save, and opening a verified
- * generation for a restore.
+ * A generation is one numbered archive on a volume. This module creates, verifies and prunes generations for a save,
+ * and opens a verified generation for a restore.
  */
 
 import { ArchiveError } from "../format/errors.ts";
@@ -53,7 +53,10 @@ export async function writeVerifiedGeneration(
     readonly copy: (generation: Generation) => Promise<Manifest>;
     /** Lets the caller identify the generation later. Defaults to a random value. */
     readonly nonce?: string;
-    /** The nonce of the generation that the cluster's ledger names. */
+    /**
+     * The nonce of the generation that the ledger (the operator's stored record of the cluster) names. Pruning keeps
+     * this generation.
+     */
     readonly retainedNonce?: string | undefined;
     /** Nonce of the generation that a user has asked to restore, which is never deleted. */
     readonly pinned?: string | undefined;
@@ -71,8 +74,8 @@ export async function writeVerifiedGeneration(
     await requireVerified(generation, manifest, options);
     await markVerified(generation, digest);
   } catch (error) {
-    // Without its marker file the generation does not count as an archive. If this removal fails, it is repeated before
-    // the next save.
+    // Without its `verified` marker file the generation does not count as an archive. If this removal fails, it is
+    // repeated before the next save.
     await removeGeneration(generation).catch(() => {});
     throw error;
   }

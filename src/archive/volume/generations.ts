@@ -1,3 +1,5 @@
+/** Lists, creates, finds and removes the directories of an archive volume, each of which holds one generation. */
+
 import { randomBytes } from "node:crypto";
 import { mkdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -144,7 +146,8 @@ export async function removeInterrupted(volume: string): Promise<Generation[]> {
 /**
  * Removes generations whose save was killed during verification. The operator has not recorded them, and each takes the
  * space of a whole archive.
- * @param noted the nonce of the generation that the ledger names, which is kept (see `prune`)
+ * @param retainedNonce the nonce of the generation that the operator has recorded in the cluster's ledger, which is
+ * kept (see `prune`)
  * @returns the removed generations
  * @throws ArchiveIoError
  */
@@ -159,10 +162,10 @@ export async function removeUnverified(volume: string, retainedNonce?: string): 
  * older than the newest verified one. An unverified generation therefore never displaces another, and nothing is
  * removed unless a verified one exists.
  * @param keep at least 1
- * @param protectedNonces generations to keep regardless of age. One is the generation that the ledger names: newer
- * verified ones may come from stops that never finished because all members were lost, and the user then goes back to
- * the recorded one. Another is the generation that was just created, because a different one may have been placed on
- * the volume in the meantime.
+ * @param protectedNonces the nonces of the generations to keep regardless of age. Callers protect the generation that
+ * the ledger names: newer verified generations may come from stops that never finished because all members were lost,
+ * and the user then goes back to the recorded one. Callers also protect the generation that was just created, because a
+ * different one may have been placed on the volume in the meantime.
  * @returns the removed generations
  * @throws ArchiveIoError
  */

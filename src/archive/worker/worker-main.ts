@@ -5,7 +5,10 @@ import { FileDigests } from "../format/file-digests.ts";
 import { localFileProcessor } from "./file-processor.ts";
 import { serializeError, type WorkerMessage, type WorkerRequest, type WorkerResponse } from "./messages.ts";
 
-/** The entry point of the worker thread that src/archive/worker/worker-thread.ts starts. It writes files and verifies them. */
+/**
+ * The entry point of the worker thread that src/archive/worker/worker-thread.ts starts. It writes files and verifies
+ * them.
+ */
 const files = new Map<number, { readonly path: string; readonly file: LocalBlockFile }>();
 const digests = new FileDigests();
 

@@ -16,8 +16,8 @@ const workerEntryPoint = new URL(
 );
 
 /**
- * The main thread writes one in this many files. It also reads from the members, which takes a third of the total time
- * of both threads.
+ * The main thread writes every third file, and the worker writes the rest. The main thread's share is smaller because
+ * it also reads from the members, which takes a third of the total time of both threads.
  */
 const mainThreadFileInterval = 3;
 
@@ -205,7 +205,7 @@ class BlockPool {
   }
 
   give(block: Buffer): void {
-    // An empty block is detached: it was in transit when the worker failed.
+    // An empty block cannot be reused: its memory had been transferred to the worker when the worker failed.
     if (block.length > 0) this.#free.push(block);
   }
 }

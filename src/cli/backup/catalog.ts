@@ -10,7 +10,7 @@ import type { Option } from "../command.ts";
 import { Refused, UsageError } from "../errors.ts";
 import type { FoundCopy } from "./inventory-job.ts";
 
-/** A backup or stop archive, with its copies on the volume and in the bucket. */
+/** A backup, or an archive that was saved when the cluster stopped, with its copies on the volume and in the bucket. */
 export interface CatalogEntry extends BackupName {
   /** `backup-7`, or `backup-7-NONCE` if several backups have that number. */
   readonly shortId: string;
@@ -31,7 +31,10 @@ export function parsePlace(given: string | undefined): RestoreSourceKind | undef
   throw new UsageError(`invalid --from "${given}"; valid values: ${restoreSourceKinds.join(", ")}`);
 }
 
-/** Sorted from newest to oldest. Entries without a readable manifest come last. */
+/**
+ * Groups the copies by the backup or archive that they belong to, and sorts the entries from newest to oldest. Entries
+ * without a readable manifest come last.
+ */
 export function buildCatalog(found: readonly FoundCopy[]): CatalogEntry[] {
   const groups = [...groupBy(found, ({ number, nonce }) => `${number}-${nonce}`).values()];
   const entries = groups.flatMap((copies) => {
@@ -57,7 +60,10 @@ export function hasId(name: BackupName, id: string): boolean {
   return id === `${name.kind}-${name.number}` || id === fullBackupId(name);
 }
 
-/** Prefers the copy on the volume. @throws Refused unless the ID names exactly one entry that has a verified copy */
+/**
+ * Turns an ID that the user typed into a restore request. The copy on the volume is preferred to the one in the bucket.
+ * @throws Refused unless the ID names exactly one entry that has a verified copy
+ */
 export function resolveId(catalog: readonly CatalogEntry[], id: string): RestoreRequest {
   const matches = catalog.filter((each) => hasId(each, id));
   const [entry] = matches;

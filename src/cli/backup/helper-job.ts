@@ -1,3 +1,5 @@
+/** Reads the backup CronJob, and creates and inspects the Kubernetes Jobs that the backup commands derive from it. */
+
 import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../api/jetcluster/names.ts";

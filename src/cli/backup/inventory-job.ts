@@ -29,13 +29,17 @@ export interface FoundCopy extends InventoryItem {
   readonly place: RestoreSourceKind;
 }
 
-/** Includes the one to two minutes for which the archive program retries an unreachable bucket. */
+/**
+ * The time limit of the listing Job. It includes the one to two minutes for which the archive program retries an
+ * unreachable bucket.
+ */
 const deadlineMillis = podStartMillis + 180_000;
 
 /**
- * Reads the volume and the bucket with a short-lived Job, because only a pod can mount the volume and use the bucket's credentials.
- * @param only restricts the listing to one place
- * @throws Refused if a place cannot be read
+ * Reads the volume and the bucket with a short-lived Job, because only a pod can mount the volume and use the bucket's
+ * credentials.
+ * @param only restricts the listing to either the volume or the bucket
+ * @throws Refused if the volume or the bucket cannot be read
  */
 export async function findCopies(
   session: Session,
@@ -85,7 +89,10 @@ function inventoryJob(
   };
 }
 
-/** The bucket settings come from the JetCluster, because the CronJob has no upload container while the cluster is stopped. */
+/**
+ * The bucket settings come from the JetCluster, because the CronJob has no upload container while the cluster is
+ * stopped.
+ */
 function inventoryPod(
   cluster: JetCluster,
   { initContainers = [], containers, volumes = [], serviceAccountName, ...pod }: V1PodSpec,

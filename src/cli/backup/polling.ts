@@ -4,7 +4,7 @@ import type { Terminal } from "../terminal.ts";
 
 const intervalMillis = 1_000;
 
-/** Calls `check` until it returns a value or throws. Its argument is the time spent waiting so far. */
+/** Calls `check` until it returns a value or throws. The argument of `check` is the time spent waiting so far. */
 export async function poll<T>(session: Session, check: (waitedMillis: number) => Promise<T | undefined>): Promise<T> {
   for (let waitedMillis = 0; ; waitedMillis += intervalMillis) {
     const result = await check(waitedMillis);
@@ -15,7 +15,9 @@ export async function poll<T>(session: Session, check: (waitedMillis: number) =>
 
 export type ShowProgress = (line: string | undefined) => void;
 
-/** Writes each line to standard error unless it repeats the previous one. Standard output is reserved for the result. */
+/**
+ * Writes each line to standard error unless it repeats the previous one. Standard output is reserved for the result.
+ */
 export function createProgressPrinter(terminal: Terminal): ShowProgress {
   let previous: string | undefined;
   return (line) => {

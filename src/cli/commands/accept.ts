@@ -50,7 +50,7 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
 
 function requireAcceptance(cluster: JetCluster, action: OfferedAcceptance["action"]): OfferedAcceptance {
   const offers = offeredAcceptances(cluster);
-  // For compatibility, lose-data also acknowledges a loss.
+  // For compatibility, the action `lose-data` falls back to `acknowledge-loss` if only the latter is pending.
   const fallbackAction = action === "lose-data" ? "acknowledge-loss" : action;
   const offer = offers.find((each) => each.action === action) ?? offers.find((each) => each.action === fallbackAction);
   if (offer) return offer;

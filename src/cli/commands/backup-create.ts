@@ -87,7 +87,10 @@ function rejectIfStoppedOrStateLost(session: Session, cluster: JetCluster): void
   );
 }
 
-/** During an operation, the operator removes the cluster ID and the upload from the CronJob, and ignores the backups that it makes. */
+/**
+ * Returns whether the CronJob has the cluster ID and, if a bucket is configured, the upload container. During an
+ * operation, the operator removes both from the CronJob and ignores the backups that the CronJob makes.
+ */
 function makesCompleteBackups(cronJob: V1CronJob, { spec }: JetCluster): boolean {
   const { initContainers = [], containers = [] } = cronJob.spec?.jobTemplate.spec?.template.spec ?? {};
   const args = [...initContainers, ...containers].flatMap((container) => container.args ?? []);

@@ -60,7 +60,10 @@ interface RestoreContext {
   readonly show: ShowProgress;
 }
 
-/** Skips the steps that an earlier run with the same arguments has completed. */
+/**
+ * Finds the backup, stops the cluster, and starts it from that backup. It skips the steps that an earlier run with the
+ * same arguments has completed.
+ */
 async function restore(
   context: RestoreContext,
   id: string,
@@ -84,7 +87,10 @@ async function restore(
   return await awaitReady(context, request);
 }
 
-/** Reads the ledger directly, because the status does not show whether the operator has fulfilled a request. */
+/**
+ * Reads the ledger, which is the operator's record of the cluster in an annotation of the StatefulSet. It is needed
+ * because the status does not show whether the operator has fulfilled a request.
+ */
 async function fetchLedger({ session, initial: { metadata } }: RestoreContext): Promise<Ledger | undefined> {
   const { namespace, name } = metadata;
   const ref = { resource: resources.statefulSets, namespace, name: childNames(name).statefulSet };
@@ -119,8 +125,8 @@ function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
 }
 
 /**
- * Stops the cluster and requests the restore in a single patch, so that the retention that runs during the stop keeps
- * the requested archive.
+ * Stops the cluster and requests the restore in a single patch, so that the requested archive is kept when old archives
+ * are pruned during the stop.
  */
 async function stopAndRequest({ session, initial }: RestoreContext, request: RestoreRequest): Promise<void> {
   await editCluster(session, initial.metadata.name, (cluster) => {
@@ -136,7 +142,7 @@ async function stopAndRequest({ session, initial }: RestoreContext, request: Res
 }
 
 /**
- * @returns the value of the annotation
+ * @returns the value of the JetCluster's restore annotation
  * @throws Refused if the request no longer applies
  */
 function requireRequest(cluster: JetCluster, request: RestoreRequest): string {

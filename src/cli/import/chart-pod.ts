@@ -47,7 +47,10 @@ function importServiceAccount(values: Tree, draft: Draft): void {
   if (name !== undefined) draft.move("serviceAccount.name", "podTemplate.spec.serviceAccountName", name);
 }
 
-/** These names and paths match the chart's, because init containers and the engine configuration may refer to them. */
+/**
+ * These volume names and mount paths are the same as in the Helm chart, because init containers and the engine
+ * configuration may refer to them.
+ */
 const volumes = [
   { key: "customVolume", name: "hazelcast-custom", mountPath: "/data/custom" },
   { key: "externalVolume", name: "hazelcast-external", mountPath: "/data/external" },

@@ -5,7 +5,10 @@ import type { Draft } from "./draft.ts";
 import { moveLicense, persistenceWarning } from "./managed-keys.ts";
 import { asList, asTree, isTree, parseBoolean, removeNulls, type Tree, take, valueAt } from "./tree.ts";
 
-/** Converts the values of the charts `hazelcast`, `hazelcast-enterprise` and `hazelcast-jet`, except for the engine files in them. */
+/**
+ * Converts the values of the charts `hazelcast`, `hazelcast-enterprise` and `hazelcast-jet`, except for the Hazelcast
+ * configuration files that are embedded in the values.
+ */
 
 /** Values that have a field of the same shape in the spec. */
 const specFieldByValueKey: Readonly<Record<string, string>> = {
@@ -48,7 +51,10 @@ const dropReasonByValueKey: Readonly<Record<string, string>> = {
   labels: "the operator does not copy labels to the StatefulSet; for pods use spec.podMetadata.labels",
 };
 
-/** `metrics`, `jet` and `persistence` are also keys of hazelcast.yaml, so only their content can identify a chart. */
+/**
+ * The keys that identify a file as Helm values. `metrics`, `jet` and `persistence` are also keys of hazelcast.yaml, so
+ * only keys below them are listed.
+ */
 const chartOnlyKeys = [
   ...[...Object.keys(specFieldByValueKey), ...Object.keys(dropReasonByValueKey)].filter(
     (key) => key !== "metrics" && key !== "jet",

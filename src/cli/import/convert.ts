@@ -73,7 +73,10 @@ function rejectUnsupportedFile(tree: Tree, source: string): void {
   }
 }
 
-/** Engine files by root key, and the path of those keys in the input. */
+/**
+ * The engine's configuration files by their root key, such as `hazelcast`. `keyOf` returns a root key's path in the
+ * input.
+ */
 interface Roots {
   readonly files: Tree;
   keyOf(root: string): string;
@@ -96,7 +99,8 @@ function importChart(values: Tree, draft: Draft): void {
   const files = take(values, `${section}.yaml`) ?? {};
   if (!isTree(files))
     draft.note("error", `${section}.yaml`, "must be a section with the key hazelcast, not a text or a list");
-  // JVM options and environment variables override the engine's files, so they come first.
+  // JVM options and environment variables override the engine's files, so they are imported first, because the first
+  // value for a field wins.
   importChartValues(values, draft);
   if (isJetChart && draft.get("version") === undefined) draft.set("version", newestJetVersion);
   importEngineFiles({ files: asTree(files), keyOf: (root) => `${section}.yaml.${root}` }, draft);

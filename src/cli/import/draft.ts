@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { asList, isTree, type Tree, valueAt } from "./tree.ts";
 
-/** One line on standard error. A warning needs the user's attention; an error prevents the conversion. */
+/**
+ * A remark about one key, which is printed as one line on standard error. A warning needs the user's attention; an
+ * error prevents the conversion.
+ */
 export interface Note {
   readonly kind: "moved" | "dropped" | "changed" | "warning" | "error";
   /** A key of the input, or a field of the JetCluster if it starts with `spec.`. */
@@ -9,7 +12,10 @@ export interface Note {
   readonly text: string;
 }
 
-/** The spec of the JetCluster while it is being built, and the notes that explain it. Fields are dotted paths below `spec`. */
+/**
+ * The spec of the JetCluster while it is being built, and the notes that explain it. Fields are dotted paths below
+ * `spec`.
+ */
 export class Draft {
   readonly spec: Tree = {};
   readonly notes: Note[] = [];
@@ -38,7 +44,10 @@ export class Draft {
     this.set(field, [...asList(this.get(field)), item]);
   }
 
-  /** Sets a field from a key of the input. The first key wins, so callers handle the sources with the highest precedence first. */
+  /**
+   * Sets a field from a key of the input. The first key wins, so callers handle the sources with the highest precedence
+   * first.
+   */
   move(key: string, field: string, value: unknown): void {
     const present = this.get(field);
     if (present !== undefined && !isDeepStrictEqual(present, value)) {

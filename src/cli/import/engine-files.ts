@@ -1,3 +1,5 @@
+/** Converts the content of hazelcast.yaml and hazelcast-jet.yaml to fields of the JetCluster's spec. */
+
 import { hazelcastKeys } from "../../api/jetcluster/engine-keys/hazelcast.ts";
 import { hazelcastJetKeys } from "../../api/jetcluster/engine-keys/hazelcast-jet.ts";
 import { hasUnresolvablePartitionGroups } from "../../api/jetcluster/engine-keys/unsupported-settings.ts";

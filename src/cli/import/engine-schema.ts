@@ -3,9 +3,9 @@ import type { KeyTable } from "../../api/jetcluster/engine-keys/key-policy.ts";
 import definitionsByLine from "./engine-schemas.json" with { type: "json" };
 
 /**
- * `engine-schemas.json` has the keys, types and bounds of the JSON schemas in the engine's jar. It lists the newest minor version first
- * and in full; each older version has only the definitions that differ from the one before it in the file.
- * test/integration/api/import-schemas.test.ts compares the file with the jar and can rewrite it.
+ * `engine-schemas.json` has the keys, types and bounds of the JSON schemas in the engine's jar. It lists the newest
+ * minor version first and in full; each older version has only the definitions that differ from the one before it in
+ * the file. test/integration/api/import-schemas.test.ts compares the file with the jar and can rewrite it.
  */
 const minorVersions: readonly (readonly [string, object])[] = Object.entries(definitionsByLine);
 

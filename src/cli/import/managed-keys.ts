@@ -16,7 +16,7 @@ export const persistenceWarning =
   "was dropped. By default, the operator saves the state during a planned stop, but not when all members crash; for Enterprise persistence, set spec.losslessRestart.mode to HotRestart";
 const encryptionWarning = "was dropped. Traffic is not encrypted unless you add a service mesh";
 
-/** Keys that make the cluster safer, so dropping them must not go unnoticed. */
+/** These keys make the cluster safer, so the user gets a warning when one of them is dropped. */
 const warningByKey: Readonly<Record<string, string>> = {
   "network.ssl": encryptionWarning,
   "network.symmetric-encryption": encryptionWarning,
@@ -60,7 +60,7 @@ export const dropReason = (alternative: string) =>
     ? alternative.slice("remove it, because ".length)
     : `the operator manages it; ${alternative}`;
 
-/** The license key itself is never printed. */
+/** Replaces an inline license key with a reference to a Secret. The license key itself is never printed. */
 export function moveLicense(key: string, draft: Draft): void {
   const secret = asTree(draft.get("licenseKeySecretRef"))["name"] ?? "hazelcast-license";
   if (draft.get("licenseKeySecretRef") === undefined) draft.set("licenseKeySecretRef", { name: secret, key: "key" });

@@ -8,7 +8,8 @@ const limits = { depth: 32, values: 20_000, aliases: 1_000 } as const;
 type Fail = (offset: number | undefined, problem: string) => never;
 
 /**
- * Parses one YAML document with a mapping at its root. Aliases are expanded into copies, so the caller may change the result.
+ * Parses one YAML document with a mapping at its root. Aliases are expanded into copies, so the caller may change the
+ * result.
  * @throws UsageError with the line and the cause
  */
 export function parseTree({ source, text }: Input): Tree {
@@ -18,7 +19,8 @@ export function parseTree({ source, text }: Input): Tree {
   };
   checkText(text, fail);
   checkSize(text, fail);
-  // The library's check for duplicate keys takes quadratic time, and its pretty errors would print secrets from the file.
+  // The library's check for duplicate keys takes quadratic time, and its pretty errors would print secrets from the
+  // file.
   const documents = parseAllDocuments(text, { merge: true, uniqueKeys: false, prettyErrors: false, logLevel: "error" });
   const [error] = documents.flatMap(({ errors }) => errors);
   const hint = text.includes("{{") ? "; if this is a template, render it first" : "";
@@ -101,7 +103,8 @@ function checkKeys({ items, range }: YAMLMap, fail: Fail): void {
     if (name === "__proto__") fail(key.range?.[0], 'the key "__proto__" is not accepted; rename it');
     if (seen.has(name)) fail(key.range?.[0], `the key "${name}" appears twice in the same section; keep one of them`);
     seen.add(name);
-    // A map may be called "null" or "True". Only the merge key has a symbol as its value.
+    // Keep keys as text, because a Hazelcast map may be named "null" or "True". The exception is the YAML merge key
+    // `<<`, which is the only key that the parser represents as a symbol.
     if (typeof key.value !== "symbol") key.value = name;
   }
 }

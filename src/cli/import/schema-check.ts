@@ -5,15 +5,15 @@ import type { Draft } from "./draft.ts";
 import { asList, asTree, normalForm, parseBoolean, type Tree, valueAt } from "./tree.ts";
 
 /**
- * Validates a tree against a JSON schema. It corrects what has only one possible meaning (the spelling of a key, a quoted number), drops
- * unknown keys, and reports everything else as an error.
+ * Validates a tree against a JSON schema. It corrects what has only one possible meaning (the spelling of a key, a
+ * quoted number), drops unknown keys, and reports everything else as an error.
  */
 
 export interface SchemaCheck {
   readonly validate: ValidateFunction;
   /** The name of the product that defines the schema, such as "Hazelcast 5.7". */
   readonly owner: string;
-  /** Returns true for a violation that the real consumer of the tree accepts. */
+  /** Returns true for a violation that the product itself accepts although its schema does not. */
   readonly tolerates?: (error: ErrorObject) => boolean;
   /** Returns the name that notes use for a dotted path within the tree. */
   describe(path: string): string;
@@ -35,7 +35,8 @@ export function compile(schema: SchemaObject): ValidateFunction {
 /** Changes `tree` in place. Afterwards it is valid, or the draft has an error. */
 export function checkAgainstSchema(tree: Tree, check: SchemaCheck, draft: Draft): void {
   let errors = validationErrors(tree, check);
-  // A renamed section is only validated in the next round.
+  // Repeat until nothing is repaired, because the content of a section whose key was corrected is only validated in the
+  // next round.
   while (errors.filter((error) => repair(tree, error, check, draft)).length > 0) errors = validationErrors(tree, check);
   const lines = new Map(errors.map((error) => [error.instancePath, error]));
   for (const error of lines.values()) {

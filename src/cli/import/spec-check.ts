@@ -6,7 +6,10 @@ import type { Draft } from "./draft.ts";
 import { checkAgainstSchema, compile } from "./schema-check.ts";
 import { asList, asTree, type Tree } from "./tree.ts";
 
-/** Checks the finished spec as the API server would: against the CRD's schema, and against those CEL rules that an import can break. */
+/**
+ * Checks the finished spec as the API server would: against the CRD's schema, and against those CEL rules that an
+ * import can break.
+ */
 export function checkSpec(draft: Draft): void {
   const describe = (path: string) => draft.describe(path);
   checkAgainstSchema(draft.spec, { validate: compile(specSchema()), owner: "a JetCluster", describe }, draft);
@@ -103,7 +106,7 @@ const itemRules: readonly ItemRule[] = [
   },
 ];
 
-/** No list in the spec may be longer. The schema check has already reported any list that is. */
+/** The maximum length of a list in the spec. The schema check has already reported any longer list. */
 const maxItems = 64;
 
 function itemProblems(draft: Draft): Problem[] {

@@ -49,8 +49,8 @@ export async function dryRunApply(client: KubeClient, namespace: string, manifes
 }
 
 /**
- * Returns the field manager that owns the spec through server-side apply. Fields that its manifest no longer contains
- * are removed.
+ * Returns the field manager that owns the spec through server-side apply. An apply under that manager's name removes
+ * the fields that the manifest no longer contains.
  */
 function findApplyManager({ metadata: { managedFields = [] } }: Live): string | undefined {
   return managedFields.find(

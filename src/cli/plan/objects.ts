@@ -51,8 +51,8 @@ export async function readClusterObjects(client: KubeClient, cluster: JetCluster
 }
 
 /**
- * Reconstructs the operator's settings. Apart from the spec, the operator contributes the image repository to the
- * member pods, so this uses the repository that the pods have now.
+ * Reconstructs the operator's settings. The member pods depend on the spec and on the image repository that the
+ * operator is configured with, so this function assumes the repository that the pods have now.
  * @param live the JetCluster that the pods were created from
  */
 export function inferOperatorSettings(live: JetCluster | undefined, { statefulSet }: ClusterObjects): OperatorSettings {

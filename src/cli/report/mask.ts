@@ -51,8 +51,8 @@ function maskValue(value: unknown, path: Path, text: (given: string) => string):
 }
 
 /**
- * Hides the value of an environment variable, and every value in a store's `properties`, because each store chooses its
- * own property names.
+ * Hides the value of an environment variable, and every value under `properties` whose name does not start with
+ * `hazelcast.` or `jet.`, because each external data store chooses its own names for secret properties.
  */
 function isHidden(name: string, value: unknown, path: Path): boolean {
   if (typeof value === "object") return false;

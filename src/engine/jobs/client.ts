@@ -110,9 +110,9 @@ export interface EngineJobs {
   metadata(target: MemberTarget, signal: AbortSignal): Promise<Answer<ClusterMetadata>>;
   /**
    * Watches the snapshots of a RUNNING job. For the snapshots between two metric samples, it compares the number of
-   * emitted entries with the number of stored entries. This takes about one snapshot interval more than the number of
-   * snapshots, plus two of the engine's metrics cycles (5 s each by default), and keeps one connection open for that
-   * time. The result applies only to the snapshots that it names.
+   * emitted entries with the number of stored entries. Comparing N snapshots takes about N + 1 snapshot intervals, plus
+   * two of the engine's metrics cycles (5 s each by default), and keeps one connection open for that time. The result
+   * applies only to the snapshots that it names.
    */
   checkSnapshot(
     target: MemberTarget,

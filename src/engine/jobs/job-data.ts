@@ -1,3 +1,5 @@
+/** Decodes and edits Jet's binary serialization of job configurations, execution records and suspension causes. */
+
 import { excerpt } from "../answer.ts";
 import { MalformedError } from "../protocol/errors.ts";
 import { type DataReader, objectReader } from "../protocol/serialization.ts";

@@ -7,7 +7,7 @@ import type { JobId } from "./job-id.ts";
 
 /**
  * A new master discovers jobs by scanning their records every 5 s, and until then may list none or only some of them.
- * Two scan periods after the master first responded, an additional job in the list is a newly submitted one.
+ * Two scan periods after the master first responded, any job that is new in the list must have been newly submitted.
  */
 const masterScanMillis = 10_000;
 
@@ -26,7 +26,7 @@ type JobListSummary = Pick<JobList, "clusterId" | "master"> & { readonly jobs: R
 /** What the caller keeps for each cluster from one list to the next. Discard it when a request fails. */
 export interface JobListHistory {
   readonly last: JobListSummary;
-  /** When this cluster's master first responded. A missing job resets it. */
+  /** When this cluster's master first responded. The time is reset when an unfinished job disappears from the list. */
   readonly masterSince: number;
 }
 

@@ -3,8 +3,8 @@ import type { SnapshotStats } from "./job-data.ts";
 
 /**
  * Compares the entries that a job's processors emitted to one or more consecutive snapshots with the entries that were
- * stored. With large state, the engine can silently lose entries between the two (observed on 5.2.5 to 5.7.0, and less
- * on 4.5.4). `stored` is then smaller than `emitted`.
+ * stored. With large state, the engine can silently lose entries before it stores them (observed on 5.2.5 to 5.7.0, and
+ * to a lesser extent on 4.5.4). `stored` is then smaller than `emitted`.
  */
 export interface SnapshotCheck {
   readonly firstSnapshotId: number;
@@ -26,8 +26,9 @@ interface EmittedSample {
 const marginMillis = 100;
 
 /**
- * Collects a job's execution records and its members' metrics over time. A comparison is possible once at least one
- * snapshot lies between two gaps between snapshots in which every member took a sample.
+ * Collects a job's execution records and its members' metrics over time. The metrics are only usable if every member
+ * took a sample during the same pause between two snapshots. Once there are two such pauses, the snapshots between them
+ * can be compared.
  */
 export class SnapshotWatch {
   readonly #snapshots = new Map<number, SnapshotStats>();

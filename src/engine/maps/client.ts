@@ -54,8 +54,8 @@ export interface ClusterMapsOptions {
 
 /**
  * Raw access to the maps of one cluster through the engine's client protocol. It keeps one connection to each member
- * until `close`. Only `makeProxy` creates a map proxy, because the engine's cleanup deletes snapshot maps that have a
- * proxy but no job record.
+ * until `close`. Only `createProxy` creates a map proxy (the object that registers a map by name on a member), because
+ * the engine's cleanup deletes snapshot maps that have a proxy but no job record.
  * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member
  */
 export interface ClusterMaps {
@@ -65,7 +65,9 @@ export interface ClusterMaps {
    * @throws ClusterNotWholeError
    */
   readView(): Promise<ClusterView>;
-  /** Reads the cluster state from one member, which is cheap enough to call often. Use `readView` to query all members. */
+  /**
+   * Reads the cluster state from one member, which is cheap enough to call often. Use `readView` to query all members.
+   */
   state(): Promise<ClusterState>;
   /** Lists all distributed objects that any member knows, by kind and name. */
   objects(): Promise<readonly DistributedObject[]>;
@@ -268,8 +270,8 @@ function routeChannels(all: readonly Channel[], owners: readonly string[]): Chan
 }
 
 /**
- * A join request is not answered until the job ends, so this does not wait for it. The response to a final ping
- * confirms that the member has received the joins.
+ * A join request is not answered until the job ends, so this function does not wait for the answers. The response to a
+ * final ping confirms that the member has received the joins.
  */
 function joinAll(cluster: Cluster, ids: readonly JobId[]): Promise<void> {
   const [address] = cluster.members;

@@ -1,3 +1,5 @@
+/** Scans data in Hazelcast's Compact serialization format for the IDs of the schemas that it refers to. */
+
 import type { CompactSchema } from "../protocol/messages/schemas.ts";
 
 /**
@@ -8,10 +10,11 @@ import type { CompactSchema } from "../protocol/messages/schemas.ts";
  */
 export interface CompactLayout {
   /**
-   * The indexes of the fields that hold other Compact values, among the variable-size fields, whose offsets follow the
-   * data.
+   * The indexes of the fields that hold one nested Compact value. An index counts only the variable-size fields, and
+   * selects an entry of the offset table that follows the value's data.
    */
   readonly values: readonly number[];
+  /** The indexes of the fields that hold a list of Compact values, counted in the same way. */
   readonly lists: readonly number[];
 }
 
@@ -47,8 +50,8 @@ export function newSchemaIds(bytes: Buffer, known: ReadonlyMap<bigint, CompactLa
     if (layout) for (const inner of nestedValues(bytes, at + idBytes, layout)) visit(inner);
     else if (!known.has(id)) unknown.add(id);
   };
-  // Search backward, which stops only at each 0xc9. A forward search would stop at each 0xff, and every key and value
-  // contains three of those.
+  // Searching backward is faster, because it examines a position only at the marker's last byte, 0xc9. A forward search
+  // would do so at each 0xff, and every key and value contains three of those.
   for (let at = bytes.lastIndexOf(marker); at >= 0; at = at > 0 ? bytes.lastIndexOf(marker, at - 1) : -1) {
     visit(at + marker.length);
   }

@@ -16,8 +16,8 @@ const javaTimePrefix = Buffer.concat([
 const engineTypeIds: Readonly<Record<number, number>> = { 3: -51, 4: -52, 5: -53, 10: -54 };
 const kinds = { date: 3, time: 4, withOffset: 10 } as const;
 /**
- * Only type IDs up to this one are searched for dates. Bytes, strings and numbers have higher IDs. So do user classes,
- * which may store the length of their content.
+ * Only values whose type ID is at most this one are searched for dates. Bytes, strings and numbers have higher IDs. So
+ * do user classes, which may store the length of their content, and a converted date would change that length.
  */
 const maxContainerTypeId = -13;
 

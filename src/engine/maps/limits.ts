@@ -2,8 +2,9 @@ import type { ChannelLimits } from "../protocol/channel.ts";
 
 /** The limits for copying data. They keep memory use independent of the amount of data. */
 export interface CopyLimits extends ChannelLimits {
-  /** The approximate size of one batch that is read. `requestBytes` is the same for one write request. */
+  /** The approximate size of one batch that is read. */
   readonly batchBytes: number;
+  /** The approximate size of one write request. */
   readonly requestBytes: number;
   /** The maximum number of write requests in flight, across all members. */
   readonly requestsInFlight: number;

@@ -1,3 +1,5 @@
+/** Searches a member's XML configuration for data structures that have an external store or that expire entries. */
+
 /** Maps configuration names, which may be patterns, to whether the configuration has a given property. */
 export type FlagByConfigName = Readonly<Record<string, boolean>>;
 

@@ -9,8 +9,8 @@ import { decodeXmlEntities } from "./member-config.ts";
 const sectionStart = new RegExp(`<(${dynamicSections.join("|")}) name="([^"]*)">`, "g");
 
 /**
- * Reads the configurations of data structures from a member's configuration. The member generates this XML itself, so it
- * has no comments, CDATA sections or namespaces, and every attribute is in double quotes.
+ * Reads the configurations of data structures from a member's configuration. The member generates this XML itself, so
+ * it has no comments, CDATA sections or namespaces, and every attribute is in double quotes.
  */
 export function parseStructureConfigs(xml: string): StructureConfig[] {
   const configs: StructureConfig[] = [];

@@ -173,7 +173,10 @@ function holdsLists(config: string, multimap: string): boolean {
 /** The values of this many keys are in memory at once. */
 const keysAtOnce = 64;
 
-/** A member returns all entries of a multimap as a set, which loses the order and the duplicates of a key's list. */
+/**
+ * Reads a multimap one key at a time. A request for all entries would return them as a set, which loses the order and
+ * the duplicates of a key's list.
+ */
 async function* readByKey(target: StructuresTarget, name: string): AsyncGenerator<OwnedEntries, void, void> {
   const { streaming, channelFor, partitionCount } = target;
   const readKeyEntries = async (key: Buffer) => {

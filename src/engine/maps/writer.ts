@@ -18,7 +18,7 @@ export interface MapWriter {
   /** The partitions that entries were written to. */
   readonly partitions: ReadonlySet<number>;
   /**
-   * Copies the entries, and resolves when the writer can accept more.
+   * Copies the entries, and resolves when the writer can accept further entries.
    * @throws the error of an earlier failed put
    */
   add(entries: RawEntries): Promise<void>;

@@ -1,3 +1,5 @@
+/** Derives the sizes of queues, caches, counters and the other non-map objects from the members' metrics. */
+
 import type { readMetricsBlob } from "./metrics-blob.ts";
 
 /** A distributed object, other than a map, that holds state. */
@@ -34,7 +36,8 @@ const sameOnAllMembers = (service: string, metrics: AmountRule["metrics"]): Amou
 });
 
 /**
- * Rules by the prefix of the engine's metrics. Metrics are the only way to discover the structures of the CP subsystem.
+ * How to compute an object's amount, keyed by the prefix that the engine's metrics have for that kind of object.
+ * Metrics are the only way to discover the structures of the CP subsystem.
  */
 const amountRules: Readonly<Record<string, AmountRule>> = {
   queue: summedAcrossMembers("hz:impl:queueService", { ownedItemCount: 1 }),

@@ -25,7 +25,8 @@ interface DecodeBudget {
 
 /**
  * These limits stop a decompression bomb. A job with hundreds of vertices and a member with thousands of maps stay far
- * below them. Measurements have their own limit, because one of ten bytes takes about 250 once it is parsed.
+ * below them. Measurements have their own limit, because a measurement of ten bytes takes about 250 bytes once it is
+ * parsed.
  */
 export const newDecodeBudget = (): DecodeBudget => ({ inflatedBytes: 16 * 1024 * 1024, measurements: 50_000 });
 const maxDictionaryWords = 30_000;

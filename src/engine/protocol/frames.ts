@@ -45,8 +45,9 @@ const framesLimit = 200_000;
 
 /**
  * Splits a byte stream into messages, each returned as its encoded frames, and reassembles fragmented messages. It
- * accepts at most `limitBytes` and 200,000 frames. Depending on `limitScope`, these limits apply to the reader's whole
- * lifetime, which is one session, or from the end of one message to the end of the next.
+ * accepts at most `limitBytes` and 200,000 frames. Depending on `limitScope`, these limits apply either to the reader's
+ * whole lifetime, which is one session (`Conversation`), or from the end of one message to the end of the next
+ * (`Message`).
  */
 export class MessageReader {
   readonly #limitBytes: number;
