@@ -12,8 +12,8 @@ const output = {
 const terminationMessagePath = "/dev/termination-log";
 
 /**
- * The object storage program, which is next to this one whether bundled or not. It is loaded on demand because its
- * client library takes 25 MB of memory that a save or a restore needs.
+ * The object storage program, which is found relative to this file both in the sources and in the bundle. It is loaded
+ * on demand because its S3 client library takes 25 MB of memory, which a save or a restore needs for its own work.
  */
 const storageProgramUrl = new URL(
   import.meta.url.endsWith(".ts") ? "archive/object-storage/command.ts" : "archive-storage.mjs",
@@ -21,8 +21,8 @@ const storageProgramUrl = new URL(
 );
 
 /**
- * Entry point of the image's second program. It inspects an archive volume, does the work of the save and restore Jobs,
- * and transfers archives to and from object storage.
+ * Entry point of the archive program, which the image contains in addition to the operator. It inspects an archive
+ * volume, does the work of the save and restore Jobs, and transfers archives to and from object storage.
  */
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;

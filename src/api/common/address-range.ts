@@ -1,3 +1,5 @@
+/** The schema of a CIDR range, and the CEL validation rules for the `cidr` and `except` fields of an `ipBlock`. */
+
 import { type Rule, rules, text } from "./fields.ts";
 
 const octet = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
@@ -42,8 +44,8 @@ const blockIndex = (numbers: string) => `(${numericAddress(numbers)}) / ${rangeS
 const outsideCidrMessage = "each range of except must be a part of cidr";
 
 /**
- * The check that the API server applies to a NetworkPolicy. It uses arithmetic because CEL has CIDR functions only from
- * Kubernetes 1.31.
+ * Requires every IPv4 range in `except` to lie within `cidr`, as the API server does for a NetworkPolicy. The rule uses
+ * arithmetic because CEL has CIDR functions only from Kubernetes 1.31.
  */
 export const exceptWithinCidrRule: Rule = {
   rule: [
@@ -60,8 +62,9 @@ export const exceptWithinCidrRule: Rule = {
 const familyMismatchMessage = "each range of except must be of the IP family of cidr";
 
 /**
- * For IPv6, only the family is checked here. The API server checks containment on the NetworkPolicy, and status reports
- * a rejection.
+ * Requires every range in `except` to have the IP family of `cidr`. For IPv6, this is the only check here. The API
+ * server checks that the ranges lie within `cidr` when the operator writes the NetworkPolicy, and the JetCluster's
+ * status reports a rejection.
  */
 export const exceptSameFamilyRule: Rule = {
   rule: "!has(self.except) || self.except.all(range, range.contains(':') == self.cidr.contains(':'))",

@@ -6,7 +6,10 @@ export const maxReplicas = 99;
 /** Hazelcast's limit on partition backups. */
 export const maxBackupCount = 6;
 
-/** The longest derived name is `<name>-<controller revision hash>` and must be a label value of at most 63 characters. */
+/**
+ * The maximum length of a cluster's name. The longest name derived from it is `<name>-<controller revision hash>`,
+ * which must be a label value of at most 63 characters.
+ */
 export const maxNameLength = 40;
 export const namePattern = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 
@@ -20,7 +23,7 @@ export const versionPattern = "^(4\\.5|5\\.([2-9]|[1-9][0-9]))\\.[0-9]{1,3}$";
 export const statusLimit = {
   /** Names and addresses. This includes job names, which Hazelcast does not limit. */
   name: 1_024,
-  /** The observed, needed and remedy texts of a gate, and a job's reason. */
+  /** The `observed`, `needed` and `remedy` texts of a failed check in `status.blockedBy`, and a job's `reason`. */
   text: 4_096,
   /** A condition message. The limit is the same as in `metav1.Condition`. */
   message: 32_768,

@@ -27,7 +27,10 @@ const scheduleMatching = (pattern: string, accepted: string) => (description: st
     }),
   });
 
-/** A schedule that the operator evaluates itself. It has no macros, because an earlier version would misread them after a rollback. */
+/**
+ * A schedule that the operator evaluates itself. Macros such as `@daily` are not allowed, because an earlier operator
+ * version would misread them after a rollback.
+ */
 export const schedule = scheduleMatching(
   cronValuePatterns.map((unit) => cronField("\\*", unit)).join(" "),
   cronFormatMessage,

@@ -1,4 +1,4 @@
-/** Allows for state that grows between two stops. */
+/** A safety margin, because the cluster's state may grow between one stop and the next. */
 const growthFactor = 1.5;
 /** Bytes reserved for the manifest and file system overhead. */
 const reservedBytes = 16 * 1024 * 1024;

@@ -1,7 +1,10 @@
 import * as z from "zod";
 
 const item = z.object({
-  /** A stop saves an archive, and a backup is copied from a running cluster. Each kind has its own sequence of numbers. */
+  /**
+   * An `archive` is saved when the cluster stops, and a `backup` is copied from a running cluster. Each kind has its
+   * own sequence of numbers.
+   */
   kind: z.enum(["archive", "backup"]),
   number: z.int().min(1),
   nonce: z.string().regex(/^[0-9a-f]{16}$/),

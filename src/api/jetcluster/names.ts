@@ -48,7 +48,10 @@ export const annotation = {
   clusterName: `${group}/cluster-name`,
   /** On the StatefulSet: the maps that have a MapStore in the running members' configuration, as JSON. */
   mapStores: `${group}/map-stores`,
-  /** On pods: a comma-separated list of the placement details that the member needs before it starts. */
+  /**
+   * On pods: a comma-separated list of the details, such as its zone or public address, that the member needs before it
+   * starts.
+   */
   waitsFor: `${group}/waits-for`,
   /** On pods: the `host:port` for clients outside Kubernetes, and the source of that address. */
   publicAddress: `${group}/public-address`,
@@ -58,7 +61,7 @@ export const annotation = {
   identityHash: `${group}/identity-hash`,
   /** On PVCs: the parts of the ledger that a later JetCluster with the same name needs, as JSON. */
   stamp: `${group}/stamp`,
-  /** On the archive Job: the attempt that it was created for. */
+  /** On the archive Job: identifies the attempt to save or restore that the Job was created for. */
   archiveRun: `${group}/archive-run`,
   /** On the Job that saves or restores: hash of the admission and scheduling settings that it was created with. */
   admissionHash: `${group}/admission-hash`,

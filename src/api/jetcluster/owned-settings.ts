@@ -36,7 +36,10 @@ export const engineMapNames = [
   "__jet.results.metrics",
   "__jet.exportedSnapshotsCache",
 ] as const;
-/** The pattern length, including the `*`, from which Hazelcast's own `__jet.*` no longer takes precedence. */
+/**
+ * The length, including the `*`, at which a user's map name pattern can take precedence over Hazelcast's own pattern
+ * `__jet.*`.
+ */
 export const minOverridingPatternLength = "__jet.*".length;
 
 const reachabilityAdvice = "remove it, because the operator and the probes must be able to reach every member";
@@ -65,7 +68,10 @@ export const ownedProperties: Readonly<Record<string, string>> = {
   "hazelcast.local.publicAddress": addressAdvice,
 };
 
-/** Values of managed properties that agree with how members run. They are accepted, but never rendered. */
+/**
+ * Values of managed properties that agree with how members run. The API server accepts them, but the operator does not
+ * copy them into the members' configuration.
+ */
 export const agreeingProperties: Readonly<Record<string, string>> = {
   "hazelcast.shutdownhook.policy": "GRACEFUL",
   "hazelcast.shutdownhook.enabled": "true",

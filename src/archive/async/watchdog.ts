@@ -10,8 +10,8 @@ export interface WatchdogOptions {
 }
 
 /**
- * Runs long work and periodically checks whether it is still useful. If the work completes although a check has failed,
- * its result is still returned for the caller to judge, because its output would otherwise be left behind.
+ * Runs long work, calls `check` periodically, and aborts the work if a check throws. If the work completes despite a
+ * failed check, its result is still returned, because the caller could otherwise neither use nor remove the output.
  * @throws the error of `check`, after the work has ended
  */
 export async function withWatchdog<T>(

@@ -62,7 +62,10 @@ export interface ContentSelection {
   readonly mapStores: MapStores;
   /** Maps to archive although they have a `map-store`. */
   readonly include?: readonly string[];
-  /** Configurations with other names were added by clients. Without this list, no configuration is saved. */
+  /**
+   * The names of the data structure configurations in the members' configuration file. Configurations with any other
+   * name were added by clients at run time. Without this list, no configuration is saved.
+   */
   readonly declared?: DeclaredNames | undefined;
 }
 

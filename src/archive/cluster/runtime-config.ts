@@ -42,7 +42,11 @@ interface SavedRunTimeConfig {
   readonly leftOut: readonly OmittedItem[];
 }
 
-/** @param declared Undefined if the members' configuration file is unknown. Configurations are then not saved. */
+/**
+ * Collects the configurations and indexes that applications added, for the manifest.
+ * @param declared the configuration names in the members' configuration file, or undefined if that file is unknown, in
+ * which case no configurations are saved
+ */
 export async function saveRunTimeConfig(
   maps: ClusterMaps,
   declared: DeclaredNames | undefined,
@@ -63,7 +67,10 @@ function omittedConfig({ section, name }: StructureConfig): OmittedItem {
     : { kind: "configuration", name: `${section}/${name}`, reason };
 }
 
-/** Runs before any data is written. A configuration that the spec declares by now replaces the saved one. */
+/**
+ * Adds the saved configurations to the cluster, before any data is written. A saved configuration is skipped if the
+ * spec now declares one with the same name.
+ */
 export async function restoreConfigs(maps: ClusterMaps, { configs }: RunTimeConfig): Promise<void> {
   const present = new Set((await maps.configs()).map(({ section, name }) => `${section} ${name}`));
   for (const config of configs.filter(isRestorable)) {
@@ -71,7 +78,10 @@ export async function restoreConfigs(maps: ClusterMaps, { configs }: RunTimeConf
   }
 }
 
-/** Runs before the map's entries are written. An index that the spec declares by now replaces the saved one. */
+/**
+ * Adds a map's saved indexes, before its entries are written. A saved index is skipped if the spec now declares one
+ * with the same name.
+ */
 export async function restoreIndexes(maps: ClusterMaps, map: string, indexes: AddedIndexes): Promise<void> {
   if (indexes.length === 0) return;
   const present = (await maps.indexes(map)).map(({ name }) => name);

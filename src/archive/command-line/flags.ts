@@ -1,4 +1,4 @@
-/** The flags that several commands of the archive program have, and builders for the schemas of the others. */
+/** The flags that several commands of the archive program share, and helpers that build the schema of a flag. */
 
 import * as z from "zod";
 
@@ -34,7 +34,7 @@ export const nonceFlag = matchingFlag(
   "must be the 16 hexadecimal digits at the end of a generation's name",
 );
 
-/** The generations that retention must not delete. */
+/** The flags that name, by nonce, the generations (individual archives or backups) that retention must not delete. */
 export const protectedGenerationFlags = { retainedNonce: nonceFlag.exactOptional(), pinned: nonceFlag.exactOptional() };
 
 /** The limits of a backup, both on the volume and in a bucket. */

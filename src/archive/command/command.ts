@@ -1,3 +1,8 @@
+/**
+ * Implements `archive list`, `show`, `verify` and `inventory`, which inspect the generations on an archive volume. A
+ * generation is one archive or backup.
+ */
+
 import { basename } from "node:path";
 import { formatShortSize } from "../../lib/format.ts";
 import { printableName } from "../../terminal/printable.ts";

@@ -1,7 +1,7 @@
 import { archivedCollections, type Manifest } from "../format/manifest.ts";
 import type { GenerationContent, GenerationName } from "../volume/generations.ts";
 
-/** A summary of a generation, used for table rows and JSON output. */
+/** A summary of a generation (one archive or backup), used for table rows and JSON output. */
 export interface GenerationSummary {
   readonly number: number;
   readonly nonce: string;

@@ -5,7 +5,10 @@ import { summarizeGeneration } from "./generation-summary.ts";
 
 type Found = GenerationName & { readonly content: GenerationContent };
 
-/** The stop archives and the backups on a volume. @throws ArchiveIoError if the volume cannot be read */
+/**
+ * Lists the archives that stops have saved on a volume, and the backups on it.
+ * @throws ArchiveIoError if the volume cannot be read
+ */
 export async function volumeInventory(volume: string): Promise<Inventory> {
   const inventory = (await listGenerations(volume)).map((found) => toInventoryItem(found, "archive"));
   for (const directory of await findBackupDirectories(volume)) {
@@ -19,7 +22,10 @@ export function backupInventory(generations: readonly Found[]): Inventory {
   return { inventory: generations.map((found) => toInventoryItem(found, "backup")) };
 }
 
-/** The inventory is a single line, so that a reader can find it in a pod's log and cannot mistake a part of it for the whole. */
+/**
+ * Formats the inventory as a single line, so that a reader can find it in a pod's log and cannot mistake a part of it
+ * for the whole.
+ */
 export function inventoryLine(inventory: Inventory): string {
   return `${JSON.stringify(inventory)}\n`;
 }

@@ -1,3 +1,8 @@
+/**
+ * Selects the generation that a command works on. A generation is one archive or backup. It is identified by a number
+ * and a nonce, which distinguishes two attempts with the same number.
+ */
+
 import { UsageError } from "../command-line/command-table.ts";
 import { ArchiveError } from "../format/errors.ts";
 import type { GenerationContent, GenerationName } from "../volume/generations.ts";

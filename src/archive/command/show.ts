@@ -3,7 +3,10 @@ import { printableName } from "../../terminal/printable.ts";
 import { table } from "../../terminal/table.ts";
 import type { ArchivedMap, ArchivedStructure, Manifest } from "../format/manifest.ts";
 
-/** @param digest the digest of the manifest file */
+/**
+ * Formats a manifest as the tables that `archive show` prints.
+ * @param digest the digest of the manifest file
+ */
 export function formatManifest(manifest: Manifest, digest: string): string {
   const { generation, engine, cluster, createdAt, jobs, maps, structures = [], notArchived, live } = manifest;
   const facts = table([

@@ -1,6 +1,6 @@
 /**
- * Compresses blocks of entries and writes them to a map file, with bounded memory. src/archive/format/map-file.ts describes the
- * layout.
+ * Compresses blocks of entries and writes them to a map file, with bounded memory. src/archive/format/map-file.ts
+ * describes the layout.
  */
 
 import { type FileHandle, open, rm } from "node:fs/promises";

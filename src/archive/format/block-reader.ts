@@ -179,9 +179,10 @@ class BlockReader {
   }
 
   /**
-   * Yields all blocks up to the footer. Blocks whose entries are used need their checksums verified, because the digest
-   * is known only at the end of the file. Blocks that are only checked skip the checksum if the digest compares them
-   * with what this process wrote.
+   * Yields all blocks up to the footer. If the caller uses the entries (`used`), each block's checksum is verified,
+   * because the file's digest is known only at the end of the file. If the caller only verifies the file (`checked`),
+   * the checksums are skipped for a file that this process has already written or read, because the digest then
+   * compares it with the earlier bytes.
    */
   async *blocks(purpose: "used" | "checked"): AsyncGenerator<ReadBlock, void, void> {
     const needChecksum = purpose === "used" || !this.#digest.isKnown;

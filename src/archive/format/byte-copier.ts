@@ -1,5 +1,8 @@
 const wordBytes = 8;
-/** The fixed overhead of `set` equals the time to copy this many bytes word by word. */
+/**
+ * Longer ranges are copied with `Buffer.set`, whose fixed overhead equals the time to copy this many bytes word by
+ * word.
+ */
 const maxWordCopyBytes = 256;
 
 /** Copies ranges from one buffer to another. For small ranges it takes a third of the time of Buffer's own methods. */
@@ -21,7 +24,10 @@ export class ByteCopier {
     [this.#fromLast, this.#intoLast] = [from.length - wordBytes, into.length - wordBytes];
   }
 
-  /** May also overwrite up to seven bytes after the destination range. */
+  /**
+   * Copies the source bytes from `start` to `end` to the destination offset `at`. It may also overwrite up to seven
+   * bytes after the destination range.
+   */
   copy(start: number, end: number, at: number): void {
     const length = end - start;
     const isNearEnd = end > this.#fromLast || at + length > this.#intoLast;

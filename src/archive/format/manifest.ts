@@ -5,13 +5,16 @@ import { indexDefinition, structureConfig } from "../../hazelcast/structure-conf
 import { DamagedFileError, UnknownFormatError } from "./errors.ts";
 
 /**
- * The manifest describes the content of a generation. It is written last, so a directory without it is not an archive.
- * It is human-readable JSON, and its last field is a digest that covers all of its bytes.
+ * The manifest describes the content of a generation (one archive or backup). It is written last, so a directory
+ * without it is not an archive. It is human-readable JSON, and its last field is a digest that covers all of its bytes.
  */
 const versions = [1, 2, 3, 4] as const;
 /** The role of a map in the engine, which determines when a restore writes it (docs/lossless-restart.md). */
 const mapKinds = ["records", "executionRecords", "resources", "snapshot", "results", "sql", "user"] as const;
-/** The kind for a map's entries that have a time to live or a maximum idle time. See src/archive/format/expiry-format.ts. */
+/**
+ * The kind for a map's entries that have a time to live or a maximum idle time. See
+ * src/archive/format/expiry-format.ts.
+ */
 export const expiringKind = "expiring entries";
 const structureKinds = [
   "queue",
@@ -83,7 +86,7 @@ const job = z.strictObject({
   snapshotAt: z.iso.datetime().optional(),
 });
 
-/** The schema of Compact values, which themselves contain only the schema ID. */
+/** A schema of Hazelcast's Compact serialization. It is saved because a Compact value contains only the schema's ID. */
 const schema = z.strictObject({
   typeName: z.string(),
   /** `kind` is the engine's numeric code for the field kind. */
@@ -180,7 +183,7 @@ type Versioned = Pick<Manifest, "structures" | "live" | "runTime">;
 
 /**
  * Returns the optional manifest fields together with the lowest format version that supports them. Version 1 holds only
- * the maps of a quiesced cluster.
+ * maps, copied while the cluster was being stopped.
  */
 export function versionedFields(
   all: readonly ArchivedStructure[],

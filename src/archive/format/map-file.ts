@@ -48,7 +48,10 @@ export interface Entry {
 /** An ordered batch of entries that can be iterated repeatedly. Most implementations create each entry lazily. */
 export interface Entries extends Iterable<Entry> {
   readonly length: number;
-  /** The raw frames, if the entries came from a member. `places` gives the position of each entry in them. */
+  /**
+   * The raw client protocol frames, if the entries came from a member. `places` gives the position of each entry in
+   * them.
+   */
   readonly frames?: Buffer;
   places?(): EntryCursor;
 }

@@ -47,31 +47,37 @@ interface Common {
   readonly healthPort: number;
 }
 
-/** The arguments for creating an archive, whether the cluster is quiesced or running. */
+/** The arguments that a save during a stop and a backup of a running cluster have in common. */
 export interface ArchivingTask extends Common {
   /** UID of the JetCluster. */
   readonly uid: string;
   readonly size: number;
   /** The number of verified generations of this kind to keep, including the new one. */
   readonly keep: number;
-  /** The nonce of the cluster's current archive, which is kept in addition to those. */
+  /** The nonce of the cluster's current archive, which is kept in addition to the `keep` newest generations. */
   readonly retainedNonce?: string;
   /** Nonce of the generation that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
   readonly exclude: readonly string[];
-  /** The configurations in the members' file. All others were added at run time. */
+  /**
+   * The names of the data structure configurations in the members' configuration file. Any configuration that is not
+   * listed was added at run time.
+   */
   readonly declared?: DeclaredNames;
-  /** `Any` saves the other jobs even if one job has no complete snapshot. */
+  /** What to do if a Jet job has no complete snapshot: `Whole` fails, and `Any` still saves the remaining jobs. */
   readonly snapshots: "Whole" | "Any";
 }
 
 export interface SaveTask extends ArchivingTask {
   readonly kind: "save";
-  /** Applies when there are stuck jobs. `Gone` fails the save if a client is still connected. */
+  /** Applies only if `busy` lists jobs. `Gone` fails the save if a client is still connected, and `Any` does not. */
   readonly clients: "Gone" | "Any";
   /** The stuck jobs, which cannot be suspended and are saved as of their last complete snapshot. */
   readonly busy: readonly JobId[];
-  /** `Drop`: the stop continues even if write-behind MapStores cannot write their queues. */
+  /**
+   * What to do if write-behind MapStores cannot write their queued entries: `Fail` fails the save, and `Drop` continues
+   * without those writes.
+   */
   readonly unwritten: "Fail" | "Drop";
   readonly storeTimeoutMillis: number;
 }
@@ -85,7 +91,10 @@ export interface BackupTask extends ArchivingTask {
   readonly clusterId?: string;
   /** The maximum rate at which data is read from the members. Undefined means unlimited. */
   readonly bytesPerSecond?: number;
-  /** Backups that are older than this many days are removed after this one, except for the `retainedNonce` one. */
+  /**
+   * After this backup, backups older than this many days are removed, except for those that `retainedNonce` and
+   * `pinned` name.
+   */
   readonly keepDays?: number;
 }
 

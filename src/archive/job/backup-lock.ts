@@ -69,7 +69,10 @@ async function lastHeartbeat(file: string): Promise<number> {
   }
 }
 
-/** Callers continue after `Failed`, because the backup itself frees space on a full volume or reports a full or read-only one. */
+/**
+ * Creates the file unless it exists. Callers continue after `Failed`, because the backup itself later frees space on a
+ * full volume, or reports that the volume is full or read-only.
+ */
 function createExclusively(file: string): Promise<"Created" | "Exists" | "Failed"> {
   return writeFile(file, "", { flag: "wx" }).then(
     () => "Created",

@@ -10,7 +10,8 @@ import type { ArchivingTask, BackupTask } from "./arguments.ts";
 /**
  * Checks, before anything is stopped, that the volume belongs to this cluster, is writable and has space for another
  * archive. It first removes the leftovers of interrupted saves and the archives beyond `keep`, so that lowering `keep`
- * frees space immediately. The newest verified archive and the `retainedNonce` one are always kept.
+ * frees space immediately. The newest verified archive and those that `retainedNonce` and `pinned` name are
+ * always kept.
  * @returns the size in bytes of each verified archive, newest first
  * @throws ArchiveError that names the volume and a remedy
  */

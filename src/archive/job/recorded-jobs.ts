@@ -1,3 +1,8 @@
+/**
+ * Records the status of each Jet job while a save waits for the cluster to be quiesced, which means that the operator
+ * has suspended the jobs and changed the cluster state so that the data can be copied.
+ */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { liveJobs, type OpenCluster } from "../cluster/connection.ts";
@@ -6,8 +11,8 @@ import type { RecordedJob } from "../save/saved-jobs.ts";
 
 const pollMillis = 200;
 /**
- * Each job list and each cluster check opens a connection, which the members log. They therefore run every second while
- * new jobs may still arrive, and less often after this many polls.
+ * Listing the jobs and checking the cluster each open a connection, which the members log. Both therefore happen every
+ * second at first, while new jobs may still arrive, and less often after this many polls.
  */
 const initialPolls = 300;
 const pollsBetweenLists = { atFirst: 5, later: 150 };

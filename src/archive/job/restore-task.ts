@@ -50,8 +50,8 @@ export async function runRestoreTask(
 }
 
 /**
- * Returns at most one list of jobs for the result. A truncated termination message cannot be parsed, and the archive
- * would then be restored again and again.
+ * Summarizes the restored Jet jobs for the result. It includes at most one list of jobs, so that the result fits into
+ * the termination message. The operator cannot parse a truncated message, and would restore the archive repeatedly.
  */
 export function summarizeRestoredJobs(manifest: Manifest, { exportedSnapshots, withoutState = [] }: Restored) {
   if (exportedSnapshots === undefined) return { names: [], ...previousJobStates(manifest) };

@@ -23,7 +23,7 @@ export interface ArchiveJobResult {
   readonly since?: string;
   /** The largest quorum of any job. */
   readonly quorum: number;
-  /** As many job names as fit. A job without a name is listed by its ID. */
+  /** The names of as many Jet jobs as fit into the termination message. A job without a name is listed by its ID. */
   readonly names: readonly string[];
   /**
    * After a restore, `ran` lists the jobs that were running or `rested` lists the suspended ones, whichever list is
@@ -36,7 +36,7 @@ export interface ArchiveJobResult {
    * `EngineJobs.exportedSnapshots` reads their names from the cluster.
    */
   readonly exportedSnapshots?: number;
-  /** After a restore into another minor version, as many of the jobs without state as fit. */
+  /** After a restore into another minor version, the jobs that have no saved state, truncated to fit the message. */
   readonly withoutState?: readonly string[];
   /** The number of objects in the SQL catalog. Absent if there are none. */
   readonly sqlObjects?: number;
@@ -86,7 +86,10 @@ export function truncateToBytes(names: readonly string[], bytes = 2_000): string
   });
 }
 
-/** Shortens a list to the space that the termination message has beside the jobs. A last item counts what was cut. */
+/**
+ * Shortens a list to the space that the job names leave in the termination message. If items are cut, a final item says
+ * how many.
+ */
 export function shortList(items: readonly string[]): string[] {
   const shown = truncateToBytes(items, 600);
   return shown.length < items.length ? [...shown, `and ${items.length - shown.length} more`] : shown;

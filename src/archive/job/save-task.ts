@@ -101,7 +101,8 @@ async function prepareAndWaitForStop(task: SaveTask, { access, health, signal }:
   };
   const jobs = await recordJobs(cluster);
   let indexes: AddedIndexes = [];
-  // A PASSIVE cluster rejects this request and a flush. It is PASSIVE already if an earlier Job of this stop was replaced.
+  // A PASSIVE cluster rejects requests to list indexes or to flush maps. The cluster is already PASSIVE if this Job
+  // replaces an earlier Job of the same stop.
   const unlessPassive = async <T>(request: () => Promise<T>) => {
     try {
       return await request();

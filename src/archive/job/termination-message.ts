@@ -20,9 +20,9 @@ export async function writeTerminationMessage(file: string, text: string, { prin
 }
 
 /**
- * Formats an error as a termination message, which ends up in the status. An ArchiveRefusedError starts with its reason
- * code, which docs/troubleshooting.md explains, and the affected job. `readRefusal` in src/jetcluster/core/model/archive/archive.ts
- * parses both.
+ * Formats an error as a termination message, which ends up in the JetCluster's status. The message for an
+ * ArchiveRefusedError starts with its reason code, which docs/troubleshooting.md explains, and the affected job.
+ * `readRefusal` in src/jetcluster/core/model/archive/archive.ts parses the code and the job.
  */
 export function formatTerminationMessage(error: unknown): string {
   const text = printableName(error instanceof Error ? error.message : String(error));

@@ -36,7 +36,7 @@ export type StorageTask =
       readonly kind: "download";
       /** The owner of the volume. Defaults to the owner of the archives in the bucket. */
       readonly owner: VolumeOwner | undefined;
-      /** An empty prefix is a result and not an error. */
+      /** Whether the download succeeds, and reports that there is no backup, if the prefix holds no objects. */
       readonly allowEmpty: boolean;
     });
 

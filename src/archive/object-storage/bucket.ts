@@ -52,7 +52,7 @@ export class Bucket {
   readonly #throttle: Throttle | undefined;
   readonly #idleTimeoutMillis: number;
 
-  /** @param pace limits the upload rate */
+  /** @param throttle limits the upload rate */
   constructor(name: string, client: S3Client, throttle?: Throttle, idleTimeoutMillis = defaultIdleTimeoutMillis) {
     this.name = name;
     this.#client = client;
@@ -241,7 +241,10 @@ function ignoreMissing(error: unknown): void {
   throw error;
 }
 
-/** The SDK parses any successful response as a listing, so a web page or a list of buckets would look like an empty bucket. */
+/**
+ * Checks that a response is an object listing. The SDK parses any successful response as one, so a web page or a list
+ * of buckets would look like an empty bucket.
+ */
 function requireListing({ Name, KeyCount, IsTruncated, Contents }: ListObjectsV2CommandOutput, place: string): void {
   if ([Name, KeyCount, IsTruncated, Contents].some((field) => field !== undefined)) return;
   const problem = "the response is not an S3 object listing; check --endpoint and --path-style";

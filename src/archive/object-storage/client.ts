@@ -21,7 +21,10 @@ export interface StorageAccess {
    * `AWS_SESSION_TOKEN`. By default, the SDK finds credentials in environment variables or through the pod's identity.
    */
   readonly credentials?: string;
-  /** Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those variables into every pod. */
+  /**
+   * Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those
+   * variables into every pod.
+   */
   readonly envProxy?: boolean;
   readonly retryPolicy?: RetryPolicy;
 }
@@ -65,7 +68,10 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
   return client;
 }
 
-/** These must be instances. Given plain options, the SDK sends some requests on a new agent without our CA and proxy. */
+/**
+ * Creates the HTTP agents. The SDK must be given agent instances: given plain options, it sends some requests on a new
+ * agent without our CA and proxy.
+ */
 async function createAgents({ caFile, envProxy }: StorageAccess) {
   const options = { keepAlive: true, ...(envProxy && { proxyEnv: proxyVariables(process.env) }) };
   const ca = caFile === undefined ? undefined : await readTrimmedFile(caFile);

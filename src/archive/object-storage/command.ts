@@ -1,3 +1,7 @@
+/**
+ * Implements `archive upload` and `archive download`, and `archive list` and `archive inventory` for an `s3://` URL.
+ */
+
 import { formatShortSize } from "../../lib/format.ts";
 import { printableName } from "../../terminal/printable.ts";
 import type { Output } from "../command/command.ts";
@@ -39,7 +43,10 @@ interface TransferResult extends ArchiveJobResult {
   readonly notRemoved?: string;
 }
 
-/** The result of a download from an empty prefix. `reportsNoBackup` in src/jetcluster/core/model/archive/archive.ts parses it. */
+/**
+ * The result of a download from an empty prefix. `reportsNoBackup` in src/jetcluster/core/model/archive/archive.ts
+ * parses it.
+ */
 interface NoBackup {
   readonly noBackup: true;
   readonly location: string;

@@ -1,3 +1,8 @@
+/**
+ * Lists, reads and removes the generations (individual archives or backups) in a bucket, and manages the owner file,
+ * which records the JetCluster that a prefix belongs to.
+ */
+
 import { ArchiveError } from "../format/errors.ts";
 import { archivedCollections, type Manifest } from "../format/manifest.ts";
 import {
@@ -36,7 +41,11 @@ const singleObjectErrorCodes = ["InvalidObjectState", "NoSuchKey"];
 /** A size limit for the owner file. A valid one is tiny, but the bucket may contain anything under that key. */
 const maxIdentityBytes = 64 * 1024;
 
-/** @returns undefined if the owner file was never written, or if a lifecycle rule has expired or archived it. @throws ArchiveError */
+/**
+ * Reads the owner file.
+ * @returns undefined if the file was never written, or if a lifecycle rule has expired or archived it
+ * @throws ArchiveError
+ */
 export async function storageOwner({ bucket, prefix }: Storage, signal: AbortSignal): Promise<VolumeOwner | undefined> {
   const key = `${prefix}${ownerFileName}`;
   for await (const object of bucket.objects(key, signal)) {

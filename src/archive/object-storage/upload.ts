@@ -51,7 +51,7 @@ export async function upload(
   const { manifest, digest } = content;
   const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
   if (!hasOwnerFile) await writeOwner(storage, owner, signal);
-  // These are independent, because some stores cannot list multipart uploads.
+  // The second cleanup runs even if the first fails, because some stores cannot list multipart uploads.
   const abortProblem = await tryCleanup(() => abortUnfinished(storage, generation, signal));
   const removalProblem = await tryCleanup(() => removeAbandoned(storage, signal));
   const notAborted = abortProblem ?? removalProblem;
@@ -68,7 +68,8 @@ export async function upload(
   const text = await readText(file);
   if (manifestDigest(text) !== digest) throw new ArchiveError(file, "has changed since the upload began");
   await storage.bucket.put(objectKey(storage, generation, manifestName), text, signal);
-  // Rewriting the owner file makes it expire after the newest backup. A bucket that forbids overwrites may refuse that.
+  // Rewrite the owner file, so that a lifecycle rule does not expire it before the newest backup. A bucket that forbids
+  // overwrites may refuse the write.
   if (hasOwnerFile) await tryCleanup(() => writeOwner(storage, owner, signal));
   return uploaded;
 }

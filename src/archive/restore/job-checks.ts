@@ -120,8 +120,8 @@ export async function waitForRestoredJobs(cluster: OpenCluster, ids: readonly Jo
 }
 
 /**
- * Returns undefined if the cluster is complete but returns no job list, as happens right after the master has died.
- * @throws the same errors as `ClusterMaps.look` if the cluster is incomplete
+ * Returns undefined if all members are present but no job list is returned, as happens right after the master dies.
+ * @throws the same errors as `ClusterMaps.readView` if members are missing
  */
 async function tryListJobs(cluster: OpenCluster): Promise<readonly Job[] | undefined> {
   try {

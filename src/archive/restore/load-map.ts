@@ -36,7 +36,8 @@ export async function loadMap(
     (each) => each.kind === expiringKind && each.name === map.name,
   );
   const entries = map.entries + (expiring?.entries ?? 0);
-  // Any entries that the map has now come from a MapStore that was configured after the save.
+  // The size of a map that was archived empty is not checked, because any entries that it has now come from a MapStore
+  // that was configured after the save.
   if (entries === 0) return;
   const { content, partitions } = await writeFiles(maps, map, options, target);
   if (expiring) await loadExpiring(maps, expiring, options);

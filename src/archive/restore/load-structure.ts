@@ -10,8 +10,8 @@ import type { ArchivedStructure } from "../format/manifest.ts";
 import type { LoadOptions } from "./load-options.ts";
 
 /**
- * Recreates one data structure and verifies its content. Leftovers of an earlier restore are cleared first, so
- * repeating the restore does not duplicate items.
+ * Recreates one data structure other than a map, such as a queue, and verifies its content. Leftovers of an earlier
+ * restore are cleared first, so repeating the restore does not duplicate items.
  * @throws ArchiveRefusedError if the structure in the cluster differs afterwards
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
  */

@@ -27,7 +27,8 @@ import { requireAllRestored, tryToRestore, type Unrestorable } from "./unrestora
 const skippedCatalogName = `SQL catalog/${sqlCatalog}`;
 
 /**
- * How jobs are restored. Undefined restores their records, which only the same minor version of the engine can read.
+ * How jobs are restored. `AsSnapshots` restores their state as exported snapshots, from which the user resubmits them.
+ * Undefined restores their records, which only the same minor version of the engine can read.
  */
 export type RestoredAs = "AsSnapshots" | undefined;
 
@@ -189,7 +190,7 @@ async function loadRecords(cluster: OpenCluster, options: LoadOptions): Promise<
   }
 }
 
-/** Restores the user's data structures and maps. One that the members reject does not keep the others from being restored. */
+/** Restores the user's data structures and maps. If the members reject one of them, the rest are still restored. */
 async function loadUserData({ maps }: OpenCluster, data: RestoreData, options: LoadOptions) {
   const indexes = Map.groupBy(options.generation.manifest.runTime?.indexes ?? [], ({ map }) => map);
   const failed: (Unrestorable | undefined)[] = [];
@@ -209,7 +210,8 @@ async function loadUserData({ maps }: OpenCluster, data: RestoreData, options: L
       });
     let rejection = await load(indexes.get(name) ?? []);
     if (rejection && indexes.has(name)) {
-      // No edit of the spec can remove an index that is in the archive, and an application can add it again.
+      // Retry without the archived indexes. The user cannot remove them by editing the spec, and an application can add
+      // them again later.
       await maps.remove(name);
       rejection = await load([]);
       if (!rejection) withoutIndexes.push(name);
@@ -234,7 +236,10 @@ interface RestoreData {
   readonly lacksCatalog: boolean;
 }
 
-/** Another minor version gets only the user's data, and the SQL catalog if it is known to read it. */
+/**
+ * Selects the data to restore. A cluster with another minor version than the archive gets only the user's data, and the
+ * SQL catalog if that version is known to be able to read it.
+ */
 function dataToRestore(
   { maps, structures = [], engine }: Manifest,
   engineVersion: string,

@@ -3,9 +3,10 @@ import type { ClusterMaps, CompactSchema, RawEntries } from "../../engine/maps/c
 import { type CompactLayout, compactLayout, newSchemaIds } from "../../engine/maps/compact.ts";
 
 /**
- * The maximum number of cached schema IDs. Any value that contains the number -55 appears to have a schema ID after it,
- * and these false IDs can all differ, so caching all of them would exhaust the memory of a save. Beyond this limit, an
- * ID without a schema is queried each time it occurs.
+ * The maximum number of cached schema IDs. In serialized data, the number -55 marks a Compact value and is followed by
+ * a schema ID. Any value that happens to contain that number therefore yields a false ID. These false IDs can all
+ * differ, so caching all of them would exhaust the memory of a save. Beyond this limit, an ID without a schema is
+ * queried each time it occurs.
  */
 const maxCachedLayouts = 50_000;
 

@@ -32,7 +32,7 @@ export interface MapCopy {
   readonly expiring: ArchivedStructure;
   /** The number of entries that were not written because they had already expired. */
   readonly expired: number;
-  /** A sample contained no expiring entries, so all entries were copied as permanent. */
+  /** Whether all entries were copied as permanent because a sample of the map contained no expiring entries. */
   readonly isSampled: boolean;
 }
 

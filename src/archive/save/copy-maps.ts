@@ -11,7 +11,10 @@ import { mayExpire } from "./expiry-sampling.ts";
 
 export type SizedMap = SelectedMap & { readonly size: number };
 
-/** Each stream writes its own file, which is not worthwhile for fewer entries than this. */
+/**
+ * A stream is one concurrent reader of a share of a map's partitions. Each stream writes its own file, which is not
+ * worthwhile for fewer entries than this.
+ */
 const entriesPerStream = 500;
 /**
  * The number of partitions that a stream reads concurrently. It is higher for small maps, whose partitions hold so

@@ -5,9 +5,9 @@ import type { OpenCluster } from "../cluster/connection.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 
 /**
- * Disconnects clients before a save with a stuck job. Such a cluster is not PASSIVE, so its members still accept
- * writes. The operator has already blocked clients at the network level, but some network plugins keep established
- * connections open.
+ * Disconnects clients before the save of a cluster that has a job that cannot be suspended. Such a cluster is not in
+ * the PASSIVE state, so its members still accept writes. The operator has already blocked clients at the network level,
+ * but some network plugins keep established connections open.
  */
 
 /** All durations are in milliseconds. */

@@ -5,8 +5,9 @@ import type { Throttle } from "./throttle.ts";
 /** The number of entries that are sampled from a map that is larger than this. */
 const sampleSize = 50_000;
 /**
- * For entries of at least this many bytes, a request per entry costs little compared with transferring the value. A
- * smaller entry costs the members as much as one of this size.
+ * For entries of at least this many bytes, a request per entry costs little compared with transferring the value.
+ * Requesting a smaller entry puts as much load on the members as requesting one of this size, so the rate limit counts
+ * it as this many bytes.
  */
 export const largeEntryBytes = 4_096;
 const partitionsAtOnce = 8;

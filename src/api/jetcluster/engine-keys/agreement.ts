@@ -1,9 +1,10 @@
 import { celIdentifier } from "./cel.ts";
 
 /**
- * The values of an operator-managed key that agree with what the operator renders. The API server accepts them, so that an ordinary
- * hazelcast.yaml needs fewer edits. They are never rendered: this operator and all earlier ones replace the whole key with their own
- * value, which is why a rollback does not change the members.
+ * The values that a user may give for an operator-managed key, because they agree with the configuration that the
+ * operator generates. The API server accepts them, so that an ordinary hazelcast.yaml needs fewer edits. The user's
+ * values never reach the members: this operator version and all earlier ones replace the whole key with their own
+ * value, which is why a rollback of the operator does not change the members.
  */
 export type Agreement =
   | { readonly kind: "Equal"; readonly value: boolean | number | string }

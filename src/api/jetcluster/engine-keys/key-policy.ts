@@ -2,8 +2,9 @@ import type { Agreement, SpecAgreement } from "./agreement.ts";
 
 /**
  * How the operator handles a change of an engine configuration key in a running cluster. Every key of the first two
- * levels has a policy in `src/api/jetcluster/engine-keys/hazelcast.ts` or `src/api/jetcluster/engine-keys/hazelcast-jet.ts`. The CRD schema, the choice between a rolling and a full
- * restart, and the documentation are derived from these policies.
+ * levels has a policy in `src/api/jetcluster/engine-keys/hazelcast.ts` or
+ * `src/api/jetcluster/engine-keys/hazelcast-jet.ts`. The CRD schema, the choice between a rolling and a full restart,
+ * and the documentation are derived from these policies.
  */
 export type KeyPolicy =
   /** Members may have different values, so a change causes a rolling restart. */

@@ -1,3 +1,5 @@
+/** Builds the CRD schema of a Hazelcast configuration file in `spec.config` from the file's table of key policies. */
+
 import { describeKeyPolicy } from "./describe-policy.ts";
 import type { KeyPolicy, KeyTable } from "./key-policy.ts";
 import type { KeyPath } from "./lookup.ts";
@@ -7,15 +9,15 @@ import { openObject, ownedKeySchema, type SchemaNode } from "./owned-key-schema.
 type Properties = Readonly<Record<string, SchemaNode>>;
 
 /**
- * The schema of a key whose content only the engine validates. A key that had no type in the first release must not get
- * one. Without `nullable`, the API server would drop an empty key from a stored object, and the spec would appear to
- * have changed.
+ * The schema of a key whose content only the engine validates. A key that had no type in the operator's first release
+ * must not be given a type. Without `nullable`, the API server would drop an empty key from a stored object, and the
+ * spec would appear to have changed.
  */
 const untypedSchema: SchemaNode = { "x-kubernetes-preserve-unknown-fields": true, nullable: true };
 
 /**
- * Sections that contain operator-managed keys are not `nullable`. They were declared without it before the other
- * sections were added.
+ * Whether a section contains operator-managed keys. Such sections are not `nullable`, because the CRD already declared
+ * them without `nullable` before the other sections were added to it.
  */
 const hasOwnedKeys = (keys: KeyTable) => Object.values(keys).some(({ kind }) => kind === "Owned");
 

@@ -26,7 +26,7 @@ export function hasMapStore(stores: MapStores, map: string): boolean {
   return stores[matchingConfigName(map, (name) => Object.hasOwn(stores, name), Object.keys(stores))] === true;
 }
 
-/** Parses the StatefulSet's annotation. Returns undefined if it is missing or invalid. */
+/** Parses the JSON of the StatefulSet's `map-stores` annotation. Returns undefined if it is missing or invalid. */
 export function readMapStores(text: string | undefined): MapStores | undefined {
   if (text === undefined) return undefined;
   try {

@@ -67,8 +67,9 @@ const propertyRules = Object.keys(ownedProperties).map((name) => {
 });
 
 /**
- * An integer is rendered and hashed as it is, not converted to a string. Earlier operator versions do the same, so a
- * rollback restarts no member. Booleans need quotes, because CEL cannot read a map whose values have no declared type.
+ * The value of an engine property. The operator writes an integer into the configuration and hashes it without
+ * converting it to a string. Earlier operator versions do the same, so a rollback restarts no member. Booleans need
+ * quotes, because CEL cannot read a map whose values have no declared type.
  */
 const propertyValue = z.union([z.string().max(4_096), z.int()]).meta({
   "x-kubernetes-int-or-string": true,

@@ -48,8 +48,8 @@ export const imageNeedsVersion = {
 const isStandaloneJet = (object: string) => `(has(${object}.version) && ${object}.version.startsWith('4.'))`;
 
 /**
- * Allows both directions so that a failed upgrade can be reverted. If 4.x could not read the state, the operator blocks
- * the change before it stops any member.
+ * Restricts a change between Jet 4.x and Platform 5.x. Both directions are allowed, so that a failed upgrade can be
+ * reverted. If 4.x could not read the state, the operator blocks the change before it stops any member.
  */
 export const majorVersionChangeRule = {
   rule: `${isStandaloneJet("self")} == ${isStandaloneJet("oldSelf")} || (has(self.version) && has(oldSelf.version) && self.losslessRestart.mode != 'HotRestart')`,

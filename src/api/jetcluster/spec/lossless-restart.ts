@@ -164,7 +164,7 @@ export const losslessRestart = z
     ),
   });
 
-/** Any value that contains a JetCluster, such as an observation, a builder context or an assessment. */
+/** Any object that has a JetCluster in its `cluster` property. */
 interface HasCluster {
   readonly cluster: { readonly spec: { readonly losslessRestart: { readonly mode: string } } };
 }

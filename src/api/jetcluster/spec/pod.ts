@@ -26,7 +26,8 @@ import {
 } from "../owned-settings.ts";
 
 /**
- * Individual settings for member pods. None of them can weaken pod security. All other settings are in src/api/jetcluster/spec/pod-template.ts.
+ * The spec fields that each set one aspect of the member pods, such as resources, JVM options or scheduling. None of
+ * them can weaken pod security. All other pod settings are in src/api/jetcluster/spec/pod-template.ts.
  */
 
 const rollingUpdateNote = "Changing it triggers a rolling update.";
